@@ -80,6 +80,11 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
         if (const auto region = region_of(header))
           region->receive(header.from, notice, gate->context());
       },
+      [=](header_ref header, detail::entity_notice& notice, const std::string& statuses) {
+        if (const auto region = region_of(header);
+            region && decode_factory_statuses(statuses, notice))
+          region->receive(header.from, notice, gate->context());
+      },
       [=](header_ref header, caf::flush_atom) {
         if (const auto region = region_of(header))
           region->execute(gate->context());

@@ -126,6 +126,8 @@ struct replay {
 struct suspend {
   std::string key;
   activation_index index = 0;
+  /// Otherwise an activation that has no actor yet may terminate instead.
+  bool starts = false;
 };
 
 /// Pass a record to `entity_turn::adopt`, and finish the turn.

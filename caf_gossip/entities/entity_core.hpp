@@ -169,6 +169,11 @@ public:
   /// Before `reaped`: a successor would do no better, so a durable message has failed.
   void failed_to_start(const std::string& key, const error& reason, time_point now) {
     host_.inboxes().failed_to_start(key, reason, now);
+    host_.loans().failed_to_start(key, detail::factory_status::failed, reason.text);
+  }
+  /// Before `terminated`: the factory has quit, or has returned no behavior.
+  void factory_declined(const std::string& key) {
+    host_.loans().failed_to_start(key, detail::factory_status::declined, {});
   }
   [[nodiscard]] const detail::inbox_backlog& backlog() const { return host_.inboxes().backlog(); }
   [[nodiscard]] const detail::delivery_report& delivery() const { return host_.inboxes().report(); }

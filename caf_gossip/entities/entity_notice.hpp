@@ -4,14 +4,34 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace caf_gossip::detail {
+
+/// Whether the stored state of a lent entity includes its factory's changes. That matters only for
+/// an entity without a state. The numbers are on the wire.
+enum class factory_status : std::uint8_t {
+  /// In a grant: the owner runs 0.5.0.
+  unknown,
+  /// In a request: activate the entity first.
+  wanted,
+  not_run,
+  committed,
+  /// The factory has quit, perhaps because only a transaction may create the entity.
+  declined,
+  failed,
+  /// The owner activates nothing, because the shard drains or the last host leaves.
+  unavailable,
+};
 
 struct loan_ref {
   std::string key;
   /// The coordinator never uses a number twice.
   std::uint64_t number = 0;
+  factory_status factory = factory_status::unknown;
+  /// Why the factory has failed.
+  std::string problem{};
 };
 
 /// The receiver handles the fields in this order.
@@ -26,5 +46,10 @@ struct entity_notice {
   /// The node id of the coordinator, if the next owner relays its loans to the previous owner.
   std::string relayed_for{};
 };
+
+/// The `factory` and `problem` of all loans travel beside the notice, whose format is fixed.
+[[nodiscard]] std::string encode_factory_statuses(const entity_notice& notice);
+/// Returns false unless `bytes` fits the notice.
+[[nodiscard]] bool decode_factory_statuses(std::string_view bytes, entity_notice& notice);
 
 } // namespace caf_gossip::detail

@@ -94,6 +94,8 @@ time_point coordinator_actor::proceed(time_point now) {
     types_.at(sent.first).region->drive(context(), [&](entity_core& core, time_point at) {
       core.note_sent(std::move(sent.second), at);
     });
+  for (const auto& [entity, status] : actions.uninitialized)
+    warn_uninitialized(entity, status, now);
   for (auto& outcome : actions.responses)
     complete(outcome);
   return core_->next_deadline();
@@ -109,6 +111,22 @@ void coordinator_actor::call_store(detail::coordinator_actions& actions) {
     const auto& type = types_.at(first.type);
     type.executor->submit(type.client, detail::store_lane::round, std::move(*round));
   }
+}
+
+void coordinator_actor::warn_uninitialized(const row_id& entity, detail::factory_status status,
+                                           time_point now) {
+  using enum detail::factory_status;
+  auto& type = types_.at(entity.type);
+  if (now < type.next_warning)
+    return;
+  type.next_warning = now + region_reports::log_interval;
+  const std::string reason = status == declined      ? "its factory has quit"
+                             : status == unavailable ? "its owner is leaving"
+                                                     : "its owner runs caf_gossip 0.5.0";
+  type.region->reports().warn_of_loss(
+      entity.key,
+      "a transaction starts it from the default state, without the changes of its factory, because "
+          + reason);
 }
 
 void coordinator_actor::complete(detail::transaction_response& outcome) {

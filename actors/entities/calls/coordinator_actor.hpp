@@ -39,6 +39,7 @@ private:
     std::shared_ptr<shard_region> region;
     std::shared_ptr<store_executor> executor;
     detail::store_client_id client = 0;
+    time_point next_warning{};
   };
 
   time_point proceed(time_point now) override;
@@ -46,6 +47,7 @@ private:
               std::shared_ptr<open_request> caller, const keyed_request& request);
   /// A request uses the store and the monitor of its first entity.
   void call_store(detail::coordinator_actions& actions);
+  void warn_uninitialized(const row_id& entity, detail::factory_status status, time_point now);
   void complete(detail::transaction_response& outcome);
 
   /// Null after `on_exit`.

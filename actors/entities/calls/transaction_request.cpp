@@ -45,19 +45,24 @@ public:
     if (record && type.may_use_last_message && record->type == state_type{}
         && region_.wire().decode(record->state))
       return fail(errc::invalid_argument, "its stored state is the result of entity_ends");
-    return type.schema->format().construct().and_then([&](std::shared_ptr<void> state) {
-      state_ = std::move(state);
-      return is_new_ || (type.may_use_last_message && record->state.empty())
-                 ? expected<void>{}
-                 : type.schema->load(state_.get(), record->type, record->state);
-    });
+    return type.schema->format()
+        .construct()
+        .and_then([&](std::shared_ptr<void> state) {
+          state_ = std::move(state);
+          return !record || (type.may_use_last_message && record->state.empty())
+                     ? expected<void>{}
+                     : type.schema->load(state_.get(), record->type, record->state);
+        })
+        .and_then([&] { return type.schema->save(state_.get()); })
+        .map([&](typed_bytes saved) { loaded_ = std::move(saved); });
   }
 
   expected<detail::participant_change> save() {
     const auto& schema = *region_.type().schema;
     return save_checked_state(region_.system(), schema, state_.get()).map([&](typed_bytes saved) {
       detail::participant_change change{std::nullopt, std::move(effects_.change.sent)};
-      if (!is_new_ || !region_.defaults().is_default(schema, saved))
+      if (is_new_ ? !region_.defaults().is_default(schema, saved)
+                  : saved.type != loaded_.type || saved.bytes != loaded_.bytes)
         change.state = std::move(saved);
       return change;
     });
@@ -72,6 +77,8 @@ private:
   shard_region& region_;
   const std::string& key_;
   std::shared_ptr<void> state_;
+  /// The stored bytes may have an earlier version, or another order of a hash table.
+  typed_bytes loaded_;
   bool is_new_ = false;
   detail::turn_effects effects_;
   expected<void> all_sent_;

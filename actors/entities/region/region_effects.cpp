@@ -51,6 +51,8 @@ void shard_region::run(entity_action::deliver_durable& action, const action_cont
 }
 
 void shard_region::run(entity_action::suspend& action, const action_context& context) {
+  if (action.starts)
+    start(action.index, context.unit);
   if (auto& entity = entities_[action.index]; std::exchange(entity.is_started, true))
     signal_activation(entity.actor, suspend_signal{}, context.unit);
   else
@@ -66,11 +68,16 @@ void shard_region::run(entity_action::notify& action, const action_context& cont
   const member_ref self{own_id(), 0, {}};
   if (action.to.id == self.id)
     return receive(self, *action.notice, context.unit);
-  if (const auto* gate = context.to.gates.find(action.to.id);
-      gate != nullptr && (*gate)->revision >= effects_revision)
-    compat::enqueue((*gate)->handle(), nullptr, caf::make_message_id(),
-                    caf::make_message(control_header{name_, self}, std::move(*action.notice)),
-                    context.unit);
+  const auto* gate = context.to.gates.find(action.to.id);
+  if (gate == nullptr || (*gate)->revision < effects_revision)
+    return;
+  const control_header header{name_, self};
+  auto statuses = encode_factory_statuses(*action.notice);
+  compat::enqueue((*gate)->handle(), nullptr, caf::make_message_id(),
+                  (*gate)->revision < factory_revision
+                      ? caf::make_message(header, std::move(*action.notice))
+                      : caf::make_message(header, std::move(*action.notice), std::move(statuses)),
+                  context.unit);
 }
 
 void shard_region::run(entity_action::hint& action, const action_context& context) {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <utility>
+#include <variant>
 
 namespace caf_gossip::detail {
 
@@ -23,6 +24,10 @@ constexpr std::chrono::milliseconds grant_gathering{2};
 /// a suspected message.
 constexpr std::chrono::milliseconds inbox_share{5};
 constexpr std::chrono::milliseconds wakeup_share{500};
+/// A shard that drains for longer has an activation that waits for a response.
+constexpr std::chrono::milliseconds handoff_patience{500};
+/// A notice with a problem for each row of a batch still fits into a message.
+constexpr std::size_t problem_bytes_max = 300;
 
 bool yields_to_suspect(const entity_loan& loan, const std::string& key, const inbox_table& inboxes,
                        time_point now) {
@@ -93,17 +98,18 @@ void loan_table::borrow(const member_ref& borrower, const loan_ref& wanted, time
   // The last host leaves, and its remaining activations may need a participant without an owner.
   if (table_.hurry_time() != never && !placement_.has_hosts() && table_.size() > 0
       && !table_.is_local(shard))
-    return grants_[borrower].push_back(wanted);
+    return grants_[borrower].push_back({wanted.key, wanted.number, factory_status::unavailable});
   if (config_.stale_reads
       || (loans_.size() >= entity_loan::count_max && !loans_.contains(wanted.key))
       || (!table_.accepts_work(shard, now) && !lends_while_draining(shard)))
     return;
-  const entity_loan::request request{borrower, wanted.number, now + entity_loan::term};
+  const entity_loan::request request{borrower, wanted.number, now + entity_loan::term,
+                                     wanted.factory == factory_status::wanted};
   auto& loan = loans_.try_emplace(wanted.key, entity_loan{shard, request, now}).first->second;
   if (loan.is != loan_stage::reloading && loan.current.number == wanted.number) {
     loan.current = request;
     if (loan.is == loan_stage::granted) // The grant may have been lost.
-      grants_[borrower].push_back(wanted);
+      grants_[borrower].push_back(loan.grant(wanted.key));
   } else if (!loan.next || loan.next->borrower == borrower || loan.next->expiry <= now) {
     loan.next = request;
   }
@@ -166,14 +172,7 @@ void loan_table::advance_loan(const std::string& key, time_point now) {
   if (yields_to_suspect(loan, key, inboxes_, now)) {
     block(key, now - loan.since, now);
   } else if (loan.is == loan_stage::requested) {
-    if (target != nullptr && !is_suspended)
-      return request_suspension(*target, now - loan.since, now);
-    if (storage_.try_lend(shard, key)) {
-      loan.is = loan_stage::granted;
-      grants_[loan.current.borrower].push_back({key, loan.current.number});
-    } else {
-      blocked_loans_.insert(key);
-    }
+    try_grant(key, loan, target, now);
   } else if (loan.is == loan_stage::reloading && is_suspended) {
     if (now >= loan.since + config_.wait) // Its messages now fail as during any other outage.
       table_.fence(key, now);
@@ -185,7 +184,48 @@ void loan_table::advance_loan(const std::string& key, time_point now) {
   }
 }
 
-void loan_table::request_suspension(activation& target, duration waited, time_point now) {
+void loan_table::try_grant(const std::string& key, entity_loan& loan, activation* target,
+                           time_point now) {
+  if (target != nullptr && target->suspension != suspension_state::suspended)
+    return request_suspension(*target, loan, now);
+  if (target == nullptr && loan.awaits_factory())
+    activate(key, loan, now);
+  if (loan.awaits_factory() || !storage_.try_lend(loan.shard, key)) {
+    blocked_loans_.insert(key);
+    return;
+  }
+  loan.is = loan_stage::granted;
+  grants_[loan.current.borrower].push_back(loan.grant(key));
+}
+
+void loan_table::activate(const std::string& key, entity_loan& loan, time_point now) {
+  // The next owner can activate it, unless the handoff waits for this transaction.
+  if (!placement_.is_running(loan.shard) && now >= loan.since + handoff_patience) {
+    loan.factory = factory_status::unavailable;
+    return;
+  }
+  const auto acquired = table_.acquire(loan.shard, key, work_kind::durable, now);
+  loan.activations += table_.contains(key) ? 1U : 0U;
+  if (const auto* target = std::get_if<activation_ref>(&acquired))
+    request_suspension(**target, loan, now);
+}
+
+void loan_table::failed_to_start(const std::string& key, factory_status status,
+                                 const std::string& problem) {
+  if (const auto found = loans_.find(key);
+      found != loans_.end() && found->second.awaits_factory()) {
+    found->second.factory = status;
+    found->second.problem = problem.substr(0, problem_bytes_max);
+  }
+}
+
+void loan_table::forget_factory(const std::string& key) {
+  if (const auto found = loans_.find(key); found != loans_.end())
+    found->second.factory = factory_status::not_run;
+}
+
+void loan_table::request_suspension(activation& target, const entity_loan& loan, time_point now) {
+  const auto waited = now - loan.since;
   if (target.suspension != suspension_state::none)
     return;
   // An activation that is still not passivated waits for a response, perhaps of this transaction.
@@ -198,7 +238,7 @@ void loan_table::request_suspension(activation& target, duration waited, time_po
   if (fresh_suspensions_++ == 0)
     grants_due_ = now + grant_gathering;
   target.suspension = suspension_state::requested;
-  actions_.emplace_back(entity_action::suspend{target.key, target.index});
+  actions_.emplace_back(entity_action::suspend{target.key, target.index, loan.awaits_factory()});
 }
 
 bool loan_table::suspended(const std::string& key, time_point now) {
@@ -206,8 +246,18 @@ bool loan_table::suspended(const std::string& key, time_point now) {
   assert(target.suspension == suspension_state::requested);
   fresh_suspensions_ -= fresh_suspensions_ > 0 ? 1U : 0U;
   const auto loan = loans_.find(key);
-  const bool is_wanted = loan != loans_.end() && !target.is_fenced
-                         && !yields_to_suspect(loan->second, key, inboxes_, now);
+  bool is_wanted = loan != loans_.end() && !target.is_fenced
+                   && !yields_to_suspect(loan->second, key, inboxes_, now);
+  // An inactive participant costs less. But one that has a tombstone is probably only read, and
+  // would need its factory for each transaction.
+  if (is_wanted
+      && std::exchange(loan->second.factory, factory_status::committed) == factory_status::not_run
+      && loan->second.activations == 1
+      && (storage_.stored_tag(loan->second.shard, key) == no_row
+          || table_.size() > config_.running_max / 2)) {
+    table_.passivate(table_.find(key), phase::idling, now);
+    is_wanted = false;
+  }
   target.suspension = is_wanted ? suspension_state::suspended : suspension_state::none;
   advance_loan(key, now);
   return is_wanted;

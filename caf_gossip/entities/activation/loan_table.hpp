@@ -41,6 +41,10 @@ public:
   void receive(const member_ref& from, const entity_notice& notice, time_point now);
   [[nodiscard]] bool suspended(const std::string& key, time_point now);
   void resume_after_loan(const std::string& key, std::optional<std::string> record, time_point now);
+  /// The activation has no first turn. `status` is `declined` or `failed`; the first call counts.
+  void failed_to_start(const std::string& key, factory_status status, const std::string& problem);
+  /// A deletion or a failed write has undone the factory's changes.
+  void forget_factory(const std::string& key);
   void advance_loans(time_point now);
   void advance_loan(const std::string& key, time_point now);
   void release(shard_id shard);
@@ -60,7 +64,9 @@ private:
   void release_loan(const loan_ref& released, time_point now);
   /// Retries the loan after the store's next result, and when it no longer yields to other work.
   void block(const std::string& key, duration waited, time_point now);
-  void request_suspension(activation& target, duration waited, time_point now);
+  void try_grant(const std::string& key, entity_loan& loan, activation* target, time_point now);
+  void activate(const std::string& key, entity_loan& loan, time_point now);
+  void request_suspension(activation& target, const entity_loan& loan, time_point now);
 
   const entity_config& config_;
   shard_placement& placement_;

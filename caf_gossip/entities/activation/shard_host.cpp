@@ -141,6 +141,8 @@ void shard_host::commit(const std::string& key, turn_result& result, time_point 
     table_.record_state(shard, source, replaced != nullptr ? std::move(replaced->bytes) : "", now);
   else if (!result.outputs.empty() && config_.waits_for_replicas() && !config_.stale_reads)
     placement_.probe_replicas(shard);
+  if (has_record && replaced == nullptr)
+    loans_.forget_factory(key);
   if (result.effects && !source.is_fenced)
     storage_.add_effects(shard, key, std::move(result.effects));
   if (result.has_durable_message && !source.is_fenced)
@@ -192,8 +194,10 @@ void shard_host::apply(storage_progress progress, time_point now) {
     table_.state_erased(key);
   wakeups_.apply(progress, now);
   inboxes_.apply(progress, now);
-  for (const auto& key : progress.fenced)
+  for (const auto& key : progress.fenced) {
     table_.fence(key, now);
+    loans_.forget_factory(key);
+  }
   for (auto& [key, record] : progress.reloaded)
     loans_.resume_after_loan(key, std::move(record), now);
   for (auto& item : progress.loaded) {

@@ -34,6 +34,10 @@ bool is_held_too_long(const auto& held, time_point now) {
   return held.granted_at != never && now - held.granted_at >= hold_time(held);
 }
 
+bool has_no_state(const auto& held) {
+  return held.row && held.row->state.empty();
+}
+
 auto coordinator_overload() {
   return fail(errc::limit_reached, "the coordinator is overloaded");
 }
@@ -79,6 +83,7 @@ transaction_coordinator::transaction_list::iterator
 transaction_coordinator::respond(transaction_list& list, transaction_list::iterator target,
                                  expected<std::string> response, bool is_final) {
   leave_loans(*target);
+  end_reservation(*target);
   keys_.erase({target->call->participants.front(), target->call->key.id});
   actions_.responses.push_back(
       {std::move(target->call), std::move(response), is_final, target->is_in_doubt});
@@ -105,6 +110,8 @@ void transaction_coordinator::granted(const std::string& type, const std::vector
         || found->second.granted_at != never)
       continue;
     found->second.granted_at = now;
+    found->second.factory = grant.factory;
+    found->second.problem = grant.problem;
     grant_delay_ += (now - found->second.requested_at - grant_delay_) / 16;
     missing_ -= found->second.users > 0 ? 1U : 0U;
   }
@@ -123,6 +130,7 @@ bool transaction_coordinator::has_exhausted_loan(const transaction_call& call) c
 }
 
 std::size_t transaction_coordinator::use_loans(transaction& entry, time_point now) {
+  end_reservation(entry);
   std::size_t added = 0;
   entry.loans.reserve(entry.call->participants.size());
   for (const auto& participant : entry.call->participants) {
@@ -131,7 +139,7 @@ std::size_t transaction_coordinator::use_loans(transaction& entry, time_point no
     added += held->second.users++ == 0 ? 1U : 0U;
     missing_ += is_new ? 1U : 0U;
     if (is_new)
-      actions_.notices[participant.type].borrowed.push_back({participant.key, last_loan_});
+      borrow(participant, held->second);
   }
   return added;
 }
@@ -145,52 +153,87 @@ void transaction_coordinator::leave_loans(transaction& entry) {
     }
 }
 
-/// Other transactions could use its late participants in turn, so that they are never all lent.
-void transaction_coordinator::keep_late_loans() {
-  if (std::ranges::none_of(finished_, [](auto held) { return held->second.is_late; }))
+void transaction_coordinator::borrow(const row_id& entity, const loan& held) {
+  actions_.notices[entity.type].borrowed.push_back(
+      {entity.key, held.number,
+       held.wants_factory ? factory_status::wanted : factory_status::unknown});
+}
+
+void transaction_coordinator::note_blocked(transaction_list& list,
+                                           transaction_list::iterator target, time_point now) {
+  auto& entry = *target;
+  entry.is_postponed = true;
+  entry.blocked_since = std::min(entry.blocked_since, now);
+  if (!entry.reserved.empty() || missing_loan(*entry.call, entry.blocked_since) != nullptr)
     return;
-  const time_point last_renewal = next_renewal_ - renewal_interval;
-  duration longest_hold = hold_max;
-  for (const auto held : finished_)
-    if (held->second.granted_at != never)
-      longest_hold = std::max(longest_hold, hold_time(held->second));
-  const auto is_awaited = [this](const row_id& participant) {
-    const auto found = loans_.find(participant);
-    return found != loans_.end() && !found->second.is_finished
-           && (found->second.users == 0 || found->second.granted_at == never);
-  };
-  const auto oldest = std::ranges::find_if(waiting_, [&](const transaction& entry) {
-    return std::ranges::any_of(entry.call->participants, is_awaited)
-           && missing_loan(*entry.call, last_renewal - longest_hold) == nullptr;
-  });
-  if (oldest == waiting_.end())
-    return;
-  for (const auto& participant : oldest->call->participants)
-    if (const auto found = loans_.find(participant);
-        found != loans_.end() && found->second.is_late
-        && !is_held_too_long(found->second, last_renewal)) {
-      found->second.is_finished = false;
-      found->second.commits = 0;
-    }
+  if (entry.reservation_time == duration{}) {
+    entry.deadline = now + wait_max;
+    list.splice(list.end(), list, target);
+  }
+  const auto waited = now - std::exchange(entry.blocked_since, now);
+  entry.reservation_time = std::clamp<duration>(2 * waited, entry.reservation_time, wait_max);
+  for (const auto& participant : entry.call->participants) {
+    const auto [held, is_new] =
+        loans_.try_emplace(participant, loan{++last_loan_, now, never, true});
+    ++entry.reserved.emplace_back(held)->second.reservations;
+    if (is_new)
+      borrow(participant, held->second);
+  }
+}
+
+/// The next renewal releases the loans that nobody needs.
+void transaction_coordinator::end_reservation(transaction& entry) {
+  for (const auto held : std::exchange(entry.reserved, {}))
+    --held->second.reservations;
+}
+
+void transaction_coordinator::request_factories(const std::vector<loan_map::iterator>& loans,
+                                                time_point now) {
+  for (const auto position : loans) {
+    auto& [entity, held] = *position;
+    if (held.users > 0 || held.granted_at == never)
+      continue;
+    actions_.notices[entity.type].released.push_back({entity.key, held.number});
+    held = {.number = ++last_loan_,
+            .requested_at = now,
+            .is_late = true,
+            .reservations = held.reservations,
+            .wants_factory = true};
+    borrow(entity, held);
+  }
+}
+
+expected<void> transaction_coordinator::check_new_participants(const transaction& entry) {
+  for (const auto position : entry.loans) {
+    const auto& [entity, held] = *position;
+    if (held.wants_factory && held.commits == 0 && !has_no_state(held))
+      initializing_types_.insert(entity.type);
+    if (!has_no_state(held) || held.factory == factory_status::committed)
+      continue;
+    if (held.factory == factory_status::failed)
+      return fail(errc::entity_failed, entity.type + ": " + held.problem);
+    if (held.factory == factory_status::unavailable && initializing_types_.contains(entity.type))
+      return fail(errc::timeout,
+                  entity.type + ": a new participant needs its factory, but its owner is leaving");
+    actions_.uninitialized.emplace_back(entity, held.factory);
+  }
+  return {};
 }
 
 void transaction_coordinator::release_finished() {
-  keep_late_loans();
   for (const auto held : std::exchange(finished_, {}))
-    if (held->second.is_finished)
+    if (std::exchange(held->second.is_finished, false) && held->second.reservations == 0)
       release(held);
 }
 
 transaction_coordinator::loan_map::iterator
 transaction_coordinator::release(loan_map::iterator held) {
-  assert(held->second.users == 0);
+  assert(held->second.users == 0 && held->second.reservations == 0);
   actions_.notices[held->first.type].released.push_back({held->first.key, held->second.number});
   return loans_.erase(held);
 }
 
-void transaction_coordinator::renew_and_expire(time_point now) {
-  const bool renews = is_renewal_due(grant_delay_, next_renewal_ - renewal_interval, now);
-  next_renewal_ = now + renewal_interval;
+void transaction_coordinator::expire_waiting(time_point now) {
   while (!waiting_.empty() && waiting_.front().deadline <= now) {
     pace_.note_failure();
     const auto* late = missing_loan(*waiting_.front().call, now);
@@ -203,9 +246,22 @@ void transaction_coordinator::renew_and_expire(time_point now) {
     if (late != nullptr)
       actions_.responses.back().late = *late;
   }
+  // A participant may await a reserved one. So this wait does not lengthen the next reservation.
+  for (auto& entry : waiting_)
+    if (!entry.reserved.empty() && now >= entry.blocked_since + entry.reservation_time) {
+      end_reservation(entry);
+      entry.blocked_since = now;
+    }
+}
+
+void transaction_coordinator::renew_and_expire(time_point now) {
+  const bool renews = is_renewal_due(grant_delay_, next_renewal_ - renewal_interval, now);
+  next_renewal_ = now + renewal_interval;
+  expire_waiting(now);
   std::set<row_id> unwanted;
   for (const auto& [entity, held] : loans_)
-    if (held.users == 0 && held.granted_at <= now - hold_max)
+    if (held.users == 0
+        && (held.granted_at <= now - hold_max || held.requested_at < now - 2 * wait_max))
       unwanted.insert(entity);
   for (auto entry = waiting_.begin(); entry != waiting_.end() && !unwanted.empty(); ++entry)
     for (const auto& participant : entry->call->participants)
@@ -213,14 +269,13 @@ void transaction_coordinator::renew_and_expire(time_point now) {
   for (auto next = loans_.begin(); next != loans_.end();) {
     const auto& [entity, held] = *next;
     const bool is_needless =
-        waiting_.empty() || is_held_too_long(held, now) || unwanted.contains(entity)
-        || (held.granted_at == never && held.requested_at < now - 2 * wait_max);
-    if (held.users == 0 && is_needless) {
+        waiting_.empty() || is_held_too_long(held, now) || unwanted.contains(entity);
+    if (held.users == 0 && held.reservations == 0 && is_needless) {
       next = release(next);
       continue;
     }
     if (renews && held.requested_at <= now - patience)
-      actions_.notices[entity.type].borrowed.push_back({entity.key, held.number});
+      borrow(entity, held);
     ++next;
   }
 }
@@ -231,7 +286,7 @@ coordinator_actions transaction_coordinator::proceed(time_point now) {
   assert(finished_.empty());
   do {
     if (phase_ == round_phase::borrowing && (missing_ == 0 || now >= borrowing_until_))
-      begin_load();
+      begin_load(now);
     if (committing_.empty() && !batched_.empty())
       begin_commit(now);
     if (phase_ == round_phase::idle)
@@ -257,7 +312,7 @@ void transaction_coordinator::begin_round(time_point now) {
   for (auto next = waiting_.begin(); next != waiting_.end() && rows < rows_max_;) {
     const auto target = next++;
     if (missing_loan(*target->call, now) != nullptr) {
-      target->is_postponed = true;
+      note_blocked(waiting_, target, now);
       continue;
     }
     const auto age_max = target->call->age_max;
@@ -282,22 +337,24 @@ void transaction_coordinator::begin_round(time_point now) {
   borrowing_until_ = now + patience;
 }
 
-void transaction_coordinator::postpone_late() {
+void transaction_coordinator::postpone_late(time_point now) {
   for (auto& [entity, held] : loans_)
     held.is_late |= held.granted_at == never;
   transaction_list late;
   for (auto next = round_.begin(); next != round_.end();)
-    if (const auto target = next++; missing_loan(*target->call, never) != nullptr)
+    if (const auto target = next++; missing_loan(*target->call, never) != nullptr) {
       late.splice(late.end(), round_, target);
+      note_blocked(late, target, now);
+    }
   requeue(late);
   for (const auto held : finished_)
     held->second.is_finished = !held->second.is_late;
   release_finished();
 }
 
-void transaction_coordinator::begin_load() {
+void transaction_coordinator::begin_load(time_point now) {
   if (std::exchange(missing_, 0) > 0)
-    postpone_late();
+    postpone_late(now);
   loading_.clear();
   round_request request;
   for (auto held = loans_.begin(); held != loans_.end(); ++held)
@@ -308,19 +365,19 @@ void transaction_coordinator::begin_load() {
       request.receipts.push_back({entry.call->participants.front(), entry.call->key.id});
   phase_ = round_phase::loading;
   if (request.rows.empty() && request.receipts.empty())
-    run_round({});
+    run_round({}, now);
   else
     actions_.round = std::move(request);
 }
 
 void transaction_coordinator::on_reply(store_reply reply, time_point now) {
   if (auto* round = std::get_if<round_reply>(&reply))
-    loaded(std::move(round->rows));
+    loaded(std::move(round->rows), now);
   else
     committed(std::get<write_reply>(reply).results, now);
 }
 
-void transaction_coordinator::loaded(expected<transaction_rows> rows) {
+void transaction_coordinator::loaded(expected<transaction_rows> rows, time_point now) {
   assert(phase_ == round_phase::loading && (!rows || rows->rows.size() == loading_.size()));
   if (!rows) {
     pace_.note_failure();
@@ -330,7 +387,7 @@ void transaction_coordinator::loaded(expected<transaction_rows> rows) {
     if (round_.size() == 1)
       respond(round_, round_.begin(), fail_with(code, failure_cause::store, text), false);
     requeue(round_);
-    return run_round({});
+    return run_round({}, now);
   }
   std::size_t bytes = 1;
   for (std::size_t index = 0; index < loading_.size(); ++index)
@@ -338,21 +395,29 @@ void transaction_coordinator::loaded(expected<transaction_rows> rows) {
   if (!loading_.empty())
     rows_max_ =
         std::clamp<std::size_t>(loading_.size() * batch_bytes_max / bytes, 1, batch_rows_max);
-  run_round(std::move(rows->receipts));
+  run_round(std::move(rows->receipts), now);
 }
 
-void transaction_coordinator::run_round(std::vector<std::optional<stored_receipt>> receipts) {
+void transaction_coordinator::run_round(std::vector<std::optional<stored_receipt>> receipts,
+                                        time_point now) {
+  std::vector<loan_map::iterator> unstarted;
+  const auto needs_factory = [](auto held) {
+    return has_no_state(held->second) && held->second.factory == factory_status::not_run;
+  };
   auto receipt = receipts.begin();
   for (auto next = round_.begin(); next != round_.end();) {
     const auto& key = next->call->key;
     if (const auto found = key.needs_lookup ? std::move(*receipt++) : std::nullopt)
       next = respond(round_, next, read_receipt(key, found->value), true);
+    else if (std::ranges::any_of(next->loans, needs_factory))
+      std::ranges::copy_if((next++)->loans, std::back_inserter(unstarted), needs_factory);
     else if (next->has_rows())
       next = run(next);
     else // A commit has failed during the load.
       ++next;
   }
   requeue(round_);
+  request_factories(unstarted, now);
   release_finished();
   phase_ = round_phase::idle;
 }
@@ -361,7 +426,8 @@ transaction_coordinator::transaction_list::iterator
 transaction_coordinator::run(transaction_list::iterator target) {
   for (const auto held : target->loans)
     batch_.add_row(held->first, held->second.row.value());
-  auto response = batch_.run(*target->call);
+  auto response =
+      check_new_participants(*target).and_then([&] { return batch_.run(*target->call); });
   if (!response) {
     for (const auto held : target->loans)
       batch_.remove_row(held->first);

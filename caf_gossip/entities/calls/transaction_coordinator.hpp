@@ -11,9 +11,11 @@
 /// * A round waits at most `patience` for its loans. A transaction with a *late* participant then
 ///   waits outside the rounds, and holds only late participants, each for twice the delay of its
 ///   grant. A participant that no transaction names is held for at most `hold_max`.
-/// * A loan ends with its last transaction, and takes no new one after `loan_commits_max` commits,
-///   so that ordinary requests get their turn. Only the oldest transaction that waits for late
-///   participants keeps them, because it could starve otherwise.
+/// * If its late participants have all come and others are late now, they are busy and not stuck.
+///   The transaction then *reserves* all its participants, for twice as long as it has waited.
+/// * A loan that is not reserved ends with its last transaction, and takes no new one after
+///   `loan_commits_max` commits, so that ordinary requests get their turn.
+/// * A function gets a participant without a state only after its factory, or with a report.
 ///
 /// Not thread-safe. Call `proceed` after the inputs, and at `next_deadline`.
 #pragma once
@@ -60,6 +62,8 @@ struct coordinator_actions {
   /// By the type of the sender, for `entity_core::note_sent`.
   std::map<std::string, std::vector<row_id>> receivers;
   std::vector<transaction_response> responses;
+  /// New participants that start from the default state, because their factory cannot run.
+  std::vector<std::pair<row_id, factory_status>> uninitialized;
 };
 
 class transaction_coordinator {
@@ -74,7 +78,8 @@ public:
   static constexpr std::chrono::milliseconds patience{20};
   static constexpr std::chrono::milliseconds hold_max{500};
   static constexpr std::chrono::milliseconds renewal_interval{100};
-  /// A transaction that has waited this long fails, and its caller may retry.
+  /// A transaction that has waited this long fails, and its caller may retry. Its first
+  /// reservation restarts this time.
   static constexpr std::chrono::seconds wait_max{5};
 
   /// No other coordinator has the same `seed`.
@@ -104,6 +109,12 @@ private:
     unsigned commits = 0;
     /// As it was loaded, or as the last commit has written it.
     std::optional<stored_state> row{};
+    /// The waiting transactions that have reserved it.
+    std::size_t reservations = 0;
+    bool wants_factory = false;
+    /// Of the grant.
+    factory_status factory = factory_status::unknown;
+    std::string problem{};
   };
   using loan_map = std::map<row_id, loan>;
 
@@ -119,6 +130,11 @@ private:
     std::vector<loan_map::iterator> loans{};
     std::string response{};
     std::size_t group = 0;
+    /// It waits for the loans that were requested by this time.
+    time_point blocked_since = never;
+    /// Empty, or all its loans while it waits. They end at `blocked_since + reservation_time`.
+    std::vector<loan_map::iterator> reserved{};
+    duration reservation_time{};
 
     [[nodiscard]] bool has_rows() const;
   };
@@ -130,16 +146,24 @@ private:
   /// Returns the number of new loans.
   std::size_t use_loans(transaction& entry, time_point now);
   void leave_loans(transaction& entry);
-  void keep_late_loans();
+  void borrow(const row_id& entity, const loan& held);
+  /// The transaction has a missing loan. Moves it to the end of `list` if that gives it more time.
+  void note_blocked(transaction_list& list, transaction_list::iterator target, time_point now);
+  static void end_reservation(transaction& entry);
+  /// Borrows the new participants of the round again, now after their factories.
+  void request_factories(const std::vector<loan_map::iterator>& loans, time_point now);
+  /// Errors: a new participant cannot start.
+  [[nodiscard]] expected<void> check_new_participants(const transaction& entry);
   void release_finished();
   loan_map::iterator release(loan_map::iterator held);
+  void expire_waiting(time_point now);
   void renew_and_expire(time_point now);
 
   void begin_round(time_point now);
-  void postpone_late();
-  void begin_load();
-  void loaded(expected<transaction_rows> rows);
-  void run_round(std::vector<std::optional<stored_receipt>> receipts);
+  void postpone_late(time_point now);
+  void begin_load(time_point now);
+  void loaded(expected<transaction_rows> rows, time_point now);
+  void run_round(std::vector<std::optional<stored_receipt>> receipts, time_point now);
   /// Returns the next transaction of the round.
   transaction_list::iterator run(transaction_list::iterator target);
   void begin_commit(time_point now);
@@ -170,6 +194,8 @@ private:
   time_point borrowing_until_{};
   std::vector<loan_map::iterator> loading_;
   transaction_batch batch_;
+  /// The types whose first turn has been seen to store a state.
+  std::set<std::string> initializing_types_;
   commit_pace pace_;
   /// The moving average of the time from a request to its grant.
   duration grant_delay_{};

@@ -10,9 +10,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/entity_notice.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip::detail {
@@ -29,6 +31,7 @@ struct entity_loan {
     member_ref borrower;
     std::uint64_t number = 0;
     time_point expiry{};
+    bool wants_factory = false;
   };
 
   shard_id shard = 0;
@@ -37,6 +40,17 @@ struct entity_loan {
   time_point since{};
   stage is = stage::requested;
   std::optional<request> next{};
+  factory_status factory = factory_status::not_run;
+  std::string problem{};
+  /// How often `current` has activated the entity.
+  unsigned activations = 0;
+
+  [[nodiscard]] bool awaits_factory() const {
+    return is == stage::requested && current.wants_factory && factory == factory_status::not_run;
+  }
+  [[nodiscard]] loan_ref grant(const std::string& key) const {
+    return {key, current.number, factory, problem};
+  }
 };
 
 } // namespace caf_gossip::detail

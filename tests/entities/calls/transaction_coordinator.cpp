@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -46,13 +47,23 @@ struct coordinated {
     return keys;
   }
 
+  void lend(detail::loan_ref loan) {
+    using enum detail::factory_status;
+    loan.factory = loan.factory == wanted ? run_factory() : inactive_status;
+    const auto due = now + grant_delay + extra_delays[loan.key] + busy_time(loan.key);
+    grants.emplace(lent_since.try_emplace(loan.key, due).first->second, loan);
+  }
+
   void pass(duration span) {
     for (const auto end = now + span; now < end; now += 1ms) {
       for (; !grants.empty() && grants.begin()->first <= now; grants.erase(grants.begin()))
         coordinator.granted("t", {grants.begin()->second}, now);
       auto actions = coordinator.proceed(now);
-      for (const auto& loan : actions.notices["t"].borrowed)
-        grants.emplace(now + grant_delay + extra_delays[loan.key], loan);
+      for (const auto& loan : actions.notices["t"].released)
+        lent_since.erase(loan.key);
+      for (auto& loan : actions.notices["t"].borrowed)
+        lend(loan);
+      warnings += actions.uninitialized.size();
       for (const auto& result : actions.responses)
         results[result.call->key.id] = result.response;
       if (actions.round)
@@ -82,6 +93,11 @@ struct coordinated {
   time_point now{1h};
   duration grant_delay{};
   std::map<std::string, duration> extra_delays;
+  std::function<duration(const std::string&)> busy_time = [](auto&) { return duration{}; };
+  std::map<std::string, time_point> lent_since;
+  detail::factory_status inactive_status = detail::factory_status::committed;
+  std::function<detail::factory_status()> run_factory;
+  std::size_t warnings = 0;
   stored_state row;
   std::optional<duration> age_max;
   duration group_time{};
@@ -156,6 +172,74 @@ BOOST_AUTO_TEST_CASE(a_transaction_gets_late_participants_that_others_use_in_tur
     pass(1ms);
   }
   BOOST_TEST(results.contains("both"));
+}
+
+BOOST_AUTO_TEST_CASE(a_wide_transaction_gets_busy_participants_also_beside_narrow_ones) {
+  random_source random{1};
+  for (const auto await : {30ms, 300ms, 3000ms})
+    for (const bool has_competition : {false, true}) {
+      busy_time = [&](auto&) {
+        return await * static_cast<int>(random.bits() % 200) / 100 - await;
+      };
+      results.clear();
+      submit("wide", numbers(0, 100));
+      for (const auto& id : numbers(0, 30)) {
+        if (has_competition)
+          submit(id, numbers(random.bits() % 99, 2));
+        pass(await / 10 + 2ms);
+      }
+      BOOST_TEST(results.at("wide").has_value());
+      pass(3 * await + 200ms);
+      BOOST_TEST(lent_since.empty());
+    }
+}
+
+BOOST_AUTO_TEST_CASE(a_reservation_ends_when_a_participant_gets_stuck) {
+  extra_delays = {{"a", 200ms}};
+  submit("wide", {"a", "b", "fast"});
+  pass(100ms);
+  BOOST_TEST(!lent_since.contains("fast"));
+  extra_delays = {{"b", 1h}};
+  pass(400ms);
+  BOOST_TEST(lent_since.contains("fast"));
+  pass(300ms);
+  for (int step = 0; step < 50; ++step, pass(100ms))
+    BOOST_REQUIRE(!lent_since.contains("fast"));
+  BOOST_TEST(has_failed("wide", errc::timeout));
+}
+
+BOOST_AUTO_TEST_CASE(a_new_participant_gets_its_factory_or_a_report) {
+  using enum detail::factory_status;
+  inactive_status = not_run;
+  const auto outcome = [&](detail::factory_status status, const std::string& state = {}) {
+    row = {};
+    run_factory = [&] {
+      row.state = state;
+      return status;
+    };
+    results.clear();
+    submit("call", {"a"});
+    pass(20ms);
+    return std::pair{results.at("call").has_value(), std::exchange(warnings, 0) > 0};
+  };
+  BOOST_TEST((outcome(committed) == std::pair{true, false}));
+  BOOST_TEST((outcome(failed) == std::pair{false, false}));
+  for (const auto status : {unknown, declined, unavailable})
+    BOOST_TEST((outcome(status) == std::pair{true, true}));
+  BOOST_TEST(outcome(committed, encode_record({}, "opened")).first);
+  BOOST_TEST(writes.back().state == row.state);
+  BOOST_TEST(!outcome(unavailable).first);
+}
+
+BOOST_AUTO_TEST_CASE(factory_statuses_have_a_fixed_format) {
+  using namespace std::string_literals;
+  detail::entity_notice notice{.borrowed = {{"a", 1}}, .granted = {{"b", 2}}};
+  for (const auto& wrong : {""s, "\1\0"s, "\1\0\7\0"s, "\1\0\2\0\0"s})
+    BOOST_TEST(!decode_factory_statuses(wrong, notice));
+  BOOST_TEST(decode_factory_statuses("\1\0\5thrown\0"s, notice));
+  BOOST_TEST((notice.borrowed[0].factory == detail::factory_status::wanted));
+  BOOST_TEST((notice.granted[0].factory == detail::factory_status::failed));
+  BOOST_TEST(encode_factory_statuses(notice) == "\1\0\5thrown\0"s);
 }
 
 BOOST_AUTO_TEST_CASE(slow_participants_wait_for_each_other) {
