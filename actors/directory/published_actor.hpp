@@ -21,7 +21,8 @@ inline constexpr std::uint8_t effects_revision = 2;
 inline constexpr std::uint8_t compact_revision = 3;
 /// The first with the requests of operators about stored messages.
 inline constexpr std::uint8_t inbox_revision = 4;
-/// From this revision on, an owner runs the factory of a new participant.
+/// From this revision on, an owner runs the factory of a new participant, and a coordinator names
+/// the cause `unreadable`.
 inline constexpr std::uint8_t factory_revision = 4;
 
 /// One actor under one name.

@@ -33,7 +33,11 @@ CAF_GOSSIP_FIELDS(keyed_request, id, expires_at, needs_lookup, message)
 CAF_GOSSIP_FIELDS(keyed_response, response)
 
 namespace detail {
-CAF_GOSSIP_FIELDS(loan_ref, key, number)
+/// `encode_factory_statuses` has the other fields.
+template <class Inspector>
+auto inspect(Inspector& f, loan_ref& loan) {
+  return inspect_fields(f, "loan_ref", "key, number", loan.key, loan.number);
+}
 CAF_GOSSIP_FIELDS(entity_notice, hinted, released, borrowed, granted, relayed_for)
 } // namespace detail
 

@@ -28,6 +28,8 @@ constexpr std::array cause_suffixes{
     cause_suffix{failure_cause::expired, errc::timeout, " for longer than request_age_max"},
     cause_suffix{failure_cause::receiver_exit, errc::not_started,
                  "the actor terminated before it responded; it may have received the request"},
+    cause_suffix{failure_cause::unreadable, errc::invalid_argument, " [unreadable]"},
+    cause_suffix{failure_cause::unreadable, errc::entity_failed, " [unreadable]"},
     cause_suffix{failure_cause::key_mismatch, errc::invalid_argument,
                  "the idempotency key was used for a different request; use one key per request"}};
 constexpr std::string_view unknown_outcome_prefix = "the outcome is unknown: ";
@@ -66,6 +68,7 @@ call_outcome effect_after_delivery(const entity_failure& failure) {
       return committed;
     case failure_cause::parked:
     case failure_cause::expired:
+    case failure_cause::unreadable:
       return says_unknown ? unknown : not_run;
     case failure_cause::conflict:
     case failure_cause::store:

@@ -27,6 +27,8 @@ enum class failure_cause : std::uint8_t {
   receiver_exit,
   /// The idempotency key has the receipt of a different request.
   key_mismatch,
+  /// This release cannot read the arguments, or the state of a participant.
+  unreadable,
 };
 
 enum class call_outcome : std::uint8_t {

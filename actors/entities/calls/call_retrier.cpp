@@ -1,5 +1,6 @@
 #include "actors/entities/calls/call_retrier.hpp"
 
+#include <algorithm>
 #include <random>
 
 #include <caf/sec.hpp>
@@ -30,6 +31,12 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
   const bool has_host_survived =
       not_delivered(failure) || failure_of(failure).cause != detail::failure_cause::none;
   return has_host_survived ? transient : disconnect;
+}
+
+bool names_unreadable(actor_directory& directory, const node_id& member) {
+  return std::ranges::none_of(*directory.index().find(gate_name), [&](const auto& gate) {
+    return gate->member.id == member && !gate->local && gate->revision < factory_revision;
+  });
 }
 
 } // namespace
@@ -132,8 +139,11 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
   call.is_in_flight = false;
   if (failure == caf::sec::request_receiver_down)
     call.coordinator.note_unreachable();
-  else
-    call.coordinator.note_error(from_caf(failure));
+  else if (!call.region
+           && call.coordinator.note_error(from_caf(failure),
+                                          names_unreadable(*directory_, call.coordinator.chosen()))
+           && choose_coordinator(call) && call.coordinator.is_able())
+    return set_due(entry, clock().now());
   const auto next = call.schedule.failed(classify_attempt(failure), !not_delivered(failure),
                                          clock().now(), random_.fraction());
   if (next != never)

@@ -69,8 +69,10 @@ public:
   }
 
   [[nodiscard]] const expected<void>& all_sent() const { return all_sent_; }
-  [[nodiscard]] tl::unexpected<error> blame(const error& failure) const {
-    return fail(errc::entity_failed, region_.reports().label(key_) + failure.text);
+  [[nodiscard]] tl::unexpected<error>
+  blame(const error& failure, detail::failure_cause cause = detail::failure_cause::none) const {
+    return detail::fail_with(errc::entity_failed, cause,
+                             region_.reports().label(key_) + failure.text);
   }
 
 private:
@@ -84,6 +86,11 @@ private:
   expected<void> all_sent_;
 };
 
+auto unreadable_arguments(std::string text) {
+  return detail::fail_with(errc::invalid_argument, detail::failure_cause::unreadable,
+                           std::move(text));
+}
+
 } // namespace
 
 caf::actor_system& transaction_request::system() const {
@@ -93,13 +100,13 @@ caf::actor_system& transaction_request::system() const {
 expected<void> transaction_request::decode(const keyed_request& request) {
   auto arguments = decode_reminder_message(system(), request.message);
   if (!arguments)
-    return tl::unexpected<error>{arguments.error()};
+    return unreadable_arguments(arguments.error().text);
   arguments_ = std::move(*arguments);
   const auto ids = transaction_->definition.ids_in(arguments_);
   if (!ids)
-    return fail(errc::invalid_argument,
-                "the values " + compat::to_text(system(), compat::signature_of(arguments_))
-                    + " do not match its parameters; send an id for each participant");
+    return unreadable_arguments("the values "
+                                + compat::to_text(system(), compat::signature_of(arguments_))
+                                + " do not match its parameters; send an id for each participant");
   std::map<row_id, std::size_t> known;
   for (std::size_t parameter = 0; parameter < ids->size(); ++parameter)
     for (const auto& id : (*ids)[parameter]) {
@@ -140,7 +147,8 @@ transaction_request::call_function(std::vector<detail::participant_copy*>& bound
   monitor.end_turn(probe, sample, monitor.now());
   refusal_.reset();
   if (thrown)
-    return fail(errc::entity_failed, "its function has thrown: " + *thrown);
+    return detail::fail_with(errc::entity_failed, detail::failure_cause::none,
+                             "its function has thrown: " + *thrown);
   if (!result.match_elements<caf::error>())
     return result;
   refusal_ = from_caf(result.get_as<caf::error>(0)).text;
@@ -154,7 +162,7 @@ transaction_request::run(std::span<const std::optional<entity_record>> records) 
   for (std::size_t index = 0; index < records.size(); ++index) {
     auto& copy = copies.emplace_back(*regions_[index], participants[index].key);
     if (const auto loaded = copy.load(records[index]); !loaded)
-      return copy.blame(loaded.error());
+      return copy.blame(loaded.error(), detail::failure_cause::unreadable);
   }
   std::vector<detail::participant_copy*> bound;
   bound.reserve(positions_.size());

@@ -35,6 +35,7 @@ request_failure failure_kind_of(const error& failure) {
     case failure_cause::conflict:
       return request_failure::write_conflict;
     case failure_cause::handler:
+    case failure_cause::unreadable:
       return request_failure::handler_failed;
     case failure_cause::application:
       return request_failure::application_error;

@@ -11,26 +11,47 @@
 
 namespace caf_gossip::detail {
 
-/// All callers prefer the same member, so that its commits conflict with no others.
+/// All callers prefer the same member, so that its commits conflict with no others. A member that
+/// cannot read the call is *unable*, and comes last.
 class coordinator_choice {
 public:
   /// The member with the lowest rank is the best. The result refers to `member`.
   [[nodiscard]] auto rank(const node_id& member, bool is_leaving) const {
-    return std::tuple<bool, std::size_t, const node_id&>{is_leaving, failures_.count(member),
-                                                         member};
+    return std::tuple{unable_.contains(member), is_leaving, failures_.count(member),
+                      ordered_id{&member, !unable_.empty()}};
   }
 
   void choose(const node_id& member) { chosen_ = member; }
+  [[nodiscard]] const node_id& chosen() const { return chosen_; }
+  [[nodiscard]] bool is_able() const { return !unable_.contains(chosen_); }
   void note_unreachable() { failures_.insert(chosen_); }
-  /// Another member may reach the store.
-  void note_error(const error& reason) {
-    if (decode_failure(reason).cause == failure_cause::store)
+  /// Returns true if the chosen member has turned out to be unable. A member of 0.5.0 does not name
+  /// that cause.
+  bool note_error(const error& reason, bool names_cause = true) {
+    const auto cause = decode_failure(reason).cause;
+    if (cause == failure_cause::store) // Another member may reach the store.
       note_unreachable();
+    const bool may_be_unreadable =
+        names_cause ? cause == failure_cause::unreadable
+                    : reason.code == errc::invalid_argument || reason.code == errc::entity_failed;
+    if (may_be_unreadable)
+      unable_.insert(chosen_);
+    return may_be_unreadable;
   }
 
 private:
+  /// Rollouts go by the order of the ids, so the other end has the other release.
+  struct ordered_id {
+    const node_id* id;
+    bool is_reversed;
+    bool operator<(const ordered_id& other) const {
+      return is_reversed ? *other.id < *id : *id < *other.id;
+    }
+  };
+
   node_id chosen_;
   std::multiset<node_id> failures_;
+  std::set<node_id> unable_;
 };
 
 } // namespace caf_gossip::detail

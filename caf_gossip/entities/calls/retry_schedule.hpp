@@ -25,7 +25,8 @@ enum class attempt_failure : std::uint8_t {
 [[nodiscard]] inline attempt_failure classify_failure(const error& reason) {
   const auto cause = decode_failure(reason).cause;
   if (cause == failure_cause::handler || cause == failure_cause::parked
-      || cause == failure_cause::application || reason.code == errc::invalid_argument)
+      || cause == failure_cause::unreadable || cause == failure_cause::application
+      || reason.code == errc::invalid_argument)
     return attempt_failure::permanent;
   return cause == failure_cause::expired
                  || (cause == failure_cause::none && reason.code == errc::limit_reached)
