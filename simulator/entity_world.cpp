@@ -828,6 +828,7 @@ private:
   static void carry_out(part&, const entity_action::resume&) {}
   static void carry_out(part&, const entity_action::notify&) {}
   static void carry_out(part&, const entity_action::hint&) {}
+  static void carry_out(part&, const entity_action::start_call&) {}
 
   const entity_config cfg_;
   const partition_policy policy_;

@@ -59,10 +59,12 @@ struct inbox_notice {
   /// How long the owner starts none of their durable messages. 0: their inboxes have changed in the
   /// store, and any hold ends.
   std::chrono::milliseconds hold{};
+  /// In a call queue, the hold covers only these positions.
+  std::vector<std::int64_t> calls{};
 };
 
 CAF_GOSSIP_FIELDS(inbox_request, operation, query, key_type, store_of)
 CAF_GOSSIP_FIELDS(inbox_response, messages, types, changes)
-CAF_GOSSIP_FIELDS(inbox_notice, type, keys, hold)
+CAF_GOSSIP_FIELDS(inbox_notice, type, keys, hold, calls)
 
 } // namespace caf_gossip

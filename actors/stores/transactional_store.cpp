@@ -2,12 +2,42 @@
 #include "caf_gossip/transactional_store.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <map>
 #include <utility>
 
 #include "actors/stores/monitored_call.hpp"
 #include "actors/stores/page_filler.hpp"
 
 namespace caf_gossip {
+
+namespace {
+
+using inbox_list = std::vector<std::vector<inbox_message>>;
+
+/// Replaces the messages of the queries that have a `from_position`. It loads their whole inboxes.
+expected<inbox_list> apply_from_positions(transactional_store& store,
+                                          std::span<const inbox_query> queries,
+                                          inbox_list inboxes) {
+  std::map<row_id, expected<inbox_list>> whole;
+  for (std::size_t index = 0; index < queries.size(); ++index) {
+    const auto& query = queries[index];
+    if (!query.from_position)
+      continue;
+    const auto [loaded, is_new] = whole.try_emplace(query.receiver);
+    if (is_new)
+      loaded->second = with_count(store.load_inboxes({&query, 1}, {INT32_MAX, INT32_MAX}), 1);
+    if (!loaded->second)
+      return loaded->second;
+    inboxes[index].clear();
+    for (const auto& message : loaded->second->front())
+      if (message.id.position >= *query.from_position && inboxes[index].size() < query.rows_max)
+        inboxes[index].push_back(message);
+  }
+  return inboxes;
+}
+
+} // namespace
 
 expected<std::vector<inbox_page>>
 transactional_store::read_inboxes(std::span<const inbox_query> queries, inbox_limits limits) {
@@ -26,7 +56,10 @@ transactional_store::read_inboxes(std::span<const inbox_query> queries, inbox_li
   if (!sizes)
     return tl::unexpected<error>{sizes.error()};
   return with_count(load_inboxes(queries, widest), queries.size())
-      .map([&](std::vector<std::vector<inbox_message>> inboxes) {
+      .and_then([&](inbox_list inboxes) {
+        return apply_from_positions(*this, queries, std::move(inboxes));
+      })
+      .map([&](inbox_list inboxes) {
         std::vector<inbox_page> pages(queries.size());
         for (std::size_t index = 0, counted = 0; index < pages.size(); ++index) {
           if (queries[index].with_parked && (*sizes)[counted++].parked > 0)

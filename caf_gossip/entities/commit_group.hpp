@@ -180,6 +180,9 @@ struct inbox_query {
   std::size_t rows_max = 256;
   /// Replaces the limits of the call. Not even the first message may exceed these.
   std::optional<inbox_limits> limits{};
+  /// Replaces `after`: the store must leave out exactly the messages before this position. The
+  /// page's `next` then has no meaning.
+  std::optional<std::int64_t> from_position{};
 };
 
 struct inbox_page {

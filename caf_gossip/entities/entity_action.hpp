@@ -150,6 +150,15 @@ struct hint {
   std::vector<std::string> keys;
 };
 
+/// Make one attempt of a call to a service or a transaction, and pass its outcome to `finish_call`.
+/// Only a blocking attempt must have an outcome.
+struct start_call {
+  /// The key of its queue.
+  std::string queue;
+  std::shared_ptr<const inbox_message> request;
+  std::uint64_t attempt = 0;
+};
+
 /// The activation is to terminate. A later action may ask for a faster mode.
 struct passivate {
   std::string key;
@@ -229,10 +238,10 @@ struct report_side {
   bool may_run = false;
 };
 
-using any =
-    std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate, abandon,
-                 release_shard, reap, respond, offer, write_finally, poll, unfence, report_loss,
-                 warn, report_side, deliver_durable, replay, suspend, resume, notify, hint>;
+using any = std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate,
+                         abandon, release_shard, reap, respond, offer, write_finally, poll, unfence,
+                         report_loss, warn, report_side, deliver_durable, replay, suspend, resume,
+                         notify, hint, start_call>;
 
 } // namespace entity_action
 

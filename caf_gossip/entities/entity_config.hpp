@@ -17,6 +17,21 @@ namespace caf_gossip {
 /// The values travel in host profiles: append only.
 enum class store_kind : std::uint8_t { none = 0, unconditional = 1, conditional = 2 };
 
+namespace detail {
+
+/// Of a `call_queue`. The defaults are those of transactions.
+struct call_settings {
+  std::size_t concurrency = 256;
+  duration timeout = std::chrono::seconds{30};
+  duration retry_max = std::chrono::seconds{30};
+  /// An attempt keeps its slot after its timeout, until it returns.
+  bool is_blocking = false;
+  /// Of one queue in memory. Further calls wait in the store.
+  std::size_t calls_max = 500'000;
+};
+
+} // namespace detail
+
 /// docs/entities.md explains the settings that users choose.
 struct entity_config {
   duration idle = std::chrono::minutes{2};
@@ -58,6 +73,8 @@ struct entity_config {
   /// members that a host always informs; beyond the second, members batch (`placement_pace`).
   std::size_t witnesses = 3;
   std::size_t small_cluster = 6;
+  /// Set for the type of a service, which has no entities.
+  std::optional<detail::call_settings> service{};
 
   [[nodiscard]] bool has_store() const { return store != store_kind::none; }
   [[nodiscard]] bool is_write_through() const { return has_store() && !save_after; }

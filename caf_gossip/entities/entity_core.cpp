@@ -257,11 +257,18 @@ void entity_core::reread_inbox(const std::string& key, time_point now) {
   settle(now);
 }
 
-std::optional<std::int64_t> entity_core::hold_inbox(const std::string& key, time_point until,
-                                                    time_point now) {
-  const auto in_progress = host_.inboxes().hold(key, until, now);
+std::optional<std::int64_t> entity_core::hold_inbox(const std::string& key,
+                                                    std::span<const std::int64_t> calls,
+                                                    time_point until, time_point now) {
+  const auto in_progress = host_.inboxes().hold(key, calls, until, now);
   settle(now);
   return in_progress;
+}
+
+void entity_core::finish_call(const entity_action::start_call& call,
+                              detail::attempt_outcome outcome, time_point now) {
+  host_.inboxes().calls().queue(call.queue).finish(call, std::move(outcome), now);
+  settle(now);
 }
 
 void entity_core::notify_owners(detail::entity_notice notice, time_point now) {
@@ -288,6 +295,8 @@ detail::store_request entity_core::take_request(detail::store_lane lane, detail:
                                                 time_point now) {
   if (has_query(lane))
     return host_.inboxes().take_query(lane, now);
+  if (has_transactions(lane))
+    return host_.inboxes().calls().take_request(lane, now);
   auto request = storage_.take_request(lane, room, now);
   storage_.dispatch(now);
   return request;
@@ -298,6 +307,8 @@ void entity_core::on_reply(detail::store_lane lane, detail::store_reply reply, t
     host_.apply(storage_.on_reply(lane, std::move(reply), now), now);
   else if (has_query(lane))
     host_.queried(lane, std::get<detail::effect_reply>(std::move(reply)).rows, now);
+  else if (has_transactions(lane))
+    host_.inboxes().calls().on_reply(reply, now);
   else
     host_.wakeups().polled(std::get<detail::poll_reply>(reply).rows, now);
   settle(now);

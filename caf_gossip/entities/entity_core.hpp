@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -186,9 +187,16 @@ public:
   /// An operator has changed the entity's messages in the store.
   void reread_inbox(const std::string& key, time_point now);
   /// No durable message of the entity starts before `until`, or before `reread_inbox` with its key.
-  /// Returns `inbox_table::in_progress`, or 0 if the shard does not run here.
-  [[nodiscard]] std::optional<std::int64_t> hold_inbox(const std::string& key, time_point until,
-                                                       time_point now);
+  /// Returns `inbox_table::in_progress`, or 0 if the shard does not run here. A call queue holds
+  /// only the `calls` with these positions.
+  [[nodiscard]] std::optional<std::int64_t> hold_inbox(const std::string& key,
+                                                       std::span<const std::int64_t> calls,
+                                                       time_point until, time_point now);
+  void finish_call(const entity_action::start_call& call, detail::attempt_outcome outcome,
+                   time_point now);
+  [[nodiscard]] std::vector<detail::call_report> calls() const {
+    return host_.inboxes().calls().reports();
+  }
   /// Sends each part of the notice to the owner of its entity.
   void notify_owners(detail::entity_notice notice, time_point now);
   void receive(const member_ref& from, const detail::entity_notice& notice, time_point now);

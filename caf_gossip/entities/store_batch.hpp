@@ -36,11 +36,14 @@ enum class store_lane : std::uint8_t {
   /// The reads and the writes of a transaction coordinator, which sizes and retries them itself.
   round,
   commit,
+  /// The writes of call queues, which read in `round`. A coordinator writes the same rows, so the
+  /// two cannot share a call.
+  respond,
 };
 
 inline constexpr std::size_t row_operation_count = 3;
 inline constexpr std::size_t row_lane_count = 2 * row_operation_count + 1;
-inline constexpr std::size_t store_lane_count = static_cast<std::size_t>(store_lane::commit) + 1;
+inline constexpr std::size_t store_lane_count = static_cast<std::size_t>(store_lane::respond) + 1;
 
 [[nodiscard]] constexpr std::size_t index_of(store_lane lane) {
   return static_cast<std::size_t>(lane);
@@ -55,7 +58,7 @@ inline constexpr std::size_t store_lane_count = static_cast<std::size_t>(store_l
   return lane == store_lane::receipt || lane == store_lane::lookup || lane == store_lane::scan;
 }
 [[nodiscard]] constexpr bool has_transactions(store_lane lane) {
-  return lane == store_lane::round || lane == store_lane::commit;
+  return lane == store_lane::round || lane == store_lane::commit || lane == store_lane::respond;
 }
 [[nodiscard]] constexpr bool is_retry(store_lane lane) {
   return lane >= store_lane::load_retry && lane <= store_lane::write_retry;

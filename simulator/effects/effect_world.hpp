@@ -144,6 +144,7 @@ private:
   void execute(region& self, entity_action::reap& action);
   void execute(region& self, entity_action::notify& action);
   void execute(region& self, entity_action::hint& action);
+  static void execute(region&, entity_action::start_call&) {}
   void execute(region& self, entity_action::offer& action);
   void execute(region& self, entity_action::poll& action);
   void execute(region& self, entity_action::write_finally& action);

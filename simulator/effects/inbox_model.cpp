@@ -84,7 +84,7 @@ inbox_page inbox_model::read(const inbox_query& query) {
   inbox_page page{.next = settled(), .has_details = has_details};
   std::size_t examined = 0;
   std::size_t bytes = 0;
-  auto next = messages.upper_bound(position_of(query.after));
+  auto next = messages.lower_bound(query.from_position.value_or(position_of(query.after) + 1));
   for (; next != messages.end() && page.messages.size() < limits.messages
          && (examined < query.rows_max || !has_details);
        ++next, ++examined) {
@@ -103,7 +103,8 @@ inbox_page inbox_model::read(const inbox_query& query) {
   }
   meter_.charge(std::max<std::size_t>(examined, 1));
   page.has_more = next != messages.end() || (!has_details && !page.messages.empty());
-  is_settling_requested_ = next != messages.end() && next->first - 1 > settled_;
+  is_settling_requested_ =
+      !query.from_position && next != messages.end() && next->first - 1 > settled_;
   if (next != messages.end())
     page.next.position = std::min(page.next.position, next->first - 1);
   return page;

@@ -118,7 +118,8 @@ expected<inbox_response> execute_on_host(const entity_types& types, const inbox_
     for (const auto& key : notice.keys)
       if (notice.hold.count() <= 0)
         core.reread_inbox(key, now);
-      else if (const auto position = core.hold_inbox(key, now + clamp_limit(notice.hold), now))
+      else if (const auto position =
+                   core.hold_inbox(key, notice.calls, now + clamp_limit(notice.hold), now))
         in_progress.messages.push_back({key, *position});
   };
   if (region)

@@ -12,6 +12,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
@@ -106,8 +107,10 @@ void inbox_commands::discard_held(const std::shared_ptr<message_pages>& pages,
   const auto receivers = receivers_of(pages->deferred());
   const auto kept = std::erase_if(pages->deferred(), [&](const inbox_edit& edit) {
     const auto found = obstacles.find(edit.row.key);
+    // A queue names only one of its running calls.
     return !edit.needs_parked && found != obstacles.end()
-           && (found->second.position == 0 || found->second.position == edit.row.id.position);
+           && (found->second.position == 0 || found->second.position == edit.row.id.position
+               || is_call_queue(edit.row.key));
   });
   jobs_.run(
       [&region = region_, pages, owners = waiting_owners(region_, pages->deferred()),

@@ -14,6 +14,7 @@
 #include "actors/messages/inbox_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip::detail {
@@ -84,7 +85,11 @@ void inbox_hold::poll() {
 void inbox_hold::request_hold(const caf::actor& gate, const std::vector<std::string>& keys) {
   ++open_requests_;
   const auto timeout = std::max<duration>(deadline_ - region_.now(), request_timeout_min_);
-  compat::request(&manager_, gate, timeout, inbox_notice{region_.name(), keys, length_})
+  inbox_notice notice{region_.name(), keys, length_};
+  for (const auto& key : keys)
+    if (const auto& positions = messages_.at(key); is_call_queue(key))
+      notice.calls.insert(notice.calls.end(), positions.begin(), positions.end());
+  compat::request(&manager_, gate, timeout, std::move(notice))
       .then(
           [this, alive = shared_from_this()](const inbox_response& in_progress) {
             for (const auto& message : in_progress.messages)

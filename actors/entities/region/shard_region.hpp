@@ -240,6 +240,7 @@ private:
   void run(entity_action::resume& action, const action_context& context);
   void run(entity_action::notify& action, const action_context& context);
   void run(entity_action::hint& action, const action_context& context);
+  void run(entity_action::start_call& action, const action_context& context);
 
   caf::actor_system& system_;
   entity_services& module_;

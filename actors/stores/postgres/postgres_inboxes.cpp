@@ -96,6 +96,10 @@ run_floored_read(pool& connections, access mode,
   }
 }
 
+std::int64_t position_before(const inbox_query& query, const inbox_floors::view& known) {
+  return query.from_position ? *query.from_position - 1 : known.position_of(query.after);
+}
+
 inbox_message to_inbox_message(const floored_rows& found, std::size_t row) {
   const auto& rows = found.rows;
   const auto text = [&](int column) { return std::string{rows.bytes(row, column)}; };
@@ -113,7 +117,7 @@ inbox_message to_inbox_message(const floored_rows& found, std::size_t row) {
 inbox_page to_inbox_page(const floored_rows& found, std::size_t row, const inbox_query& query,
                          inbox_limits limits, inbox_floors& floors) {
   const auto& [rows, known] = found;
-  const auto after = known.position_of(query.after);
+  const auto after = position_before(query, known);
   inbox_page page;
   page_filler filler{query, limits, page};
   auto examined = after;
@@ -137,7 +141,7 @@ inbox_page to_inbox_page(const floored_rows& found, std::size_t row, const inbox
   page.next = {std::min(examined, known.settled), known.history};
   if (is_end)
     floors.add_gap(known, query.receiver, {examined});
-  else if (examined > known.settled)
+  else if (examined > known.settled && !query.from_position)
     floors.request_settling();
   // A sequence that is behind can put a message below the cursor once the later messages are gone.
   if (is_end && !known.is_sequence_ahead)
@@ -190,7 +194,7 @@ expected<std::vector<inbox_page>> postgres_store::read_inboxes(std::span<const i
   const auto build = [&](const postgres::inbox_floors::view& known) {
     postgres::range_lists ranges(queries.size());
     std::ranges::transform(queries, ranges.begin(), [&](const inbox_query& query) {
-      return pool_->floors().ranges(known, query.receiver, known.position_of(query.after));
+      return pool_->floors().ranges(known, query.receiver, postgres::position_before(query, known));
     });
     return inboxes_statement(queries, limits, ranges, known.settled,
                              {.details = pool_->has_inbox_details()});

@@ -95,6 +95,8 @@ private:
     const std::set<row_id> skipped{query.skipped_senders.begin(), query.skipped_senders.end()};
     page.has_details = true;
     page.next = {query.after.history == history_ ? query.after.position : 0, history_};
+    if (query.from_position)
+      page.next.position = *query.from_position - 1;
     page_filler filler{query, limits, page};
     std::size_t examined = 0;
     return database_.scan(

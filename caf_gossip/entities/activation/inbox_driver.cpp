@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/storage/store_scheduler.hpp"
 
 namespace caf_gossip::detail {
@@ -49,7 +50,11 @@ bool inbox_driver::runs_here(const std::string& key) const {
 }
 
 void inbox_driver::note_inbox(const std::string& key, inbox_table::source origin, time_point now) {
-  if (runs_here(key))
+  if (!runs_here(key))
+    return;
+  if (is_call_queue(key))
+    calls_.queue(key).note(now);
+  else
     inboxes_.note(key, origin, scanner_.is_unscanned(shard_of(key, config_.shards)), now);
 }
 
@@ -107,15 +112,20 @@ void inbox_driver::deactivating(const activation& source, time_point now) {
 }
 
 void inbox_driver::reread(const std::string& key, time_point now) {
-  if (runs_here(key))
+  if (runs_here(key) && is_call_queue(key))
+    calls_.queue(key).reread();
+  else if (runs_here(key))
     inboxes_.reread(key, now);
   scanner_.refresh(now);
 }
 
-std::optional<std::int64_t> inbox_driver::hold(const std::string& key, time_point until,
-                                               time_point now) {
+std::optional<std::int64_t> inbox_driver::hold(const std::string& key,
+                                               std::span<const std::int64_t> calls,
+                                               time_point until, time_point now) {
   if (!runs_here(key))
     return 0;
+  if (is_call_queue(key))
+    return calls_.queue(key).hold(calls, until, now);
   inboxes_.hold(key, until, now);
   return inboxes_.in_progress(key);
 }
@@ -124,7 +134,10 @@ std::size_t inbox_driver::resume_messages(const std::optional<std::string>& key,
   std::size_t count = 0;
   for (const auto& entity : parked_messages())
     if (!key || *key == entity.key) {
-      inboxes_.resume(entity.key, now);
+      if (is_call_queue(entity.key))
+        calls_.resume(entity.key);
+      else
+        inboxes_.resume(entity.key, now);
       scanner_.forget_parked(entity.key);
       scanner_.expect_messages(now);
       ++count;
@@ -167,13 +180,16 @@ time_point inbox_driver::query_due(store_lane lane) const {
                     std::min(scanner_.next_deadline(), backlog_.next_deadline()));
   const bool has_lookups =
       lane == store_lane::receipt ? receipts_.has_lookups() : inboxes_.has_lookups();
+  if (!has_lookups && lane == store_lane::lookup)
+    return std::max(state.backoff.paused_until(), calls_.query_due());
   return has_lookups ? state.backoff.paused_until() : never;
 }
 
 time_point inbox_driver::next_work() const {
   return config_.has_effects()
              ? std::min({query_due(store_lane::receipt), query_due(store_lane::lookup),
-                         inboxes_.next_deadline(), window_.next_poll(), window_.next_deadline()})
+                         inboxes_.next_deadline(), calls_.next_deadline(), window_.next_poll(),
+                         window_.next_deadline()})
              : never;
 }
 
@@ -184,6 +200,9 @@ time_point inbox_driver::next_deadline() const {
 void inbox_driver::dispatch(time_point now) {
   if (!config_.has_effects())
     return;
+  calls_.dispatch(now);
+  if (auto callers = calls_.take_receivers(); !callers.empty())
+    note_sent(std::move(callers));
   scanner_.hold(inboxes_.is_backlogged());
   for (const auto lane : {store_lane::receipt, store_lane::lookup, store_lane::scan})
     if (now >= query_due(lane)) {
@@ -198,6 +217,7 @@ effect_query inbox_driver::take_query(store_lane lane, time_point now) {
     receipts_.fill(query);
   } else if (lane == store_lane::lookup) {
     inboxes_.fill(query, now);
+    calls_.fill(query, now);
   } else {
     scanner_.fill(query, now);
     backlog_.fill(query, now);
@@ -224,6 +244,7 @@ std::set<shard_id> inbox_driver::queried(store_lane lane, expected<effect_rows>&
     return shards;
   }
   if (lane == store_lane::lookup) {
+    calls_.finish(rows, now);
     inboxes_.finish(rows, now);
     return {};
   }

@@ -1,5 +1,5 @@
-/// Connects the receipts, the inboxes, their scanner and the backlog guard to the store's query
-/// lanes, and delivers durable messages to activations.
+/// Connects the receipts, the inboxes, the call queues, their scanner and the backlog guard to the
+/// store's query lanes, and delivers durable messages to activations.
 #pragma once
 
 #include <array>
@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,7 @@
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/host_wakeups.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
+#include "caf_gossip/entities/services/call_table.hpp"
 #include "caf_gossip/entities/storage/outage_backoff.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
 
@@ -39,6 +41,8 @@ public:
 
   [[nodiscard]] receipt_table& receipts() { return receipts_; }
   [[nodiscard]] inbox_table& inboxes() { return inboxes_; }
+  [[nodiscard]] call_table& calls() { return calls_; }
+  [[nodiscard]] const call_table& calls() const { return calls_; }
   [[nodiscard]] expected<void> admit_durable(const std::string& sender,
                                              const row_id& receiver) const;
   void note_sent(std::vector<row_id> receivers);
@@ -50,15 +54,16 @@ public:
   void handled(const activation& source, const turn_result& result, time_point now);
   void deactivating(const activation& source, time_point now);
   void reread(const std::string& key, time_point now);
-  [[nodiscard]] std::optional<std::int64_t> hold(const std::string& key, time_point until,
-                                                 time_point now);
+  [[nodiscard]] std::optional<std::int64_t> hold(const std::string& key,
+                                                 std::span<const std::int64_t> calls,
+                                                 time_point until, time_point now);
   [[nodiscard]] const delivery_report& report() const { return inboxes_.report(); }
   [[nodiscard]] bool has_work(const std::string& key) const { return inboxes_.has_work(key); }
   [[nodiscard]] const inbox_backlog& backlog() const { return scanner_.backlog(); }
   [[nodiscard]] inbox_evidence& crash_evidence() { return inboxes_.evidence(); }
   /// A leave waits for this, because a mark that stays looks like a crash.
   [[nodiscard]] bool is_writing_marks() const {
-    return inboxes_.has_unwritten_marks()
+    return (inboxes_.has_unwritten_marks() || calls_.has_unwritten_marks())
            && !queries_[query_index_of(store_lane::lookup)].is_failing;
   }
   std::size_t resume_messages(const std::optional<std::string>& key, time_point now);
@@ -67,8 +72,14 @@ public:
   void hinted(const std::vector<std::string>& keys, time_point now);
   void rescan(time_point now) { scanner_.expect_messages(now); }
   void adopt(shard_id shard, time_point now) { scanner_.adopt(shard, now); }
-  void drain(shard_id shard) { scanner_.release(shard); }
-  void release(shard_id shard, time_point now) { inboxes_.release(shard, now); }
+  void drain(shard_id shard) {
+    scanner_.release(shard);
+    calls_.drain(shard);
+  }
+  void release(shard_id shard, time_point now) {
+    inboxes_.release(shard, now);
+    calls_.release(shard);
+  }
   /// Takes the receivers out of `progress`.
   void apply(storage_progress& progress, time_point now);
 
@@ -110,6 +121,7 @@ private:
   wakeup_window window_;
   receipt_table receipts_{config_};
   inbox_table inboxes_;
+  call_table calls_{config_, actions_, inboxes_.evidence(), random_};
   inbox_scanner scanner_{config_};
   backlog_guard backlog_{config_.inbox_max};
   /// By `query_index_of`. Each lane fails and backs off by itself.

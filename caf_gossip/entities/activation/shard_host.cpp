@@ -327,6 +327,11 @@ void shard_host::try_handoff(shard_id shard, time_point now) {
     return table_.abandon_if_late(shard, draining_since, now);
   if (gate_.holds(shard))
     return;
+  if (inboxes_.calls().delays_handoff(shard) && !placement_.is_revoked(shard)
+      && now < std::min(table_.hurry_time(), draining_since + config_.handoff_timeout)) {
+    next_expiry_ = std::min(next_expiry_, now);
+    return;
+  }
   if (config_.has_store()
       && !storage_.prepare_handoff(shard, draining_since, table_.hurry_time() != never, now)) {
     for (const duration grace : {duration{storage_queue::handoff_grace}, config_.wait / 2})

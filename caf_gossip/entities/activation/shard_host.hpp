@@ -75,6 +75,7 @@ public:
   void set_wakeups_paused(bool is_paused) {
     wakeups_.set_paused(is_paused);
     inboxes_.inboxes().set_paused(is_paused);
+    inboxes_.calls().set_paused(is_paused);
   }
   std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
   [[nodiscard]] std::vector<parked_entity> parked() const;

@@ -28,7 +28,7 @@ public:
     assert(writing_.empty());
     while (!queued_.empty() && writing_.size() < limit)
       writing_.push_back(std::move(queued_.extract(queued_.begin()).mapped()));
-    query.marks = writing_;
+    query.marks.insert(query.marks.end(), writing_.begin(), writing_.end());
   }
 
   /// Returns the entities whose changes are now all written.

@@ -425,6 +425,7 @@ private:
   static void execute(char, entity_action::resume&) {}
   static void execute(char, entity_action::notify&) {}
   static void execute(char, entity_action::hint&) {}
+  static void execute(char, entity_action::start_call&) {}
 
   [[nodiscard]] stored_state row_of(const std::string& key) const {
     return store.contains(key) ? store.at(key) : stored_state{};

@@ -1,0 +1,84 @@
+/// Decides which page of a queue's inbox is read next, to find its new calls.
+///
+/// A *pass* reads from the cursor to the end. Where the store's cursor lags, the pass continues by
+/// position, so that open calls never hide later calls. A *generation* begins with a pass over the
+/// whole inbox.
+///
+/// Invariant: each call up to the cursor was in a page of the present generation.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
+
+namespace caf_gossip::detail {
+
+class call_finder {
+public:
+  /// Finds an operator's changes whose notice was lost.
+  static constexpr std::chrono::minutes generation_length{10};
+  /// Without a cursor each pass reads all calls again, so a long pass is followed by a pause.
+  static constexpr std::chrono::milliseconds pause_per_page{10};
+
+  /// The inbox may have new calls.
+  void note(time_point now) {
+    is_noted_ = true;
+    needs_rewind_ |= now >= generation_end_;
+  }
+  void rewind() { is_noted_ = needs_rewind_ = true; }
+
+  [[nodiscard]] time_point next_read() const {
+    return is_in_pass_ ? time_point{} : is_noted_ ? paused_until_ : never;
+  }
+  [[nodiscard]] std::uint32_t generation() const { return generation_; }
+
+  /// After a failure, call it again.
+  [[nodiscard]] inbox_query begin_read(const row_id& queue, time_point now) {
+    if (!std::exchange(is_in_pass_, true)) {
+      is_noted_ = false;
+      if ((is_whole_pass_ = std::exchange(needs_rewind_, false))) {
+        cursor_ = {};
+        ++generation_;
+        generation_end_ = now + generation_length;
+      }
+    }
+    return {.receiver = queue, .after = cursor_, .from_position = from_position_};
+  }
+
+  /// Returns whether this page ends a pass over the whole inbox.
+  [[nodiscard]] bool on_page(const inbox_page& page, time_point now) {
+    const auto last = page.messages.empty() ? 0 : page.messages.back().id.position;
+    const bool has_advanced = !from_position_ && std::exchange(cursor_, page.next) != page.next;
+    if (page.has_more && has_advanced && cursor_.position >= last)
+      return false;
+    if (page.has_more && last > 0) {
+      from_position_ = last + 1;
+      ++pages_by_position_;
+      return false;
+    }
+    is_in_pass_ = false;
+    from_position_.reset();
+    paused_until_ = now + std::max(std::exchange(pages_by_position_, 0) - 1, 0) * pause_per_page;
+    return is_whole_pass_ && !page.has_more;
+  }
+
+private:
+  inbox_cursor cursor_;
+  std::optional<std::int64_t> from_position_;
+  int pages_by_position_ = 0;
+  std::uint32_t generation_ = 0;
+  time_point generation_end_{};
+  time_point paused_until_{};
+  bool is_noted_ = false;
+  bool needs_rewind_ = true;
+  bool is_in_pass_ = false;
+  bool is_whole_pass_ = false;
+};
+
+} // namespace caf_gossip::detail

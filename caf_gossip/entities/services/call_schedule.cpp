@@ -1,0 +1,195 @@
+#include "caf_gossip/entities/services/call_schedule.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <chrono>
+
+#include "caf_gossip/entities/effects/message_history.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+/// The pause is up to a quarter shorter, so that retries share their queries. They need no jitter,
+/// because the slots limit a burst.
+time_point end_of_call_backoff(std::uint32_t failures, duration limit, time_point now) {
+  const auto pause = message_history::doubled(failures - 1, limit);
+  return now + pause - (now + pause).time_since_epoch() % (pause / 4);
+}
+
+/// Spreads the calls that have been in two crashes together, so that few are in the third.
+duration pause_after_crashes(inbox_id id, const queued_call& call) {
+  constexpr std::chrono::milliseconds step{500};
+  constexpr std::int64_t steps = 17;
+  return call.crashes < 2 ? duration{} : (4 + id.position % steps) * step;
+}
+
+} // namespace
+
+// -- calls ----------------------------------------------------------------------------------------
+
+call_schedule::lane_index call_schedule::lane_of(const queued_call& call) {
+  if (call.crashes + 1 == crashes_max)
+    return isolated;
+  return call.attempts == 0 ? fresh : retries;
+}
+
+void call_schedule::unlink(inbox_id id, const queued_call& call) {
+  failing_ -= call.attempts > 0 ? 1U : 0U;
+  lanes_[lane_of(call)].waiting.erase({call.due, id});
+  is_clearing_ &= lane_of(call) != isolated;
+}
+
+void call_schedule::link(inbox_id id, const queued_call& call) {
+  failing_ += call.attempts > 0 ? 1U : 0U;
+  if (call.current == queued_call::stage::waiting && call.slots < slots_per_call)
+    lanes_[lane_of(call)].waiting.emplace(call.due, id);
+}
+
+template <class Change>
+void call_schedule::change(inbox_id id, const Change& apply) {
+  if (const auto found = calls_.find(id); found != calls_.end()) {
+    unlink(id, found->second);
+    apply(found->second);
+    link(id, found->second);
+  }
+}
+
+void call_schedule::add(inbox_id id, queued_call call, time_point now) {
+  assert(!calls_.contains(id) && call.current == queued_call::stage::waiting);
+  call.due = now + pause_after_crashes(id, call);
+  call.crashed_at = now;
+  link(id, calls_.emplace_hint(calls_.end(), id, std::move(call))->second);
+}
+
+void call_schedule::erase(inbox_id id) {
+  if (const auto erased = calls_.extract(id))
+    unlink(id, erased.mapped());
+}
+
+void call_schedule::reset(inbox_id id, time_point now) {
+  change(id, [now](queued_call& call) {
+    call.attempts = call.crashes = 0;
+    call.due = std::min(call.due, now);
+  });
+}
+
+void call_schedule::set_generation(inbox_id id, std::uint32_t generation) {
+  if (const auto found = calls_.find(id); found != calls_.end())
+    found->second.generation = generation;
+}
+
+void call_schedule::postpone(inbox_id id, time_point until) {
+  change(id, [until](queued_call& call) {
+    call.current = queued_call::stage::waiting;
+    call.due = std::max(call.due, until);
+  });
+}
+
+void call_schedule::excuse_crash(inbox_id id) {
+  change(id, [](queued_call& call) {
+    call.current = queued_call::stage::waiting;
+    call.crashes = crashes_max - 1;
+  });
+}
+
+void call_schedule::fail(inbox_id id, const std::string& text, bool is_crash, time_point now) {
+  change(id, [&](queued_call& call) {
+    call.current = queued_call::stage::waiting;
+    call.last_error = text.substr(0, message_failure::text_bytes_max);
+    call.crashes = static_cast<std::uint8_t>(is_crash ? call.crashes + 1 : 0);
+    call.crashed_at = now;
+    call.due = end_of_call_backoff(++call.attempts, settings_.retry_max, now)
+               + pause_after_crashes(id, call);
+  });
+}
+
+void call_schedule::finish(inbox_id id) {
+  change(id, [](queued_call& call) { call.current = queued_call::stage::finished; });
+}
+
+const queued_call* call_schedule::find(inbox_id id) const {
+  const auto found = calls_.find(id);
+  return found == calls_.end() ? nullptr : &found->second;
+}
+
+bool call_schedule::is_current(const call_attempt& attempt) const {
+  const auto* call = find(attempt.call);
+  return call != nullptr && call->current == queued_call::stage::attempting
+         && call->last_attempt == attempt.number;
+}
+
+// -- slots ----------------------------------------------------------------------------------------
+
+time_point call_schedule::next_start() const {
+  if (slots_.size() >= settings_.concurrency || lanes_[isolated].slots > 0
+      || (is_clearing_ && slots_.size() > overdue_))
+    return never;
+  return std::min({lanes_[fresh].due(), lanes_[retries].due(), lanes_[isolated].due()});
+}
+
+call_schedule::lane_index call_schedule::choose_lane(time_point now) const {
+  if (lanes_[isolated].due() <= now)
+    return isolated;
+  if (lanes_[fresh].due() > now || lanes_[retries].due() > now)
+    return lanes_[fresh].due() <= now ? fresh : retries;
+  if (lanes_[fresh].slots != lanes_[retries].slots)
+    return lanes_[fresh].slots < lanes_[retries].slots ? fresh : retries;
+  return last_lane_ == fresh ? retries : fresh;
+}
+
+std::optional<call_attempt> call_schedule::reserve(time_point now) {
+  if (now < next_start())
+    return std::nullopt;
+  last_lane_ = choose_lane(now);
+  is_clearing_ = last_lane_ == isolated && slots_.size() > overdue_;
+  if (is_clearing_)
+    return std::nullopt;
+  const call_attempt attempt{lanes_[last_lane_].waiting.begin()->second, ++last_attempt_};
+  slots_.emplace(attempt.number, slot{attempt.call, last_lane_});
+  ++lanes_[last_lane_].slots;
+  assert(slots_.size() <= settings_.concurrency);
+  change(attempt.call, [&](queued_call& call) {
+    call.current = queued_call::stage::attempting;
+    call.last_attempt = attempt.number;
+    ++call.slots;
+  });
+  return attempt;
+}
+
+void call_schedule::begin(const call_attempt& attempt, time_point now) {
+  assert(is_current(attempt));
+  deadlines_.emplace(slots_.at(attempt.number).deadline = now + settings_.timeout, attempt.number);
+}
+
+void call_schedule::release(const call_attempt& attempt) {
+  const auto freed = slots_.extract(attempt.number);
+  if (!freed)
+    return;
+  deadlines_.erase({freed.mapped().deadline, attempt.number});
+  --(freed.mapped().is_overdue ? overdue_ : lanes_[freed.mapped().source].slots);
+  change(attempt.call, [](queued_call& call) {
+    if (call.slots > 0) // The call may have been erased and added again.
+      --call.slots;
+  });
+}
+
+time_point call_schedule::next_timeout() const {
+  return deadlines_.empty() ? never : deadlines_.begin()->first;
+}
+
+std::optional<call_attempt> call_schedule::take_timeout(time_point now) {
+  if (now < next_timeout())
+    return std::nullopt;
+  const auto number = deadlines_.extract(deadlines_.begin()).value().second;
+  auto& expired = slots_.at(number);
+  const call_attempt attempt{expired.call, number};
+  expired.is_overdue = true;
+  ++overdue_;
+  --lanes_[expired.source].slots;
+  if (!settings_.is_blocking)
+    release(attempt);
+  return attempt;
+}
+
+} // namespace caf_gossip::detail
