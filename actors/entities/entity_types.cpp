@@ -29,6 +29,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "seam/actors.hpp"
 #include "seam/sending.hpp"
 
@@ -299,19 +300,31 @@ std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node)
 }
 
 expected<void> entity_types::finish_leave(compat::execution_unit* ctx) const {
-  std::string counts;
-  for (const auto& known : all())
-    if (const auto count = known.region->finish_leave(ctx); count > 0)
-      counts += (counts.empty() ? "" : ", ") + std::to_string(count) + " of type "
-                + in_quotes(known.region->name());
-  if (counts.empty())
+  std::string states;
+  std::string work;
+  for (const auto& known : all()) {
+    const auto add = [&](std::string& counts, std::size_t count) {
+      if (count > 0)
+        counts += (counts.empty() ? "" : ", ") + std::to_string(count) + " of type "
+                  + in_quotes(known.region->name());
+    };
+    add(states, known.region->finish_leave(ctx));
+    known.region->decide([&](entity_core& core, time_point) { add(work, core.unfinished_work()); });
+  }
+  if (states.empty() && work.empty())
     return {};
-  return fail(errc::invalid_state,
-              "the node has stopped, but entity states were neither handed over nor saved: "
-                  + counts
-                  + "; they are treated as after a crash. A leave needs a reachable host or a "
-                    "working store, and enough time (gossip.shutdown-timeout, "
-                    "gossip.leave-timeout)");
+  std::string text = "the node has stopped, but ";
+  if (!states.empty())
+    text += "entity states were neither handed over nor saved: " + states
+            + "; they are treated as after a crash. A leave needs a reachable host or a "
+              "working store, and enough time (gossip.shutdown-timeout, "
+              "gossip.leave-timeout)"
+            + (work.empty() ? "" : ". Also, ");
+  if (!work.empty())
+    text += "it has interrupted work that was waiting for a response: " + work
+            + "; `gossipctl doctor` reports it once a host runs these entities. Use "
+              "request_durable, or raise gossip.leave-timeout";
+  return fail(errc::invalid_state, std::move(text));
 }
 
 void entity_types::close() {

@@ -6,6 +6,7 @@
 #include "actors/error.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/work_report.hpp"
 #include "seam/errors.hpp"
 #include "seam/messages.hpp"
 
@@ -92,11 +93,23 @@ expected<caf::message> decode_durable(caf::actor_system& sys, std::string_view p
 }
 
 expected<std::vector<std::string>> durable_type_names(std::string_view payload) {
+  if (const auto report = detail::decode_work_report(payload)) {
+    if (report->work.message.empty())
+      return {};
+    return report->work.is_payload ? durable_type_names(report->work.message)
+                                   : reminder_type_names(report->work.message);
+  }
   return bytes_after_prefix(payload).and_then(
       [](std::string_view values) { return reminder_type_names(values, 1); });
 }
 
 expected<std::string> durable_to_json(caf::actor_system& sys, std::string_view payload) {
+  if (const auto report = detail::decode_work_report(payload)) {
+    if (report->work.message.empty())
+      return "[]";
+    return report->work.is_payload ? durable_to_json(sys, report->work.message)
+                                   : reminder_to_json(sys, report->work.message);
+  }
   return bytes_after_prefix(payload).and_then(
       [&](std::string_view values) { return reminder_to_json(sys, values, 1); });
 }

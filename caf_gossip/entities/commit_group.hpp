@@ -202,6 +202,8 @@ struct inbox_size {
   /// Without the parked messages.
   std::size_t waiting = 0;
   std::size_t parked = 0;
+  /// The parked reports of interrupted work. A store may leave it at 0.
+  std::size_t interrupted = 0;
 
   friend bool operator==(const inbox_size&, const inbox_size&) = default;
 };

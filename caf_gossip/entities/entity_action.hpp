@@ -231,6 +231,8 @@ struct warn {
   std::optional<std::string> key{};
   /// The store has refused a write of `key`.
   bool is_refusal = false;
+  /// The payload of a `work_report` of `key`, or empty.
+  std::string report{};
 };
 
 /// This side of a partition has to stop, or may run again.

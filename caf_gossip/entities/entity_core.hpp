@@ -99,7 +99,10 @@ public:
   /// activation that does not react is abandoned after three quarters.
   void begin_leave(duration limit, time_point now) {
     host_.table().hurry_at(now + limit / 2, now + limit / 4 * 3);
+    host_.work().begin_leave();
   }
+  /// Counts the work that this leave has cut off, or is about to.
+  [[nodiscard]] std::size_t unfinished_work() { return host_.work().unfinished(); }
   /// The time for the leave is over. Returns how many states are neither handed over nor saved.
   /// Without a successor, the store gets them for a last attempt.
   [[nodiscard]] std::size_t finish_leave();

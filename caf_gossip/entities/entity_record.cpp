@@ -39,6 +39,10 @@ constexpr std::size_t flags_offset = 1 + sizeof(std::uint64_t);
 /// The open calls are stored as a reminder that is never due, which earlier releases keep.
 constexpr std::string_view open_calls_name = "caf.calls";
 
+/// Unfinished work is stored as a reminder without a name. Earlier releases find it due, cannot
+/// read a message that continues after this byte, and so keep it and warn.
+constexpr char unfinished_prefix = '\0';
+
 using detail::append_number;
 using detail::append_text;
 using header_reader = detail::byte_reader;
@@ -98,14 +102,19 @@ void append_full_header(std::string& bytes, const record_header& header) {
   const auto earliest = std::ranges::min_element(header.reminders, {}, &reminder_entry::due);
   append_number(bytes, static_cast<std::uint8_t>((header.is_remembered ? remembered_flag : 0)
                                                  | (header.topics.empty() ? 0 : subscribed_flag)));
-  append_number(bytes, earliest == header.reminders.end() ? no_wake : earliest->due);
+  append_number(bytes, !header.unfinished.empty()           ? first_reminder_time
+                       : earliest == header.reminders.end() ? no_wake
+                                                            : earliest->due);
   append_number(bytes, header.type.version);
-  append_number(
-      bytes, static_cast<std::uint32_t>(header.reminders.size() + (header.calls.empty() ? 0 : 1)));
+  append_number(bytes,
+                static_cast<std::uint32_t>(header.reminders.size() + (header.calls.empty() ? 0 : 1)
+                                           + (header.unfinished.empty() ? 0 : 1)));
   for (const auto& reminder : header.reminders)
     append_reminder(bytes, reminder);
   if (!header.calls.empty())
     append_reminder(bytes, {std::string{open_calls_name}, no_wake, 0, header.calls.encode()});
+  if (!header.unfinished.empty())
+    append_reminder(bytes, {"", first_reminder_time, 0, unfinished_prefix + header.unfinished});
   append_number(bytes, static_cast<std::uint32_t>(header.topics.size()));
   for (const auto& topic : header.topics)
     append_text(bytes, topic);
@@ -122,6 +131,12 @@ void read_full_header(header_reader& reader, record_header& header) {
                                 reader.number<std::int64_t>(), std::string{reader.text()}});
   for (auto left = reader.number<std::uint32_t>(); left > 0 && !reader.has_failed(); --left)
     header.topics.emplace_back(reader.text());
+  if (const auto marks =
+          std::ranges::find(header.reminders, std::string_view{}, &reminder_entry::name);
+      marks != header.reminders.end() && marks->message.starts_with(unfinished_prefix)) {
+    header.unfinished = marks->message.substr(1);
+    header.reminders.erase(marks);
+  }
 }
 
 } // namespace
@@ -182,16 +197,21 @@ wake_times wake_times_of(std::string_view bytes) {
     return {};
   (void)reader.number<std::uint64_t>();
   const auto flags = reader.number<std::uint8_t>();
-  wake_times times{reader.number<wake_time>(), (flags & remembered_flag) != 0,
-                   flags != 0 ? wake_on_adoption + header_checksum(body) : no_wake};
+  wake_times times{.is_remembered = (flags & remembered_flag) != 0};
+  (void)reader.number<wake_time>();
   (void)reader.number<std::uint32_t>();
   for (auto left = reader.number<std::uint32_t>(); left > 0 && !reader.has_failed(); --left) {
-    (void)reader.text();
+    const auto name = reader.text();
     const auto due = reader.number<wake_time>();
     const auto period = reader.number<std::int64_t>();
-    (void)reader.text();
+    if (reader.text().starts_with(unfinished_prefix) && name.empty())
+      times.is_remembered = true;
+    else
+      times.reminder = std::min(times.reminder, due);
     times.plausible_from = std::max(times.plausible_from, detail::plausible_from(due, period));
   }
+  if (flags != 0 || times.is_remembered)
+    times.adoption_mark = wake_on_adoption + header_checksum(body);
   return times;
 }
 

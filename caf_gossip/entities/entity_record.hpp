@@ -53,11 +53,13 @@ struct record_header {
   /// A hash of all changes of its items; 0 if it has never had one.
   std::uint64_t items_version = 0;
   detail::open_calls calls{};
+  /// Internal: the marks of work that continues only in memory.
+  std::string unfinished{};
 
   /// Has it nothing that a node of 7245f65 must not drop?
   [[nodiscard]] bool is_plain() const {
     return type.version == 0 && !is_remembered && reminders.empty() && topics.empty()
-           && items_version == 0 && calls.empty();
+           && items_version == 0 && calls.empty() && unfinished.empty();
   }
 
   friend bool operator==(const record_header&, const record_header&) = default;
@@ -83,6 +85,7 @@ struct entity_record : record_header {
 struct wake_times {
   /// Of the earliest reminder.
   wake_time reminder = no_wake;
+  /// Also for unfinished work, which the next activation reports.
   bool is_remembered = false;
   /// If it is remembered or has subscriptions: a checksum of the header, as a time before
   /// `first_reminder_time`. So an owner can tell from the store's index that a record has changed.

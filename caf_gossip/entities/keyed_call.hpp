@@ -12,6 +12,10 @@
 
 namespace caf_gossip::detail {
 
+/// The first byte of an id.
+inline constexpr char chosen_key_prefix = 'k';
+inline constexpr char generated_key_prefix = 'g';
+
 struct keyed_call {
   /// Unique for one entity.
   std::string id;

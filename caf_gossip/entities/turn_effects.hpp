@@ -13,6 +13,7 @@
 
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/keyed_call.hpp"
+#include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::detail {
 
@@ -31,6 +32,8 @@ struct turn_effects {
   std::vector<std::shared_ptr<const keyed_call>> calls{};
   /// Of receipts and messages.
   std::size_t bytes = 0;
+  /// The host moves them into `change`, because a turn does not know its entity's id.
+  std::vector<work_report> interrupted{};
 
   void add_receipt(std::shared_ptr<const keyed_call> call) {
     change.added_receipts[call->id] = {encode_receipt(*call, std::nullopt), call->expires_at};

@@ -15,6 +15,7 @@
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::detail {
 
@@ -248,6 +249,11 @@ expected<void> message_pages::count_reminders(const std::optional<std::string>& 
 // -- changes --------------------------------------------------------------------------------------
 
 expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::action action) {
+  // A report never runs. Without a last error, an earlier release has parked it like poison.
+  if (action == inbox_edit::action::retry)
+    std::erase_if(rows, [](const inbox_row& row) {
+      return is_work_report(row.payload) && !row.last_error.empty();
+    });
   // Only a retry that names a deleted entity may create it.
   if (action == inbox_edit::action::retry && !query_.id) {
     std::set<row_id> receivers;

@@ -72,6 +72,8 @@ delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max
     sample.longest = {backlog.longest_key, backlog.parked.contains(backlog.longest_key)};
   if (!backlog.parked.empty())
     sample.parked_key = backlog.parked.begin()->first;
+  sample.interrupted = backlog.total.interrupted;
+  sample.interrupted_key = backlog.interrupted_key;
   return sample;
 }
 
@@ -107,7 +109,7 @@ void delivery_monitor::add_delays(const delivery_sample& sample, const entity_st
     if (delayed.count > 0 && delayed.since <= now - long_delay)
       text = (is_poison ? "parked and block their senders (" : "delayed (") + cause + ")"
              + example_text(delayed);
-    else if (is_poison && stats.parked_messages > 0)
+    else if (is_poison && stats.parked_messages > sample.interrupted)
       text = sample.parked_key ? "parked, for example to entity " + print_id_(*sample.parked_key)
                                : "parked";
     else if (reason == delay_reason::host_crashed && sample.delivery.suspects > 0)
@@ -168,6 +170,13 @@ std::vector<finding> delivery_monitor::update(const delivery_sample& sample, ent
                         "meanwhile messages can be late, and their counts are outdated",
                         "scan"});
   add_delays(sample, stats, now, findings);
+  if (sample.interrupted_key)
+    findings.push_back({"interrupted work is reported, for example of entity "
+                            + print_id_(*sample.interrupted_key),
+                        "finish or undo the work, dismiss its report with `gossipctl messages "
+                        "discard`, and change the handler to request_durable"
+                            + listing_advice(stats.kind + " --state parked"),
+                        "interrupted"});
   // Each of these causes has its own finding.
   if (stats.scan_failing == 0 && stats.store_failing == 0 && !sample.is_paused)
     add_backlog(sample, stats, findings);

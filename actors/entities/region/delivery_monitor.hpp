@@ -40,6 +40,9 @@ struct delivery_sample {
   std::optional<std::string> parked_key{};
   std::string scan_failure{};
   bool is_paused = false;
+  /// The reports of interrupted work among the parked messages, and an entity that has one.
+  std::size_t interrupted = 0;
+  std::optional<std::string> interrupted_key{};
 };
 
 [[nodiscard]] delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max,

@@ -8,7 +8,9 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"
@@ -109,6 +111,16 @@ void region_reports::report_missed(const std::string& key, std::size_t count,
   warn_of_loss(key,
                text + (count == 0 ? "" : " (" + std::to_string(total) + " so far for this type)"));
   compat::tell(manager, caf::timespan{(now + log_interval).time_since_epoch()}, caf::update_atom{});
+}
+
+void region_reports::report_interrupted(const std::string& key, std::string text,
+                                        const std::string& payload) const {
+  const char* separator = "; its message type is ";
+  for (const auto& name : durable_type_names(payload).value_or(std::vector<std::string>{}))
+    text.append(std::exchange(separator, ",")).append(printable(name));
+  text += "; use request_durable for work that must finish";
+  warn_of_loss(key, text + ", and see `gossipctl messages list " + name_ + "`");
+  detail::report_test_defect(system_, label(key) + text);
 }
 
 void region_reports::note_serialized(std::size_t bytes) {

@@ -63,6 +63,9 @@ public:
   [[nodiscard]] std::size_t take_dropped_states() { return states_dropped_.exchange(0); }
   /// Messages were dropped without an error for their senders.
   void report_missed(const std::string& key, std::size_t count, const std::string& text);
+  /// `payload` is that of the `work_report`.
+  void report_interrupted(const std::string& key, std::string text,
+                          const std::string& payload) const;
   /// An activation has serialized this many bytes after a message.
   void note_serialized(std::size_t bytes);
 

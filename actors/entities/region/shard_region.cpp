@@ -719,6 +719,8 @@ void shard_region::run(entity_action::report_loss& action, const action_context&
 }
 
 void shard_region::run(entity_action::warn& action, const action_context&) {
+  if (!action.report.empty())
+    return reports_.report_interrupted(*action.key, action.text, action.report);
   if (action.is_refusal)
     return monitor_.report_refusal(*action.key, action.text);
   reports_.warn(action.key ? reports_.label(*action.key) + action.text : action.text);

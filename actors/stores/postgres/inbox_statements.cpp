@@ -42,12 +42,15 @@ LEFT JOIN LATERAL (
   WHERE bytes IS NOT NULL OR is_last LIMIT greatest(taken_max, 1)) m ON true)"};
 
 constexpr sql_template counts_sql{R"(
-WITH ${inbox_origin}, last, ordinal - 1, first, waiting, parked, oldest
+WITH ${inbox_origin}, last, ordinal - 1, first, waiting, parked, oldest, reports
 FROM unnest(${inbox_arrays}) WITH ORDINALITY AS k(${inbox_inputs}, ordinal), LATERAL (
   SELECT min(position) AS first, max(position) AS last,
          count(*) FILTER (WHERE mark <> 3) AS waiting, count(*) FILTER (WHERE mark = 3) AS parked,
-         min(sent_at) FILTER (WHERE mark <> 3 AND sent_at <> 0) AS oldest
-  FROM (${inbox_rows:position, mark, ${sent_at} AS sent_at}) i) m)"};
+         min(sent_at) FILTER (WHERE mark <> 3 AND sent_at <> 0) AS oldest,
+         count(*) FILTER (WHERE is_report) AS reports
+  FROM (${inbox_rows:position, mark, ${sent_at} AS sent_at,
+          CASE WHEN mark = 3 AND length(payload) <= 2048 THEN substr(payload, 1, 1) = 'u' END
+          AS is_report}) i) m)"};
 
 // The recursion reads one row of each inbox, and ends when the page is full. The empty string sorts
 // before all hashes. Entries up to the floor are skipped within the index.

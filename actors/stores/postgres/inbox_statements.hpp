@@ -42,7 +42,7 @@ struct page_column {
 
 /// `position` is the first counted position, and `highest` the last.
 struct count_column {
-  enum : std::uint8_t { waiting = inbox_column::end, parked, oldest_sent_at };
+  enum : std::uint8_t { waiting = inbox_column::end, parked, oldest_sent_at, reports };
 };
 
 /// A row is the first message of a receiver, of any shard.

@@ -152,9 +152,10 @@ inbox_page to_inbox_page(const floored_rows& found, std::size_t row, const inbox
 inbox_count to_inbox_count(const floored_rows& found, std::size_t row, const count_query& query,
                            inbox_floors& floors) {
   const auto& [rows, known] = found;
-  inbox_count count{
-      {rows.number(row, count_column::waiting), rows.number(row, count_column::parked)},
-      found.integer(row, count_column::oldest_sent_at)};
+  inbox_count count{{rows.number(row, count_column::waiting),
+                     rows.number(row, count_column::parked),
+                     rows.number(row, count_column::reports)},
+                    found.integer(row, count_column::oldest_sent_at)};
   const auto last = std::max(query.after, found.integer(row, inbox_column::highest));
   floors.add_gap(known, query.receiver,
                  {query.after, found.integer(row, inbox_column::position) - 1});

@@ -10,10 +10,12 @@
 #include "actors/stores/page_filler.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::sqlite_impl {
 
 static_assert(static_cast<int>(message_mark::parked) == 3, "the statements contain this number");
+static_assert(detail::work_report::prefix == 0x75 && detail::work_report::bytes_max == 2048);
 
 /// Serves one transaction. In all statements ?1 is the type and ?2 the key. Results must be empty
 /// at the start. Writers take turns and positions only grow, so every visible position is a cursor.
@@ -34,16 +36,20 @@ public:
     constexpr const char* sql = R"(
 SELECT total, parked, last, (
   SELECT sent_at FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position > ?3
-    AND position <= last AND mark != 3 AND sent_at != 0 ORDER BY position LIMIT 1)
-FROM (SELECT count(*) AS total, sum(mark = 3) AS parked, max(position) AS last FROM (
-  SELECT position, mark FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position > ?3
+    AND position <= last AND mark != 3 AND sent_at != 0 ORDER BY position LIMIT 1), reports
+FROM (SELECT count(*) AS total, sum(mark = 3) AS parked, max(position) AS last,
+             sum(is_report) AS reports FROM (
+  SELECT position, mark,
+         iif(mark = 3 AND length(payload) <= 2048, substr(payload, 1, 1) = x'75', 0) AS is_report
+  FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position > ?3
   ORDER BY position LIMIT ?4)))";
     return database_
         .query(sql,
                {query.receiver.type, query.receiver.key, query.after, to_limit(query.rows_max)})
         .map([&](const row& sums) {
           counted = {{static_cast<std::size_t>(sums[0].integer - sums[1].integer),
-                      static_cast<std::size_t>(sums[1].integer)},
+                      static_cast<std::size_t>(sums[1].integer),
+                      static_cast<std::size_t>(sums[4].integer)},
                      sums[3].integer};
           if (sums[0].integer >= to_limit(query.rows_max))
             counted.resume_after = sums[2].integer;

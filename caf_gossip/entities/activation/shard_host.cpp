@@ -143,8 +143,12 @@ void shard_host::commit(const std::string& key, turn_result& result, time_point 
     placement_.probe_replicas(shard);
   if (has_record && replaced == nullptr)
     loans_.forget_factory(key);
-  if (result.effects && !source.is_fenced)
+  if (result.open_work && !source.is_fenced)
+    work_.set_open(key, *result.open_work);
+  if (result.effects && !source.is_fenced) {
+    send_reports(shard, key, *result.effects);
     storage_.add_effects(shard, key, std::move(result.effects));
+  }
   if (result.has_durable_message && !source.is_fenced)
     inboxes_.handled(source, result, now);
   for (auto& output : result.outputs)
@@ -156,6 +160,20 @@ void shard_host::commit(const std::string& key, turn_result& result, time_point 
   table_.unblock(shard, key);
   loans_.advance_loan(key, now);
   deliver_buffered(shard, now);
+}
+
+void shard_host::send_reports(shard_id shard, const std::string& key, turn_effects& effects) {
+  for (auto& report : std::exchange(effects.interrupted, {})) {
+    if (const auto& receiver = report.work.receiver) {
+      effects.send(
+          {*receiver, shard_of(receiver->key, config_.shards), std::move(report.work.message)});
+      continue;
+    }
+    const auto payload = encode_work_report(report);
+    effects.send({{config_.type, key}, shard, payload});
+    actions_.emplace_back(
+        entity_action::warn{.text = report.text(), .key = key, .report = payload});
+  }
 }
 
 void shard_host::respond(shard_id shard, const activation& source, turn_output& output,
@@ -263,6 +281,7 @@ void shard_host::remove(activation_ref target, time_point now) {
   const auto shard = shard_of(key, config_.shards);
   wakeups_.deactivating(shard, *target, now);
   inboxes_.deactivating(*target, now);
+  work_.deactivated(key);
   table_.erase(target, now);
   wakeups_.deactivated(shard, key, now);
   loans_.advance_loan(key, now);

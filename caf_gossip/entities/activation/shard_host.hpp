@@ -22,6 +22,7 @@
 #include "caf_gossip/entities/activation/loan_table.hpp"
 #include "caf_gossip/entities/activation/message_buffer.hpp"
 #include "caf_gossip/entities/activation/wakeup_driver.hpp"
+#include "caf_gossip/entities/activation/work_tally.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
@@ -83,6 +84,8 @@ public:
     return wakeups_.guard().parked();
   }
 
+  [[nodiscard]] work_tally& work() { return work_; }
+
   void queried(store_lane lane, expected<effect_rows> rows, time_point now);
 
   void apply(storage_progress progress, time_point now);
@@ -109,6 +112,7 @@ private:
   void respond(shard_id shard, const activation& source, turn_output& output, time_point now);
   /// Releases the outputs whose changes the replicas have, and fails those that are due at `limit`.
   time_point release_replicated(shard_id shard, time_point limit);
+  void send_reports(shard_id shard, const std::string& key, turn_effects& effects);
   void remove(activation_ref target, time_point now);
   void adopt(shard_id shard, time_point now);
   void try_handoff(shard_id shard, time_point now);
@@ -134,6 +138,7 @@ private:
   wakeup_driver wakeups_;
   inbox_driver inboxes_;
   loan_table loans_;
+  work_tally work_;
   time_point next_expiry_ = never;
 };
 

@@ -19,7 +19,9 @@ void update_extremes(inbox_backlog& backlog, const inbox_tally& tally) {
     backlog.oldest_sent_at = tally.sum.oldest_sent_at;
     backlog.oldest_key = key;
   }
-  if (tally.last_page.parked > 0
+  if (tally.last_page.interrupted > 0 && !backlog.interrupted_key)
+    backlog.interrupted_key = key;
+  if (tally.last_page.parked > tally.last_page.interrupted
       && (backlog.parked.size() < inbox_backlog::listed_max || backlog.parked.contains(key)))
     backlog.parked[key] = std::max(backlog.parked[key], size.parked);
 }
@@ -39,6 +41,7 @@ std::vector<std::string> backlog_meter::finish(const expected<effect_rows>& rows
   for (auto& tally : counter_.finish(rows, now)) {
     counting_.total.waiting += tally.last_page.waiting;
     counting_.total.parked += tally.last_page.parked;
+    counting_.total.interrupted += tally.last_page.interrupted;
     update_extremes(counting_, tally);
     update_extremes(backlog_, tally);
     if (tally.sum.size.parked > 0 && tally.last_page.waiting > 0)
@@ -60,7 +63,7 @@ void backlog_meter::publish() {
     backlog_ = std::exchange(counting_, {});
     return;
   }
-  for (const auto number : {&inbox_size::waiting, &inbox_size::parked})
+  for (const auto number : {&inbox_size::waiting, &inbox_size::parked, &inbox_size::interrupted})
     if (counting_.total.*number > backlog_.total.*number) {
       backlog_.total.*number = counting_.total.*number;
       backlog_.is_partial = true;

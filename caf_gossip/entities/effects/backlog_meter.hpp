@@ -32,6 +32,8 @@ struct inbox_backlog {
   bool is_partial = false;
   /// Why listing, counting or the deletion of expired receipts has failed at its last attempt.
   std::string failure{};
+  /// An entity with a report of interrupted work.
+  std::optional<std::string> interrupted_key{};
 };
 
 class backlog_meter {

@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::detail {
 
@@ -57,7 +58,7 @@ void inbox_round::load(inbox_page page, std::size_t limit, time_point& suspected
   has_details_ = page.has_details;
   spread_guard_marks(page.messages, {context_.config.type, key_}, context_.marks);
   for (auto& message : page.messages) {
-    if (!senders_.admits(message))
+    if (park_report(message) || !senders_.admits(message))
       continue;
     const auto level = suspicion_of(message, page.has_details);
     // What has failed at an earlier owner joins the retries, so that the front gets past it fast.
@@ -80,6 +81,18 @@ void inbox_round::load(inbox_page page, std::size_t limit, time_point& suspected
     bytes_ += counted_bytes(message);
     page_.push_back(std::make_shared<const inbox_message>(std::move(message)));
   }
+}
+
+bool inbox_round::park_report(const inbox_message& message) {
+  if (message.mark == message_mark::parked)
+    return message.evidence == message_history::report_evidence;
+  const auto report = decode_work_report(message.payload);
+  if (report)
+    context_.marks.add({{context_.config.type, key_},
+                        message.id,
+                        message_mark::parked,
+                        message_failure{0, report->text(), message_history::report_evidence}});
+  return report.has_value();
 }
 
 time_point inbox_round::backoff_end(const inbox_message& message) const {

@@ -89,6 +89,8 @@ private:
                            time_point now);
   void count_failure(inbox_message message, delay_reason reason, const std::string& text,
                      time_point now);
+  /// Returns whether it is a `work_report`, which never runs and blocks no sender.
+  bool park_report(const inbox_message& message);
   void park(const inbox_message& message, const std::string& reason, time_point now);
   void delay(const inbox_message& message, delay_reason reason, time_point until, time_point now,
              time_point marked_since = never);

@@ -30,6 +30,8 @@ struct message_history {
   /// So many crashes in a row do not delay a message. Then the delay doubles.
   static constexpr std::uint8_t free_recoveries = 3;
   static constexpr std::chrono::seconds recovery_delay_max{600};
+  /// The evidence of a parked `work_report`, which is read without its payload.
+  static constexpr std::int64_t report_evidence = std::int64_t{1} << 56U;
 
   /// Attempts that have ended with `delay_reason::handler_failed`.
   std::uint32_t failures = 0;

@@ -33,6 +33,8 @@ entity_turn::entity_turn(const entity_config& config, std::string record,
     return;
   header_ = decode_record(committed_.bytes).value_or(entity_record{});
   recorded_type_ = header_.type;
+  if (!header_.unfinished.empty())
+    (void)work();
 }
 
 // -- the draft ------------------------------------------------------------------------------------
@@ -170,6 +172,7 @@ turn_result entity_turn::finish() {
     commit_deletion(result);
   else if (is_live())
     commit(result);
+  commit_work(result);
   if (result.next == after_turn::terminate && is_live())
     status_ = status::stopped;
   result.has_durable_message = draft_.has_durable_message;
@@ -313,6 +316,8 @@ turn_result entity_turn::close(const error& reason, std::unique_ptr<entity_paylo
     result.delay = detail::delay_reason::receiver_unavailable;
   }
   result.record = take_unrecorded();
+  commit_work(result);
+  result.open_work.reset();
   closed end;
   if (marker)
     outputs_.push_back({std::move(marker)});

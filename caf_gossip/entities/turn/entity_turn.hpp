@@ -9,6 +9,7 @@
 /// * A turn has one result, in which state, reminders, subscriptions and effects change together.
 /// * An output is in the result of the turn that produced it, or in a later one.
 /// * A failed turn changes nothing, and all its outputs are errors.
+/// * Even a failed turn reports interrupted work, and removes its marks.
 /// * Only `turn_end::quit` deletes. Every later output waits until the deletion is durable, and no
 ///   later turn writes a record.
 /// * No result after that of `close` needs the core.
@@ -31,6 +32,7 @@
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn/item_table.hpp"
 #include "caf_gossip/entities/turn/turn_result.hpp"
+#include "caf_gossip/entities/turn/unfinished_work.hpp"
 
 namespace caf_gossip {
 
@@ -91,6 +93,10 @@ public:
   [[nodiscard]] expected<void> send(outbox_message message);
   /// Without the limit of `send`.
   [[nodiscard]] detail::turn_effects& effects();
+
+  /// Also after `prepare`. It needs a store with effects.
+  [[nodiscard]] detail::unfinished_work& work();
+  [[nodiscard]] bool has_open_work() const { return work_ && work_->marks.has_open(); }
 
   /// The turn will be rolled back. The first reason counts.
   void fail(error reason);
@@ -197,6 +203,8 @@ private:
   [[nodiscard]] bool may_defer_record() const;
   /// Adds the receipts of the outputs, and the record that effects need.
   void complete_effects(turn_result& result);
+  void commit_work(turn_result& result);
+  void record_marks(std::string marks, turn_result& result);
   void commit(turn_result& result);
   void commit_deletion(turn_result& result);
   void roll_back(turn_result& result);
@@ -217,6 +225,12 @@ private:
     bool is_deferred = false;
   } committed_;
   std::unique_ptr<detail::item_table> items_;
+  struct work_state {
+    detail::unfinished_work marks;
+    /// The committed bytes from before the first mark, if the entity had no record then.
+    std::optional<std::string> absent_as{};
+  };
+  std::unique_ptr<work_state> work_;
   std::optional<state_type> recorded_type_;
 
   std::variant<running, idle, closed> phase_{running{}};

@@ -91,6 +91,8 @@ struct turn_result {
   /// Classifies the failure of such a turn.
   detail::delay_reason delay = detail::delay_reason::handler_failed;
   std::size_t item_bytes = 0;
+  /// The new `unfinished_work::at_risk`.
+  std::optional<std::size_t> open_work{};
   /// The failed turn has consumed its message, so that is not retried.
   bool is_refused = false;
 };

@@ -70,6 +70,50 @@ expected<void> entity_turn::set_item(const std::string& name, std::optional<std:
                                                    + " bytes");
 }
 
+detail::unfinished_work& entity_turn::work() {
+  if (!work_)
+    work_ = std::make_unique<work_state>(work_state{detail::unfinished_work{header_.unfinished}});
+  return work_->marks;
+}
+
+void entity_turn::commit_work(turn_result& result) {
+  if (!work_)
+    return;
+  auto& marks = work_->marks;
+  if (is_deleted())
+    marks.interrupt_all("the entity was deleted");
+  marks.finish_turn(result.failure ? &result.failure->text : nullptr);
+  if (!marks.has_changes() || !config_.has_effects() || draft_.is_loan
+      || status_ == status::stopped)
+    return;
+  auto changes = marks.take_changes();
+  if (changes.marks != header_.unfinished)
+    record_marks(std::move(changes.marks), result);
+  if (draft_.end != turn_end::stopped) // What a stop interrupts counts as cut off.
+    result.open_work = marks.at_risk();
+  if (changes.interrupted.empty())
+    return;
+  if (!result.effects)
+    result.effects = std::make_unique<detail::turn_effects>();
+  result.effects->interrupted = std::move(changes.interrupted);
+}
+
+void entity_turn::record_marks(std::string marks, turn_result& result) {
+  assert(is_live());
+  if (!recorded_type_)
+    work_->absent_as = committed_.bytes;
+  auto record = decode_record(committed_.bytes).value_or(entity_record{});
+  record.unfinished = header_.unfinished = std::move(marks);
+  committed_.bytes = encode_record(record, record.state);
+  committed_.is_recorded = false;
+  result.record = take_unrecorded();
+  if (header_.unfinished.empty()
+      && std::exchange(work_->absent_as, std::nullopt) == committed_.bytes) {
+    recorded_type_.reset();
+    result.record = record_change::deleted{};
+  }
+}
+
 void entity_turn::complete_effects(turn_result& result) {
   for (auto& output : result.outputs) {
     if (output.is_barrier && committed_.is_deferred)
