@@ -1,17 +1,20 @@
 /// What a region tells the actor of an activation. These messages never leave the process.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include <caf/actor_control_block.hpp>
-
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip {
+
+namespace detail {
+class activation_machine;
+} // namespace detail
 
 /// See `entity_action::wake`. With `no_wake` it only ends the running turn and a deferred wakeup.
 struct wakeup_signal {
@@ -27,8 +30,8 @@ struct passivation_signal {
 struct durable_signal {
   std::shared_ptr<const inbox_message> message;
   bool is_retry = false;
-  /// Instead of a message: the `durable_attempt` that another actor has refused.
-  caf::strong_actor_ptr refused{};
+  /// Instead of a message: passes a result from another thread to the machine.
+  std::function<void(detail::activation_machine&)> update{};
   /// Without a message: the suspect may take its next turn.
   bool is_suspect = false;
 };

@@ -4,9 +4,6 @@
 #include <optional>
 #include <string>
 
-#include <caf/exit_reason.hpp>
-#include <caf/system_messages.hpp>
-
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/serialization/state_codec.hpp"
@@ -46,52 +43,29 @@ void entity_activation::note_transaction(entity_body& body, caf::message_id requ
   transactions_.push_back(request);
 }
 
-/// Nothing may change the state during an `await`, unless the actor awaits a transaction.
-bool entity_activation::may_suspend(const caf::scheduled_actor& self) const {
-  const auto is_awaited = [&](caf::message_id id) { return actor_control::awaits(self, id); };
-  return first_message_ == nullptr && !streaming_actor_
-         && (!actor_control::is_awaiting(self) || std::ranges::any_of(transactions_, is_awaited));
-}
-
 void entity_activation::suspend(entity_body& body) {
   auto& self = body.as_actor();
   std::unique_lock guard{mutex_};
-  if (is_abandoned_ || !turn_.is_live() || turn_.is_running()
-      || actor_control::has_called_quit(self))
+  if (!machine_.may_lend(actor_control::has_called_quit(self)))
     return;
-  auto result = turn_.begin_loan();
+  auto result = turn().begin_loan();
   region_->decide([&](entity_core& core, time_point now) {
     if (result.needs_core)
       core.commit(key_, result, now);
-    is_lent_ = core.suspended(key_, now);
+    if (core.suspended(key_, now))
+      machine_.lend();
   });
   guard.unlock();
   region_->execute(self.context());
-  if (!is_lent_)
+  if (!machine_.is_lent())
     resume(body, std::nullopt);
-}
-
-caf::invoke_message_result entity_activation::consume_while_lent(entity_body& body,
-                                                                 caf::mailbox_element& element) {
-  const auto& content = element.content();
-  if (content.match_elements<resume_signal>())
-    resume(body, content.get_as<resume_signal>(0).record);
-  else if ((content.match_elements<passivation_signal>()
-            && content.get_as<passivation_signal>(0).mode == passivation_mode::at_once)
-           || (content.match_elements<caf::exit_msg>()
-               && content.get_as<caf::exit_msg>(0).reason == caf::exit_reason::kill))
-    terminate_lent(body);
-  else
-    return caf::invoke_message_result::skipped;
-  return caf::invoke_message_result::consumed;
 }
 
 void entity_activation::resume(entity_body& body, const std::optional<std::string>& record) {
   if (record) {
-    needs_baseline_ = true;
-    const auto bytes = in_saved_version(*region_->type().schema, *record, turn_.header().type);
+    const auto bytes = in_saved_version(*region_->type().schema, *record, turn().header().type);
     std::unique_lock guard{mutex_};
-    const bool is_adopted = turn_.adopt(bytes);
+    const bool is_adopted = turn().adopt(bytes);
     guard.unlock();
     const auto stored = decode_record(bytes).value_or(entity_record{});
     if (!is_adopted
@@ -100,8 +74,7 @@ void entity_activation::resume(entity_body& body, const std::optional<std::strin
                                    {stored.type, std::string{stored.state}})))
       return terminate_lent(body);
   }
-  is_lent_ = false;
-  turn_.prepare(turn_end::skipped, [] { return serialized_state{}; });
+  machine_.end_loan(record.has_value());
   commit(nullptr, body.as_actor().context());
   compat::retry_urgent_messages(body.as_actor());
 }
@@ -111,10 +84,10 @@ void entity_activation::terminate_lent(entity_body& body) {
   if (body.waits_for_answers())
     region_->reports().report_missed(
         key_, 1, "it had to restart after a transaction while it was waiting for a response");
-  passivation_.note_delivery();
+  machine_.passivation().note_delivery();
   terminate(body.as_actor(), {});
   const std::lock_guard guard{mutex_};
-  turn_.abandon();
+  turn().abandon();
 }
 
 } // namespace caf_gossip

@@ -7,6 +7,7 @@
 
 #include "actors/ending.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/entity_commands.hpp"
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -35,7 +36,7 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
     return region_->shed(key_, entity_envelope::in(*element)->element(), kind, *rejection);
   }
   const std::lock_guard guard{mutex_};
-  if (turn_.is_closed() || is_abandoned_)
+  if (turn().is_closed() || machine_.is_abandoned())
     return unread_.messages.push_back(std::move(message));
   envelope.stop_counting();
   mailbox_.add(envelope.bytes());
@@ -45,24 +46,25 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
 }
 
 caf::invoke_message_result entity_activation::take_measured_turn(entity_body& body,
-                                                                 caf::mailbox_element& element) {
+                                                                 caf::mailbox_element& element,
+                                                                 classified_input& input) {
   auto& monitor = region_->monitor();
-  auto* const envelope = entity_envelope::in(element);
+  auto* const envelope = input.envelope;
   const auto begun = region_->now();
   entity_monitor::turn_sample sample;
   if (envelope != nullptr)
-    sample.mailbox_time = begun - envelope->arrival;
+    sample.mailbox_time = input.waited = begun - envelope->arrival;
   signature_ =
       compat::signature_of((envelope != nullptr ? envelope->element() : element).content());
   mailbox_.note_turn();
   monitor.begin_turn(probe_, signature_, begun);
-  const auto result = take_turn(body, element, sample.mailbox_time.value_or(duration{}));
+  const auto result = take_turn(body, element, input);
   sample.is_skipped = result == caf::invoke_message_result::skipped;
   if (envelope != nullptr && !sample.is_skipped)
     mailbox_.remove(envelope->bytes());
   else if (envelope != nullptr)
     note_skipped(*envelope);
-  sample.state_bytes = turn_.committed().size();
+  sample.state_bytes = turn().committed().size();
   sample.unread = mailbox_.load().messages;
   monitor.end_turn(probe_, sample, region_->now());
   return result;
@@ -70,7 +72,7 @@ caf::invoke_message_result entity_activation::take_measured_turn(entity_body& bo
 
 void entity_activation::note_skipped(entity_envelope& message) {
   const std::lock_guard guard{mutex_};
-  if (!turn_.is_closed() && !is_abandoned_)
+  if (!turn().is_closed() && !machine_.is_abandoned())
     enqueued_.put_back(message);
 }
 
@@ -84,7 +86,7 @@ bool entity_activation::shed_if_expired(entity_envelope& envelope, duration wait
                           : std::nullopt;
   if (!expiry)
     return false;
-  passivation_.note_delivery();
+  machine_.passivation().note_delivery();
   region_->shed(key_, request, request_failure::expired, *expiry);
   return true;
 }
@@ -97,7 +99,7 @@ bool entity_activation::report_unhandled() {
   call.is_unhandled = true;
   const std::string text = "no handler matches the message";
   region_->monitor().count_failure(request_failure::unhandled, key_, text, &signature_,
-                                   is_durable_turn());
+                                   machine_.handled_message() != nullptr);
   if (!call.is_intercepted)
     return true;
   const auto failure =
@@ -108,6 +110,27 @@ bool entity_activation::report_unhandled() {
     response_interceptor::from(call.stage)
         .fail(may_be_seen ? failure : as_not_delivered(failure), nullptr);
   return true;
+}
+
+void entity_activation::execute_without_actor(entity_message command, compat::execution_unit* ctx) {
+  const auto element =
+      entity_envelope::address(entity_envelope::addressee::activation, std::move(command));
+  const bool deletes = execute(entity_envelope::in(*element)->element(), nullptr, ctx);
+  turn().prepare(deletes ? turn_end::quit : turn_end::skipped, [] { return serialized_state{}; });
+  commit(nullptr, ctx);
+  close_without_actor(ctx);
+}
+
+bool entity_activation::execute(caf::mailbox_element& command, entity_body* active,
+                                compat::execution_unit* ctx) {
+  machine_.passivation().note_delivery();
+  if (auto response = command_response(command, *region_, key_, turn(), active))
+    add_output({std::make_unique<held_response>(shared_from_this(), std::move(response))},
+               turn().number(), ctx);
+  const bool deletes = is_deletion_command(command);
+  if (deletes)
+    region_->reports().clear_unreadable(key_);
+  return deletes;
 }
 
 } // namespace caf_gossip

@@ -1,5 +1,4 @@
 // How an `entity_activation` fires its reminders.
-#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <memory>
@@ -11,6 +10,7 @@
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
@@ -57,20 +57,12 @@ private:
   const std::string name_;
 };
 
-wake_time wake_time_now(const shard_region& region) {
-  return std::chrono::floor<std::chrono::milliseconds>(region.time_of_day()).count();
-}
-
-bool has_pending_work(entity_body& body) {
-  return body.waits_for_answers() || !body.as_actor().mailbox().empty();
-}
-
 } // namespace
 
 void entity_activation::announce_next_reminder(compat::execution_unit* ctx) {
-  const auto now = wake_time_now(*region_);
-  if (const auto next = next_reminder_time(turn_.header(), now);
-      next != no_wake && due_reminder(turn_.header(), now) != nullptr)
+  const auto now = std::chrono::floor<std::chrono::milliseconds>(region_->time_of_day()).count();
+  if (const auto next = next_reminder_time(turn().header(), now);
+      next != no_wake && due_reminder(turn().header(), now) != nullptr)
     drive(ctx, [&](entity_core& core, time_point) { core.expect_reminder(key_, next); });
 }
 
@@ -92,41 +84,23 @@ void entity_activation::note_worker(compat::execution_unit* ctx) {
     drive(ctx, [this](entity_core& core, time_point now) { core.wakeup_started(key_, now); });
 }
 
-/// One turn fires one reminder. The core repeats the wakeup while the record stays due.
 void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signal,
-                                  invocation& call) {
-  const auto wakeup = signal.content().get_as<wakeup_signal>(0);
-  if (wakeup.now == no_wake)
-    reactivation_.expire();
-  if (first_message_ != nullptr)
+                                  const detail::actor_facts& facts, invocation& call) {
+  using step = detail::activation_machine::wakeup_step;
+  auto& self = body.as_actor();
+  const auto handle = [&](const reminder_entry& fired, wake_time now) {
+    fire(body, fired, now, call);
+    self.current_mailbox_element(&signal);
+    return call.result != caf::invoke_message_result::skipped;
+  };
+  const auto& wakeup = signal.content().get_as<wakeup_signal>(0);
+  const auto next = machine_.wake(wakeup.now, wakeup.postponed, facts,
+                                  actor_adapter{self, *region_}, std::cref(handle));
+  if (next == step::skipped)
     call.result = caf::invoke_message_result::skipped;
-  if (first_message_ != nullptr || wakeup.now == no_wake
-      || actor_control::has_called_quit(body.as_actor()))
-    return;
-  const bool is_first_input = !passivation_.has_taken_input();
-  passivation_.note_delivery();
-  reactivation_.cancel();
-  // The signal may have waited in the mailbox.
-  wakeup_outcome outcome{wakeup.now, wakeup.postponed,
-                         std::max(wakeup.now, wake_time_now(*region_))};
-  if (const auto* due =
-          is_draining_ ? nullptr : due_reminder(turn_.header(), outcome.now, wakeup.postponed)) {
-    outcome.fired = {due->name, due->due};
-    fire(body, reminder_entry{*due}, outcome.now, call);
-    body.as_actor().current_mailbox_element(&signal);
-  } else if (is_first_input && region_->config().tracks_changes() && has_pending_work(body)) {
-    compat::tell_after(caf::strong_actor_ptr{body.as_actor().ctrl()},
-                       detail::deferred_wakeup::delay_max, wakeup_signal{no_wake});
-    return reactivation_.defer(std::move(outcome));
-  }
-  if (call.result != caf::invoke_message_result::skipped)
-    turn_.note_wakeup(std::move(outcome));
-}
-
-void entity_activation::try_finish_reactivation(entity_body& body) {
-  if (const auto outcome =
-          reactivation_.take(has_pending_work(body), turn_.header(), wake_time_now(*region_)))
-    turn_.note_wakeup(std::move(*outcome));
+  else if (next == step::deferred)
+    compat::tell_after(caf::strong_actor_ptr{self.ctrl()}, detail::deferred_wakeup::delay_max,
+                       wakeup_signal{no_wake});
 }
 
 void entity_activation::fire(entity_body& body, const reminder_entry& fired, wake_time now,
@@ -142,11 +116,11 @@ void entity_activation::fire(entity_body& body, const reminder_entry& fired, wak
     outcome.warn("stays due, because " + message.error().text);
     return;
   }
-  advance_reminder(turn_.edit_header(), fired.name, now); // The handler may set it again.
+  machine_.begin_reminder(fired, now);
   note_decoded(*element);
   call_handler(body, *element, call);
   if (call.result == caf::invoke_message_result::skipped || outcome.is_unhandled)
-    (void)put_reminder(turn_.edit_header(), fired);
+    machine_.keep_reminder(fired);
 }
 
 } // namespace caf_gossip

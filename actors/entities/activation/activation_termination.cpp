@@ -13,6 +13,7 @@
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/last_turn.hpp"
 #include "actors/entities/activation/response_path.hpp"
@@ -35,12 +36,10 @@ namespace {
 /// Is it a one-way message of the program, whose sender does not learn that it is dropped?
 bool is_missed_silently(const caf::mailbox_element& element) {
   const auto& content = element.content();
-  return element.mid.is_async() && !content.match_elements<caf::exit_msg>()
-         && !content.match_elements<caf::down_msg>() && !content.match_elements<caf::timeout_msg>()
-         && !content.match_elements<caf::error>() && !content.match_elements<wakeup_signal>()
-         && !content.match_elements<passivation_signal>()
-         && !content.match_elements<durable_signal>() && !content.match_elements<suspend_signal>()
-         && !content.match_elements<resume_signal>() && !compat::is_stream_message(element);
+  return element.mid.is_async() && input_kind_of(element, nullptr) == detail::input_kind::direct
+         && !content.match_elements<caf::exit_msg>() && !content.match_elements<caf::down_msg>()
+         && !content.match_elements<caf::timeout_msg>() && !content.match_elements<caf::error>()
+         && !compat::is_stream_message(element);
 }
 
 } // namespace
@@ -50,14 +49,8 @@ bool is_missed_silently(const caf::mailbox_element& element) {
 void entity_activation::passivate(const caf::strong_actor_ptr& actor,
                                   const entity_action::passivate& action,
                                   compat::execution_unit* ctx) {
-  is_forgotten_ = action.is_forgotten;
-  if (action.mode == passivation_mode::finish) {
-    leaves_messages_unread_ = true; // The signal to drain has been sent.
-    return;
-  }
   const bool drains = action.mode == passivation_mode::drain;
-  // Two such signals would wait for each other.
-  if (!drains || !is_draining_.exchange(true))
+  if (machine_.request_passivation(action.mode, action.is_forgotten))
     compat::enqueue(
         actor, nullptr,
         caf::make_message_id(drains ? caf::message_priority::normal : caf::message_priority::high),
@@ -66,9 +59,7 @@ void entity_activation::passivate(const caf::strong_actor_ptr& actor,
 
 bool entity_activation::on_passivation(entity_body& body, passivation_mode mode) {
   auto& self = body.as_actor();
-  const bool is_busy =
-      body.waits_for_answers() || (!leaves_messages_unread_ && !self.mailbox().empty());
-  const auto step = passivation_.on_signal(mode, is_busy);
+  const auto step = machine_.on_passivation(mode, actor_adapter{self, *region_});
   if (step == passivation_state::step::stay_active)
     drive(self.context(), [&](entity_core& core, time_point now) {
       (void)core.cancel_passivation(key_, now); // Otherwise another signal follows.
@@ -78,14 +69,14 @@ bool entity_activation::on_passivation(entity_body& body, passivation_mode mode)
 
 bool entity_activation::refuses_passivation(entity_body& body) {
   const auto& type = region_->type();
-  if (!type.is_portable || type.may_use_last_message || turn_.is_current())
+  if (!type.is_portable || type.may_use_last_message || turn().is_current())
     return false;
   const auto state = save_entity_state(body, type);
   bool stays = false;
   if (!state)
     drive(body.as_actor().context(), [&](entity_core& core, time_point now) {
       stays = core.cancel_passivation(key_, now);
-      is_draining_ = !stays;
+      machine_.set_draining(!stays);
     });
   if (stays && !std::exchange(has_warned_, true))
     region_->reports().warn(key_,
@@ -107,34 +98,34 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
     reports.report_missed(key_, 1,
                           "it had to terminate while it was waiting for a response; a leave waits "
                           "for half of gossip.leave-timeout, a rebalance for handoff_timeout");
-  is_stopping_ = true;
-  durable_.reset(); // It stays in the inbox.
-  begin_turn(false, nullptr);
-  const auto record = decode_record(turn_.committed()).value_or(entity_record{});
+  machine_.stop();
+  begin_turn();
+  const auto record = decode_record(turn().committed()).value_or(entity_record{});
   const typed_bytes committed{record.type, std::string{record.state}};
-  const bool is_current = turn_.is_current() && turn_.number() > 1 && !streaming_actor_;
+  const bool is_current = turn().is_current() && turn().number() > 1 && !streaming_actor_;
   const auto signal = compat::make_element(nullptr, caf::make_message_id(), {});
   self.current_mailbox_element(signal.get());
-  auto last = take_last_turn(body, turn_, *region_, key_,
+  auto last = take_last_turn(body, turn(), *region_, key_,
                              is_current ? committed : serialize(body).value_or(std::nullopt));
   self.current_mailbox_element(nullptr);
   if (last.state
-      && (first_message_ != nullptr || (!type.is_portable && !passivation_.has_taken_input())))
+      && (first_message_ != nullptr
+          || (!type.is_portable && !machine_.passivation().has_taken_input())))
     last.state = committed;
-  const bool is_unremembered = is_forgotten_ && turn_.header().is_remembered;
+  const bool is_unremembered = machine_.is_forgotten() && turn().header().is_remembered;
   if (is_unremembered)
-    turn_.edit_header().is_remembered = false;
+    turn().edit_header().is_remembered = false;
   if (is_unremembered && !is_idle)
     reports.report_missed(key_, 0, "it is no longer remembered, because running_max is reached");
   // An entity that was only read leaves no state, if the default constructor will restore it.
   const bool is_default = is_unremembered && region_->config().has_store() && type.is_portable
                           && !type.state_needs_actor && last.state && *last.state
                           && region_->defaults().is_default(*type.schema, **last.state);
-  turn_.prepare(last.end, [&] { return std::move(last.state); });
+  turn().prepare(last.end, [&] { return std::move(last.state); });
   if (is_default)
-    turn_.omit_default_record();
-  if (!is_forgotten_) // Its messages migrate, also if its factory has taken all the time.
-    passivation_.note_delivery();
+    turn().omit_default_record();
+  if (!machine_.is_forgotten()) // Its messages migrate, also if its factory has taken all the time.
+    machine_.passivation().note_delivery();
   terminate(self, {});
   finish_turn(body, {});
 }
@@ -145,14 +136,14 @@ error entity_activation::abandonment_error() {
 
 void entity_activation::abandon(bool is_leaving, compat::execution_unit* ctx) {
   std::unique_lock guard{mutex_};
-  const bool is_complete = turn_.is_current() || region_->config().tracks_changes();
-  if (turn_.is_closed() || is_abandoned_ || (!is_complete && !is_leaving))
+  const bool is_complete = turn().is_current() || region_->config().tracks_changes();
+  if (turn().is_closed() || machine_.is_abandoned() || (!is_complete && !is_leaving))
     return;
-  is_abandoned_ = true;
+  machine_.abandon();
   enqueued_.release([this](const detail::unread_link& message) {
     unread_.messages.push_back(static_cast<const entity_envelope&>(message).duplicate());
   });
-  turn_result result{turn_.unrecorded()};
+  turn_result result{turn().unrecorded()};
   region_->decide([&](entity_core& core, time_point now) {
     core.commit(key_, result, now);
     core.terminated(key_);
@@ -194,34 +185,34 @@ void entity_activation::missed(const caf::mailbox_element& element) {
 void entity_activation::ended(entity_body& body, const caf::error& reason) {
   auto& self = body.as_actor();
   const bool has_quit = !reason && actor_control::has_called_quit(self);
-  const auto text = turn_.failure() != nullptr ? turn_.failure()->text
-                    : reason                   ? render_error(self.system(), reason)
-                                               : "it has no behavior, or has quit";
+  const auto text = turn().failure() != nullptr ? turn().failure()->text
+                    : reason                    ? render_error(self.system(), reason)
+                                                : "it has no behavior, or has quit";
   if (streaming_actor_ && has_quit) { // in a stream handler
-    turn_.prepare(turn_end::quit, [] { return serialized_state{}; });
+    turn().prepare(turn_end::quit, [] { return serialized_state{}; });
     commit(nullptr, self.context());
   }
-  if (passivation_.has_taken_input() && !turn_.is_current() && !is_abandoned_)
+  if (machine_.passivation().has_taken_input() && !turn().is_current() && !machine_.is_abandoned())
     region_->reports().report_dropped_states(
         {key_}, "it has failed, and restarts from an earlier state: " + text);
-  else if (!reason && !passivation_.has_taken_input() && !turn_.is_deleted() && !is_forgotten_)
+  else if (!reason && !machine_.passivation().has_taken_input() && !turn().is_deleted()
+           && !machine_.is_forgotten())
     region_->reports().report_missed(
         key_, 0, "it has terminated before its first message, and keeps its state: " + text);
   senders_.clear();
-  durable_.reset();
   close(&self, text, self.context());
 }
 
 bool entity_activation::is_unsubscribed(const entity_message& message) const {
   const auto* topic = static_cast<const entity_envelope&>(*message.payload).topic();
-  const auto& topics = turn_.header().topics;
+  const auto& topics = machine_.turn().header().topics;
   return topic != nullptr && std::ranges::find(topics, *topic) == topics.end();
 }
 
 /// A publication that was under way must not bring a deleted entity back.
 bool entity_activation::close_if_unsubscribed(const entity_message& message,
                                               compat::execution_unit* ctx) {
-  if (!is_unsubscribed(message) || !decode_record(turn_.committed()))
+  if (!is_unsubscribed(message) || !decode_record(turn().committed()))
     return false;
   is_absent_ = true;
   close_without_actor(ctx);
@@ -229,7 +220,7 @@ bool entity_activation::close_if_unsubscribed(const entity_message& message,
 }
 
 void entity_activation::close_without_actor(compat::execution_unit* ctx) {
-  passivation_.note_delivery(); // A successor can take the messages that come meanwhile.
+  machine_.passivation().note_delivery(); // A successor can take the messages that come meanwhile.
   close(nullptr, {}, ctx);
 }
 
@@ -242,22 +233,23 @@ void entity_activation::failed_to_spawn(const std::string& exception, compat::ex
 void entity_activation::close(caf::scheduled_actor* self, const std::string& reason,
                               compat::execution_unit* ctx) {
   std::optional<error> rejection;
-  if (!passivation_.has_taken_input())
+  if (!machine_.passivation().has_taken_input())
     rejection = detail::encode_failure(errc::invalid_state, detail::failure_cause::handler,
                                        "the entity " + region_->reports().printed_id(key_)
                                            + " has terminated before its first message: " + reason);
   std::unique_lock guard{mutex_};
   streaming_actor_ = nullptr;
+  actor_.reset();
   enqueued_.clear();
   const bool expects_responses = open_requests_ > 0 && region_->config().tracks_changes();
-  auto result = turn_.close(
+  auto result = machine_.close(
       {errc::entity_failed, reason},
       expects_responses ? std::make_unique<held_response>(shared_from_this(), nullptr) : nullptr);
   submit(guard, result, ctx);
   auto unread = self != nullptr ? drain_mailbox(*self) : std::vector<entity_message>{};
   mailbox_.clear();
   region_->monitor().remove(probe_);
-  if (is_abandoned_) { // It no longer changes, because the turn is closed.
+  if (machine_.is_abandoned()) { // It no longer changes, because the turn is closed.
     std::erase_if(unread, [](const auto& message) {
       return static_cast<const entity_envelope&>(*message.payload).is_released();
     });
@@ -278,8 +270,8 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
 
 entity_activation::unread_messages entity_activation::take_unread() {
   const std::lock_guard guard{mutex_};
-  assert(turn_.is_closed() || is_abandoned_);
-  if (is_absent_ && !is_abandoned_)
+  assert(turn().is_closed() || machine_.is_abandoned());
+  if (is_absent_ && !machine_.is_abandoned())
     std::erase_if(unread_.messages, [this](const auto& unread) { return is_unsubscribed(unread); });
   return std::exchange(unread_, {});
 }

@@ -6,6 +6,7 @@
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -56,33 +57,38 @@ entity_activation::entity_activation(std::shared_ptr<shard_region> region, std::
     : region_(std::move(region)),
       key_(std::move(key)),
       mailbox_(region_->mailbox_memory()),
-      turn_(region_->config(), std::move(record), std::move(items)) {}
+      machine_(region_->config(), std::move(record), std::move(items)) {}
 
 entity_activation* entity_activation::running() {
   return running_activation;
+}
+
+region_reports& entity_activation::reports() const {
+  return region_->reports();
 }
 
 bool entity_activation::is_in_own_code() {
   if (is_in_handler())
     return true;
   const std::lock_guard guard{mutex_};
-  return !turn_.is_closed() && (streaming_actor_ || turn_.number() == 1);
+  return !turn().is_closed() && (streaming_actor_ || turn().number() == 1);
 }
 
 // -- the start ------------------------------------------------------------------------------------
 
 expected<void> entity_activation::restore(entity_body& body) {
+  actor_.reset(body.as_actor().ctrl()); // No other thread has a result yet.
   compat::set_error_handler(body.as_actor(), on_entity_error);
   actor_control::on_unmatched(body.as_actor(), [this] { return report_unhandled(); });
   region_->monitor().begin_turn(probe_, signature_, region_->now());
   const auto& type = region_->type();
-  const auto stored = turn_.recorded_type();
-  const auto record = decode_record(turn_.committed());
+  const auto stored = turn().recorded_type();
+  const auto record = decode_record(turn().committed());
   if (stored) {
     auto loaded = record.and_then([&](const auto& found) { return load(body, found); });
     region_->reports().report_load(key_, *stored, loaded);
     if (!loaded) {
-      turn_.fail(loaded.error());
+      turn().fail(loaded.error());
       return loaded;
     }
   }
@@ -93,7 +99,7 @@ expected<void> entity_activation::restore(entity_body& body) {
         && (stored ? initial_states::is_reproducible(*type.schema, *record, *state)
                    : region_->defaults().is_reproducible(*type.schema, *state)))
       reproducible = std::move(*state);
-  turn_.start(reproducible);
+  turn().start(reproducible);
   return {};
 }
 
@@ -101,7 +107,7 @@ expected<void> entity_activation::load(entity_body& body, const entity_record& r
   auto& self = body.as_actor();
   const auto& type = region_->type();
   // The item with a map's key type stays until the entity is deleted.
-  if (record.items_version != 0 && turn_.items() != nullptr && turn_.items()->all().empty())
+  if (record.items_version != 0 && turn().items() != nullptr && turn().items()->all().empty())
     return fail(errc::invalid_argument,
                 "the state is kept, but its maps are missing from the store; restore their rows, "
                 "or copy it with them; `gossip_store rename` renames a type");
@@ -134,117 +140,180 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   auto& self = body.as_actor();
   prefetch(*this);
   prefetch(self);
+  using verdict = detail::input_verdict;
   auto result = caf::invoke_message_result::skipped;
   note_worker(self.context());
-  if (is_abandoned_)
-    terminate(self, to_response(abandonment_error()));
-  else if (turn_.number() == 1 && actor_control::has_called_quit(self)) // The factory has refused.
-    terminate(self, self.fail_state());
-  else if (is_lent_)
-    return consume_while_lent(body, element);
-  else if (permit_ == turn_permit::requested && take_permit(self, element))
-    return caf::invoke_message_result::consumed;
-  else if (must_wait(self, element))
-    return result;
-  else
-    result = take_measured_turn(body, element);
-  if (is_lent_ || body.waits_for_answers())
-    return result;
-  if (passivation_.take_request() && self.alive() && !refuses_passivation(body)) {
-    is_forgotten_ = true;
+  auto input = classify(self, element);
+  const bool is_lent = machine_.is_lent();
+  switch (machine_.admit(input, input.facts)) {
+    case verdict::commit_baseline_first:
+      input.needs_baseline = true;
+      [[fallthrough]];
+    case verdict::run:
+      if (is_lent) {
+        resume(body, element.content().get_as<resume_signal>(0).record);
+        return caf::invoke_message_result::consumed;
+      }
+      result = take_measured_turn(body, element, input);
+      break;
+    case verdict::absorbed:
+      compat::retry_urgent_messages(self);
+      return caf::invoke_message_result::consumed;
+    case verdict::wait:
+      return result;
+    case verdict::return_permit:
+      drive(self.context(), [this](auto& core, auto now) { core.durable_awaits(key_, now); });
+      return result;
+    case verdict::request_permit:
+      drive(self.context(), [this](auto& core, auto now) { core.durable_continues(key_, now); });
+      return result;
+    case verdict::stop:
+      if (is_lent && !machine_.is_abandoned()) {
+        terminate_lent(body);
+        return caf::invoke_message_result::consumed;
+      }
+      terminate(self,
+                machine_.is_abandoned() ? to_response(abandonment_error()) : self.fail_state());
+  }
+  if (!machine_.is_lent() && !body.waits_for_answers())
+    resume_passivation(body, result == caf::invoke_message_result::skipped);
+  return result;
+}
+
+entity_activation::classified_input
+entity_activation::classify(caf::scheduled_actor& self, caf::mailbox_element& element) const {
+  classified_input input;
+  input.envelope = entity_envelope::in(element);
+  input.kind = input_kind_of(element, input.envelope);
+  input.has_requester = element.mid.is_request() && element.sender != self.ctrl();
+  input.is_urgent = element.mid.is_urgent_message();
+  input.request = actor_control::number_of(element.mid);
+  input.facts = {.is_awaiting = actor_control::is_awaiting(self),
+                 .awaits_other = actor_control::awaits_other(self, element.mid),
+                 .has_streams = streaming_actor_ != nullptr,
+                 .has_quit = actor_control::has_called_quit(self),
+                 .is_restoring = first_message_ != nullptr};
+  if (input.kind == detail::input_kind::suspend)
+    input.facts.awaits_transaction = std::ranges::any_of(
+        transactions_, [&](caf::message_id id) { return actor_control::awaits(self, id); });
+  return input;
+}
+
+void entity_activation::resume_passivation(entity_body& body, bool has_skipped) {
+  auto& self = body.as_actor();
+  if (machine_.passivation().take_request() && self.alive() && !refuses_passivation(body)) {
+    machine_.forget();
     stop(body, true);
   }
   // CAF 0.17 notices the end of an actor that has skipped a message only if another one arrives.
-  if (passivation_.take_deferred_signal()
-      || (result == caf::invoke_message_result::skipped && !self.alive())) {
+  if (machine_.passivation().take_deferred_signal() || (has_skipped && !self.alive())) {
     // Messages that have waited for a response come first, and those that it has sent to itself.
     compat::enqueue(&self, nullptr, caf::make_message_id(), caf::make_message(passivation_signal{}),
                     nullptr);
   }
-  return result;
 }
 
-bool entity_activation::must_wait(caf::scheduled_actor& self, caf::mailbox_element& element) {
-  auto* const envelope = entity_envelope::in(element);
-  if (envelope == nullptr && element.content().match_elements<suspend_signal>())
-    return !may_suspend(self);
-  if (envelope == nullptr)
-    return (element.content().match_elements<durable_signal>() || continues_durable(element.mid))
-           && durable_must_wait(self, element);
-  const bool is_command = envelope->is_command();
-  has_waiting_message_ = actor_control::is_awaiting(self) && (has_waiting_message_ || !is_command);
-  if (is_command && has_waiting_message_ && is_deletion(envelope->element()))
-    return true;
-  return leaves_messages_unread_ || actor_control::has_called_quit(self)
-         || (first_message_ != nullptr && element.mid.is_urgent_message());
-}
-
-bool entity_activation::begin_turn(bool is_continuation, entity_envelope* message) {
+void entity_activation::begin_turn() {
   handler_thread_.store(std::this_thread::get_id(), std::memory_order_relaxed);
   const std::lock_guard guard{mutex_};
-  turn_.begin(is_continuation);
-  if (message != nullptr && !is_abandoned_)
-    enqueued_.remove(*message);
-  return !is_abandoned_;
+  turn().begin(false);
 }
 
-caf::invoke_message_result
-entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, duration waited) {
+bool entity_activation::begin_turn(const classified_input& input, const invocation& call) {
+  handler_thread_.store(std::this_thread::get_id(), std::memory_order_relaxed);
+  const std::lock_guard guard{mutex_};
+  machine_.begin(input, call.before.last_request);
+  if (input.envelope != nullptr && !machine_.is_abandoned())
+    enqueued_.remove(*input.envelope);
+  return !machine_.is_abandoned();
+}
+
+bool entity_activation::commit_baseline(entity_body& body) {
+  begin_turn();
+  turn().prepare(turn_end::returned, [&] { return serialize(body); });
+  if (turn().failure() == nullptr)
+    finish_turn(body, {});
+  return turn().is_live();
+}
+
+caf::invoke_message_result entity_activation::take_turn(entity_body& body,
+                                                        caf::mailbox_element& element,
+                                                        const classified_input& input) {
   auto& self = body.as_actor();
-  auto* const envelope = entity_envelope::in(element);
-  const auto& content = element.content();
-  const bool suspends = envelope == nullptr && content.match_elements<suspend_signal>();
-  const bool is_durable = envelope == nullptr && content.match_elements<durable_signal>();
-  const bool continues = continues_durable(element.mid);
-  if ((is_durable || continues) && !commit_baseline(body))
+  if (input.needs_baseline && !commit_baseline(body))
     return caf::invoke_message_result::skipped;
-  if (continues)
-    begin_continuation(self, element);
-  const bool may_run = begin_turn(
-      !is_durable && !continues && (!element.mid.is_request() || element.sender == self.ctrl()),
-      envelope);
   invocation call{actor_control::checkpoint_of(self)};
-  if (!may_run) {
+  if (!begin_turn(input, call))
     call.result = caf::invoke_message_result::skipped;
-  } else if (envelope == nullptr && content.match_elements<wakeup_signal>()) {
-    on_wakeup(body, element, call);
-  } else if (envelope == nullptr && content.match_elements<passivation_signal>()) {
-    if (const auto mode = content.get_as<passivation_signal>(0).mode; on_passivation(body, mode)) {
-      stop(body, mode == passivation_mode::if_idle);
-      return call.result;
-    }
-  } else if (suspends) {
-    call.has_no_handler_run = true;
-  } else if (is_durable) {
-    on_durable(body, element, call);
-  } else if (envelope == nullptr) {
-    handle_message(body, element, true, call);
-  } else if (!envelope->is_command()) {
-    if (shed_if_expired(*envelope, waited))
-      call.has_no_handler_run = true;
-    else if (envelope->call)
-      handle_keyed(body, *envelope, call);
-    else
-      handle_message(body, envelope->element(), false, call);
-  } else if (execute(envelope->element(), &body, self.context())) {
-    self.quit();
-  }
-  if (&element == first_message_ && call.result != caf::invoke_message_result::skipped) {
+  else if (!dispatch(body, element, input, call))
+    return call.result;
+  const bool is_skipped = call.result == caf::invoke_message_result::skipped;
+  if (&element == first_message_ && !is_skipped) {
     first_message_ = nullptr;
     compat::retry_urgent_messages(self);
   }
-  if (reactivation_.is_open())
-    try_finish_reactivation(body);
-  turn_.prepare(end_of(self, call), [&] { return serialize(body); });
-  const auto concluded = durable_ ? conclude_durable(self, call) : nullptr;
-  call.ends_durable_attempt = concluded != nullptr;
-  if (const bool is_committed = finish_turn(body, call); concluded)
-    finish_durable(self, *concluded, is_committed);
-  else if ((is_durable || continues) && durable_ && durable_->delivery.is_suspect)
-    return_permit(self.context());
-  if (suspends)
+  actor_adapter actor{self, *region_};
+  machine_.prepare(end_of(self, call), is_skipped, actor, [&] { return serialize(body); });
+  finish_turn(body, call);
+  if (machine_.clean_up(actor))
+    drive(self.context(), [this](auto& core, auto now) { core.durable_awaits(key_, now); });
+  if (input.kind == detail::input_kind::suspend)
     suspend(body);
   return call.result;
+}
+
+bool entity_activation::dispatch(entity_body& body, caf::mailbox_element& element,
+                                 const classified_input& input, invocation& call) {
+  using kind = detail::input_kind;
+  auto& self = body.as_actor();
+  switch (input.kind) {
+    case kind::request:
+      if (shed_if_expired(*input.envelope, input.waited))
+        call.has_no_handler_run = true;
+      else if (input.envelope->call)
+        handle_keyed(body, *input.envelope, call);
+      else
+        handle_message(body, input.envelope->element(), false, call);
+      break;
+    case kind::command:
+    case kind::deletion:
+      if (execute(input.envelope->element(), &body, self.context()))
+        self.quit();
+      break;
+    case kind::response:
+      if (machine_.continues_work(input.request))
+        machine_.begin_continuation(input.request, response_facts_of(element),
+                                    actor_adapter{self, *region_});
+      [[fallthrough]];
+    case kind::direct:
+    case kind::kill:
+      handle_message(body, element, true, call);
+      break;
+    case kind::wakeup:
+      on_wakeup(body, element, input.facts, call);
+      break;
+    case kind::durable:
+    case kind::suspect:
+      handle_durable(body, element, call);
+      break;
+    case kind::late_result:
+      if (const auto& update = element.content().get_as<durable_signal>(0).update)
+        update(machine_);
+      break;
+    case kind::permit: // Its attempt has ended.
+    case kind::resume:
+    case kind::suspend:
+      call.has_no_handler_run = true;
+      break;
+    case kind::passivate:
+    case kind::passivate_at_once:
+      if (const auto mode = element.content().get_as<passivation_signal>(0).mode;
+          on_passivation(body, mode)) {
+        stop(body, mode == passivation_mode::if_idle);
+        return false;
+      }
+  }
+  return true;
 }
 
 void entity_activation::handle_message(entity_body& body, caf::mailbox_element& element,
@@ -274,9 +343,9 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
   if (is_skipped && call.stage && compat::pop_stage(element, call.stage) && call.is_intercepted)
     response_interceptor::from(call.stage).cancel();
   if (!is_skipped && !is_direct)
-    passivation_.note_delivery();
+    machine_.passivation().note_delivery();
   if (!is_skipped && is_activity)
-    passivation_.note_activity(is_direct);
+    machine_.passivation().note_activity(is_direct);
 }
 
 void entity_activation::call_handler(entity_body& body, caf::mailbox_element& element,
@@ -290,7 +359,7 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
   } catch (...) {
     const error failure{errc::entity_failed,
                         "its handler has thrown: " + thrown_by([] { throw; }).value_or("")};
-    turn_.fail(failure);
+    turn().fail(failure);
     call.thrown = actor_control::handle_exception(body.as_actor());
     if (cannot_recover)
       body.as_actor().quit(caf::sec::runtime_error);
@@ -331,25 +400,24 @@ serialized_state entity_activation::serialize(entity_body& body) {
 }
 
 expected<void> entity_activation::set_subscribed(const std::string& topic, bool is_subscribed) {
-  const auto& topics = turn_.header().topics;
+  const auto& topics = turn().header().topics;
   if ((std::ranges::find(topics, topic) != topics.end()) == is_subscribed)
     return {};
   return (is_subscribed ? region_->admit_subscription(topic, topics.size() + 1) : expected<void>{})
-      .map([&] { turn_.set_subscribed(topic, is_subscribed); });
+      .map([&] { turn().set_subscribed(topic, is_subscribed); });
 }
 
-bool entity_activation::finish_turn(entity_body& body, const invocation& call) {
+void entity_activation::finish_turn(entity_body& body, const invocation& call) {
   auto& self = body.as_actor();
   auto* const ctx = self.context();
-  const bool has_barrier = barrier_turn_ == turn_.number();
+  const bool has_barrier = machine_.has_barrier();
   const auto result =
       commit(compat::has_streams(self) ? self.ctrl() : nullptr, ctx,
              call.is_intercepted ? &response_interceptor::from(call.stage) : nullptr);
   if (result.failure) {
-    needs_baseline_ = true;
     region_->monitor().count_failure(request_failure::handler_failed, key_,
                                      result.failure->text + "; the change was rolled back",
-                                     &signature_, call.ends_durable_attempt);
+                                     &signature_, result.has_durable_message);
     if (call.is_intercepted)
       response_interceptor::from(call.stage)
           .fail(call.thrown ? call.thrown
@@ -357,13 +425,13 @@ bool entity_activation::finish_turn(entity_body& body, const invocation& call) {
                 ctx);
     if (call.thrown && call.stage)
       compat::report_exception(call.stage, call.thrown, ctx);
-    const auto record = decode_record(turn_.committed()).value_or(entity_record{});
+    const auto record = decode_record(turn().committed()).value_or(entity_record{});
     if (result.next != after_turn::restore || !actor_control::rewind(self, call.before)
         || !reset_entity_state(body, region_->type(), {record.type, std::string{record.state}})) {
       const auto reason = call.thrown ? call.thrown : to_caf(*result.failure);
       terminate(self, reason);
       const std::lock_guard guard{mutex_};
-      turn_.abandon();
+      turn().abandon();
     }
   } else if (result.next == after_turn::terminate) {
     terminate(self, {});
@@ -371,57 +439,57 @@ bool entity_activation::finish_turn(entity_body& body, const invocation& call) {
     self.bhvr_stack().clear(); // It stays only for the requests that it has made since.
     if (self.alive())
       drive(ctx, [&](entity_core& core, time_point now) { core.retire(key_, now); });
-    else if (has_barrier && turn_.is_deleted())
+    else if (has_barrier && turn().is_deleted())
       region_->reports().report_missed(
           key_, 1,
           "quit() has dropped a continuation of when_durable; call quit() in that continuation");
   }
-  return !result.failure;
 }
 
 turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
                                       compat::execution_unit* ctx, response_interceptor* request) {
   handler_thread_.store({}, std::memory_order_relaxed);
   // A subscription is in effect before its acknowledgment leaves.
-  const auto topics = is_abandoned_ ? std::nullopt : turn_.prepared_topics();
+  const auto topics = machine_.is_abandoned() ? std::nullopt : turn().prepared_topics();
   if (topics)
     region_->subscriptions().set(key_, *topics);
   std::unique_lock guard{mutex_};
   turn_result result;
   bool is_submitted = false;
-  if (is_abandoned_)
-    turn_.fail(abandonment_error());
-  else if (const auto size = turn_.size_to_check()) // No other commit may come between these steps.
+  if (machine_.is_abandoned())
+    turn().fail(abandonment_error());
+  else if (const auto size =
+               turn().size_to_check()) // No other commit may come between these steps.
     region_->decide([&](entity_core& core, time_point now) {
       if (!core.fits_into_shard(key_, *size))
-        turn_.fail_for_size();
-      result = turn_.finish();
+        turn().fail_for_size();
+      result = machine_.finish();
       core.commit(key_, result, now);
       is_submitted = true;
     });
   if (!is_submitted)
-    result = turn_.finish();
+    result = machine_.finish();
   if (request != nullptr && result.failure)
     request->is_rolled_back = true;
-  if (turn_.is_deleted())
+  if (turn().is_deleted())
     is_absent_ = true;
   streaming_actor_.swap(streaming_actor);
   if (streaming_actor_)
-    turn_.begin(true);
+    turn().begin(true);
   if (is_submitted) {
     guard.unlock();
     region_->execute(ctx);
   } else {
     submit(guard, result, ctx);
   }
-  if (topics && result.failure && !is_abandoned_)
-    region_->subscriptions().set(key_, turn_.header().topics);
+  if (topics && result.failure && !machine_.is_abandoned())
+    region_->subscriptions().set(key_, turn().header().topics);
   return result;
 }
 
 void entity_activation::submit(std::unique_lock<std::mutex>& guard, turn_result& result,
                                compat::execution_unit* ctx) {
-  if (is_abandoned_) {
+  if (machine_.is_abandoned()) {
     result.needs_core = false;
     for (auto& output : result.outputs)
       output.failure = abandonment_error();
@@ -441,7 +509,7 @@ void entity_activation::submit(std::unique_lock<std::mutex>& guard, turn_result&
 void entity_activation::drive(compat::execution_unit* ctx,
                               const std::function<void(entity_core&, time_point)>& input) {
   region_->drive(ctx, [&](entity_core& core, time_point now) {
-    if (!is_abandoned_)
+    if (!machine_.is_abandoned())
       input(core, now);
   });
 }
@@ -449,7 +517,7 @@ void entity_activation::drive(compat::execution_unit* ctx,
 // -- responses ------------------------------------------------------------------------------------
 
 caf::strong_actor_ptr entity_activation::durability_barrier(caf::actor_system& sys) {
-  barrier_turn_ = turn_.number();
+  machine_.note_barrier();
   return make_durability_barrier(sys, shared_from_this());
 }
 
@@ -459,7 +527,7 @@ void entity_activation::add_output(turn_output output, turn_number origin,
   std::unique_lock guard{mutex_};
   if (source != nullptr && source->is_rolled_back)
     output.failure = {errc::entity_failed, "its turn was rolled back"};
-  if (auto result = turn_.add_output(std::move(output), origin))
+  if (auto result = turn().add_output(std::move(output), origin))
     return submit(guard, *result, ctx);
   const auto actor = streaming_actor_;
   guard.unlock();
@@ -470,8 +538,19 @@ void entity_activation::add_output(turn_output output, turn_number origin,
 
 void entity_activation::settle(const std::optional<error>& failure, compat::execution_unit* ctx) {
   std::unique_lock guard{mutex_};
-  auto result = turn_.settle(failure);
+  auto result = turn().settle(failure);
   submit(guard, result, ctx);
+}
+
+void entity_activation::post(std::function<void(detail::activation_machine&)> update) {
+  if (is_in_handler())
+    return update(machine_);
+  std::unique_lock guard{mutex_};
+  const auto actor = actor_.lock();
+  guard.unlock();
+  if (actor)
+    compat::enqueue(actor, nullptr, caf::make_message_id(),
+                    caf::make_message(durable_signal{nullptr, false, std::move(update)}), nullptr);
 }
 
 caf::error entity_activation::to_response(const error& failure) const {

@@ -1,5 +1,5 @@
-/// The shell of one activation: calls the handlers, serializes the state, and passes the results of
-/// `entity_turn` to the region.
+/// The shell around an `activation_machine`: classifies messages, calls the handlers, serializes
+/// the state, and passes the results of turns to the region.
 ///
 /// Threads: the actor calls the `entity_home` functions, the region's executor the functions marked
 /// so, and any thread may respond to a delegated request. `mutex_` comes before the region's lock.
@@ -12,9 +12,7 @@
 #pragma once
 
 #include <atomic>
-#include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -29,19 +27,14 @@
 #include "actors/entities/activation/mailbox_meter.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/messages/activation_signals.hpp"
-#include "actors/messages/entity_messages.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
-#include "caf_gossip/entities/turn/deferred_wakeup.hpp"
-#include "caf_gossip/entities/turn/durable_handling.hpp"
-#include "caf_gossip/entities/turn/entity_turn.hpp"
-#include "caf_gossip/entities/turn/passivation_state.hpp"
+#include "caf_gossip/entities/turn/activation_machine.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
-#include "caf_gossip/entity_info.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/message_signature.hpp"
 
@@ -59,12 +52,6 @@ public:
     std::vector<entity_message> messages;
     /// Set if a successor would do no better.
     std::optional<error> rejection;
-  };
-
-  struct derived_key {
-    std::string id;
-    /// Null in a turn of a durable message.
-    std::shared_ptr<const detail::keyed_call> outer;
   };
 
   entity_activation(std::shared_ptr<shard_region> region, std::string key, std::string record,
@@ -89,22 +76,24 @@ public:
 
   [[nodiscard]] const shard_region& region() const { return *region_; }
   [[nodiscard]] std::weak_ptr<shard_region> weak_region() const { return region_; }
+  [[nodiscard]] region_reports& reports() const;
   [[nodiscard]] const std::string& key() const { return key_; }
-  /// Only for the calls on its draft.
-  [[nodiscard]] entity_turn& turn() { return turn_; }
-  [[nodiscard]] bool is_in_factory() const { return turn_.number() == 1 && !is_in_handler(); }
-  void request_passivation() { passivation_.request(); }
+  /// Names the entity in derived keys, also after its type was renamed.
+  [[nodiscard]] row_id original_id() const;
+  /// Both only for the calls that need no lock.
+  [[nodiscard]] detail::activation_machine& machine() { return machine_; }
+  [[nodiscard]] entity_turn& turn() { return machine_.turn(); }
+  [[nodiscard]] bool is_in_factory() const {
+    return machine_.turn().number() == 1 && !is_in_handler();
+  }
+  void request_passivation() { machine_.passivation().request(); }
   void note_read_only() {
     if (invocation_ != nullptr && !streaming_actor_)
-      turn_.note_read_only();
+      turn().note_read_only();
   }
   /// Errors: invalid_state, where no turn would commit an effect.
   [[nodiscard]] expected<void> check_effects_allowed() const;
   expected<void> send_durable(const detail::durable_send& message);
-  [[nodiscard]] expected<std::string> idempotency_key() const;
-  /// Returns the key for the handler's next keyed call to `target`, if the handler may run again.
-  /// Errors: invalid_state, if the next run could give the call another key.
-  [[nodiscard]] expected<std::optional<derived_key>> derive_key(const std::string& target);
   /// This request of the actor has reached the handle of a transaction. From any thread.
   void note_transaction(entity_body& body, caf::message_id request);
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
@@ -139,6 +128,8 @@ public:
   void add_output(turn_output output, turn_number origin, compat::execution_unit* ctx,
                   const response_interceptor* source = nullptr);
   void settle(const std::optional<error>& failure, compat::execution_unit* ctx);
+  /// Calls `update` in the present turn, or from another thread in a later turn, if there is one.
+  void post(std::function<void(detail::activation_machine&)> update);
   /// Counts the requests that may still get a response.
   void count_open_requests(int change) { open_requests_ += change; }
   /// Is the calling thread in a handler of this activation?
@@ -173,41 +164,42 @@ private:
     /// The message is consumed all the same.
     bool has_no_handler_run = false;
     bool is_unhandled = false;
-    bool ends_durable_attempt = false;
     std::shared_ptr<const detail::keyed_call> keyed{};
-    /// By target, for `derive_key`.
-    std::map<std::string, unsigned> keyed_calls{};
   };
 
-  /// Whether a suspected durable message may take a turn.
-  enum class turn_permit : std::uint8_t { granted, returned, requested };
-
-  class durable_attempt;
-  struct unconsumed_message {
-    durable_signal delivery;
-    detail::durable_handling handling;
-    /// Its last turn.
-    turn_number turn = 0;
-    caf::strong_actor_ptr attempt{};
-    bool is_refused = false;
+  struct classified_input : detail::activation_input {
+    /// Set if the message has come through the region.
+    entity_envelope* envelope = nullptr;
+    detail::actor_facts facts{};
+    /// Since the envelope has arrived on this host.
+    duration waited{};
+    bool needs_baseline = false;
   };
 
   // entity_activation.cpp: turns
   [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
-  [[nodiscard]] bool must_wait(caf::scheduled_actor& self, caf::mailbox_element& element);
+  [[nodiscard]] classified_input classify(caf::scheduled_actor& self,
+                                          caf::mailbox_element& element) const;
+  /// Passivates an activation that has put that off for a response.
+  void resume_passivation(entity_body& body, bool has_skipped);
+  /// Starts a turn that has no input.
+  void begin_turn();
   /// Returns false if the activation was abandoned.
-  bool begin_turn(bool is_continuation, entity_envelope* message);
-  /// `waited` is the time since a message of the region has arrived on this host.
+  bool begin_turn(const classified_input& input, const invocation& call);
+  /// Returns whether the activation continues.
+  bool commit_baseline(entity_body& body);
   caf::invoke_message_result take_turn(entity_body& body, caf::mailbox_element& element,
-                                       duration waited);
+                                       const classified_input& input);
+  /// Returns false if the activation has stopped, which has finished the turn.
+  bool dispatch(entity_body& body, caf::mailbox_element& element, const classified_input& input,
+                invocation& call);
   void handle_message(entity_body& body, caf::mailbox_element& element, bool is_direct,
                       invocation& call);
   void call_handler(entity_body& body, caf::mailbox_element& element, invocation& call);
   [[nodiscard]] turn_end end_of(caf::scheduled_actor& self, const invocation& call) const;
   [[nodiscard]] serialized_state serialize(entity_body& body);
-  /// Commits or rolls back the prepared turn, and lets the actor continue or terminate. Returns
-  /// false after a rollback.
-  bool finish_turn(entity_body& body, const invocation& call);
+  /// Commits or rolls back the prepared turn, and lets the actor continue or terminate.
+  void finish_turn(entity_body& body, const invocation& call);
   /// Passes the result of the prepared turn on, and returns the rest of it.
   turn_result commit(caf::strong_actor_ptr streaming_actor, compat::execution_unit* ctx,
                      response_interceptor* request = nullptr);
@@ -221,64 +213,34 @@ private:
 
   // activation_mailbox.cpp
   /// Calls `take_turn`, and accounts for the message and the time.
-  caf::invoke_message_result take_measured_turn(entity_body& body, caf::mailbox_element& element);
+  caf::invoke_message_result take_measured_turn(entity_body& body, caf::mailbox_element& element,
+                                                classified_input& input);
   /// The message stays in the mailbox.
   void note_skipped(entity_envelope& message);
   /// Fails a request that nobody waits for. Returns false for any other message.
   bool shed_if_expired(entity_envelope& envelope, duration waited);
   /// No handler matches the message of the present call. Returns whether that was reported.
   bool report_unhandled();
+  /// Returns whether the command deletes the entity.
+  bool execute(caf::mailbox_element& command, entity_body* active, compat::execution_unit* ctx);
 
   // activation_reminders.cpp
   /// The actor has a worker, so its wakeup no longer delays other actors.
   void note_worker(compat::execution_unit* ctx);
-  void on_wakeup(entity_body& body, caf::mailbox_element& signal, invocation& call);
-  void try_finish_reactivation(entity_body& body);
+  void on_wakeup(entity_body& body, caf::mailbox_element& signal, const detail::actor_facts& facts,
+                 invocation& call);
   void fire(entity_body& body, const reminder_entry& fired, wake_time now, invocation& call);
 
   // activation_effects.cpp
   /// Names the message that the present signal or envelope stands for.
   void note_decoded(const caf::mailbox_element& message);
   void handle_keyed(entity_body& body, entity_envelope& envelope, invocation& call);
-
-  // activation_durable.cpp
-  /// Returns whether the activation continues.
-  bool commit_baseline(entity_body& body);
-  void on_durable(entity_body& body, caf::mailbox_element& signal, invocation& call);
-  [[nodiscard]] bool continues_durable(caf::message_id id) const;
-  [[nodiscard]] bool is_durable_turn() const {
-    return durable_ && durable_->turn == turn_.number();
-  }
-  void begin_continuation(const caf::scheduled_actor& self, const caf::mailbox_element& response);
-  /// For a `durable_signal`, or a response that continues the message.
-  [[nodiscard]] bool durable_must_wait(caf::scheduled_actor& self,
-                                       const caf::mailbox_element& element);
-  /// Returns false for any other message.
-  bool take_permit(caf::scheduled_actor& self, const caf::mailbox_element& element);
-  void return_permit(compat::execution_unit* ctx);
-  void retry_durable(const std::string& reason);
-  void retry_unknown(const std::string& reason);
-  void return_refused(durable_attempt& attempt);
-  /// After `prepare`. Returns the message if this turn ends its attempt; then call
-  /// `finish_durable`.
-  [[nodiscard]] std::unique_ptr<unconsumed_message> conclude_durable(caf::scheduled_actor& self,
-                                                                     const invocation& call);
-  void finish_durable(caf::scheduled_actor& self, const unconsumed_message& concluded,
-                      bool is_committed);
+  void handle_durable(entity_body& body, caf::mailbox_element& signal, invocation& call);
 
   // activation_loans.cpp
-  [[nodiscard]] bool may_suspend(const caf::scheduled_actor& self) const;
   void suspend(entity_body& body);
-  caf::invoke_message_result consume_while_lent(entity_body& body, caf::mailbox_element& element);
   void resume(entity_body& body, const std::optional<std::string>& record);
   void terminate_lent(entity_body& body);
-
-  // activation_commands.cpp
-  /// Returns whether the command deletes the entity.
-  bool execute(caf::mailbox_element& command, entity_body* active, compat::execution_unit* ctx);
-  [[nodiscard]] entity_info describe(bool is_active) const;
-  [[nodiscard]] json_response print_state(entity_body* active) const;
-  [[nodiscard]] static bool is_deletion(const caf::mailbox_element& command);
 
   // activation_termination.cpp
   [[nodiscard]] static error abandonment_error();
@@ -297,46 +259,31 @@ private:
   std::atomic<std::thread::id> handler_thread_{};
   std::atomic<std::thread::id> terminating_thread_{};
   std::atomic<int> open_requests_ = 0;
-  /// A signal with `passivation_mode::drain` is on its way, or waits for responses.
-  std::atomic<bool> is_draining_ = false;
-  std::atomic<bool> leaves_messages_unread_ = false;
-  std::atomic<bool> is_forgotten_ = false;
   /// The entity was deleted or has never run, so no message to it is missed.
   std::atomic<bool> is_absent_ = false;
   std::atomic<bool> awaits_worker_ = false;
-  /// Only written under the lock.
-  std::atomic<bool> is_abandoned_ = false;
   mailbox_meter mailbox_;
   entity_monitor::probe probe_{key_};
 
   // -- only for the actor -------------------------------------------------------------------------
 
-  passivation_state passivation_;
-  detail::deferred_wakeup reactivation_;
   /// Of the present turn. The invocation is set only while `handle_message` calls a handler.
   compat::message_signature signature_;
   invocation* invocation_ = nullptr;
-  /// A delivered message waits behind an awaited response, and a deletion must not overtake it.
-  bool has_waiting_message_ = false;
   bool has_warned_ = false;
-  bool is_lent_ = false;
-  turn_permit permit_ = turn_permit::granted;
-  bool is_stopping_ = false;
-  /// Since `commit_baseline`, the state was loaded or the factory has run.
-  bool needs_baseline_ = true;
   /// The calls of transactions that the actor may be awaiting.
   std::vector<caf::message_id> transactions_;
-  std::unique_ptr<unconsumed_message> durable_;
   compat::sender_table senders_;
-  /// The last turn that has called `when_durable`.
-  turn_number barrier_turn_ = 0;
   /// The predecessor's last message, until it is read. Urgent messages wait for that.
   const caf::mailbox_element* first_message_ = nullptr;
 
   // -- under the lock -----------------------------------------------------------------------------
 
   std::mutex mutex_;
-  entity_turn turn_;
+  /// Its header says which calls need the lock. It is abandoned only under the lock.
+  detail::activation_machine machine_;
+  /// From the start of the actor to its end.
+  caf::weak_actor_ptr actor_;
   /// Set while stream handlers can change the state between messages. A turn is then always
   /// running, and an output asks this actor to finish the turn. Only the actor writes it.
   caf::strong_actor_ptr streaming_actor_;

@@ -86,8 +86,9 @@ expected<void> detail::send_from_entity(caf::scheduled_actor* self, const durabl
 }
 
 expected<std::string> idempotency_key(caf::scheduled_actor* self) {
-  return entity_activation::of(self).and_then(
-      [](const entity_activation* activation) { return activation->idempotency_key(); });
+  return entity_activation::of(self).and_then([](entity_activation* activation) {
+    return activation->machine().idempotency_key(activation->original_id());
+  });
 }
 
 void detail::note_read_only(caf::scheduled_actor* self) {

@@ -137,17 +137,18 @@ private:
   [[nodiscard]] expected<keyed_request> make_request(const std::string& name,
                                                      std::string message) const {
     auto* const caller = target_.key ? nullptr : entity_activation::running();
-    const auto derivation =
-        caller == nullptr
-            ? std::nullopt
-            : caller->derive_key(target_.region ? target_.region->name() + '\0' + name : name);
+    const auto derivation = caller == nullptr
+                                ? std::nullopt
+                                : caller->machine().derive_key(
+                                    caller->original_id(),
+                                    target_.region ? target_.region->name() + '\0' + name : name);
     if (!derivation)
       return tl::unexpected<error>{derivation.error()};
     const auto& derived = *derivation;
-    if (derived && derived->outer)
-      return keyed_request{'d' + derived->id, derived->outer->expires_at,
-                           derived->outer->needs_lookup, std::move(message)};
-    auto id = derived ? 'd' + derived->id : target_.key ? 'k' + *target_.key : "";
+    if (const auto* outer = derived ? caller->machine().handled_call() : nullptr)
+      return keyed_request{'d' + *derived, outer->expires_at, outer->needs_lookup,
+                           std::move(message)};
+    auto id = derived ? 'd' + *derived : target_.key ? 'k' + *target_.key : "";
     const auto expiry =
         detail::store_time_of_day(home_system()) + target_.key_lifetime(derived.has_value());
     return keyed_request{std::move(id), expiry / std::chrono::milliseconds{1},

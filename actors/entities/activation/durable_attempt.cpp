@@ -1,0 +1,83 @@
+#include "actors/entities/activation/durable_attempt.hpp"
+
+#include <utility>
+
+#include <caf/sec.hpp>
+
+#include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/error.hpp"
+#include "actors/serialization/stored_messages.hpp"
+#include "actors/type_ids.hpp"
+#include "seam/actors.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// `content` is what the handler has returned; nullptr if no result will come.
+detail::handler_result result_of(caf::actor_system&, const inbox_message& message,
+                                 const caf::message* content) {
+  using kind = detail::result_kind;
+  if (content == nullptr)
+    return {kind::dropped};
+  if (!content->match_elements<caf::error>() || !content->get_as<caf::error>(0))
+    return {kind::value};
+  const auto& failure = content->get_as<caf::error>(0);
+  if (compat::is_broken_promise(failure))
+    return {kind::dropped};
+  return {failure == caf::sec::unexpected_message ? kind::unhandled : kind::refusal,
+          from_caf(failure).text, is_returned(message.payload) ? "" : as_returned(message.payload)};
+}
+
+} // namespace
+
+void durable_attempt::run(entity_activation& activation, caf::scheduled_actor& self,
+                          const detail::durable_delivery& delivery, const handler& handle) {
+  constexpr std::optional unknown{detail::delay_reason::unknown_message};
+  auto& machine = activation.machine();
+  const auto work = machine.begin_durable(delivery);
+  const auto& payload = delivery.message->payload;
+  auto message = decode_durable(self.system(), payload);
+  if (!message)
+    return machine.retry_durable(message.error().text, message.error().code == errc::wrong_interface
+                                                           ? unknown
+                                                           : std::nullopt);
+  const auto element = compat::make_element(nullptr, caf::make_message_id(), std::move(*message));
+  const auto stage = compat::push_stage<durable_attempt>(
+      self.system(), *element, activation.shared_from_this(), delivery.message, work);
+  if (!handle(*element)) // A skipped message would block the other senders.
+    machine.retry_durable("no handler matches it", is_returned(payload) ? std::nullopt : unknown);
+}
+
+durable_attempt::durable_attempt(caf::actor_config& cfg,
+                                 std::shared_ptr<entity_activation> activation,
+                                 std::shared_ptr<const inbox_message> message,
+                                 detail::work_ref work)
+    : compat::response_stage(cfg),
+      activation_(std::move(activation)),
+      message_(std::move(message)),
+      work_(std::move(work)) {}
+
+void durable_attempt::on_response(caf::mailbox_element_ptr response, compat::execution_unit*) {
+  if (has_result_.exchange(true))
+    return;
+  const auto content = compat::take_content(*response);
+  auto result = result_of(home_system(), *message_, &content);
+  if (result.is_error())
+    refusal_ = result.text;
+  else if (result.reply.empty())
+    return;
+  activation_->post([this, stage = caf::strong_actor_ptr{ctrl()}, taken = std::move(result)](
+                        auto& machine) { machine.take_result(work_, taken); });
+}
+
+void durable_attempt::on_destroy() {
+  if (refusal_ && work_->is_consumed)
+    activation_->reports().report_missed(
+        activation_->key(), 1,
+        "a durable message was refused too late to return it; refuse it before the first change: "
+            + *refusal_);
+}
+
+} // namespace caf_gossip

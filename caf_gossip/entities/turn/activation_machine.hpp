@@ -1,0 +1,258 @@
+/// Decides which input of an activation may run now, and what its turn means for the messages that
+/// the entity is working on. The actor and the simulator are shells around this class.
+///
+///     starting -> serving <-> lent       starting, serving -> stopping
+///     any phase -> abandoned, closed
+///
+/// | input                   | starting, serving, stopping: waits while           | lent |
+/// |-------------------------|----------------------------------------------------|------|
+/// | request, command        | leaving; if urgent, also while restoring           | wait |
+/// | deletion                | the same, or a request waits behind an `await`     | wait |
+/// | durable                 | leaving, restoring or awaiting                     | wait |
+/// | suspect                 | the same, or it has no permit                      | wait |
+/// | response                | it continues a suspect that has no permit          | wait |
+/// | permit                  | as durable, unless it was requested                | wait |
+/// | late_result             | as durable                                         | wait |
+/// | suspend                 | restoring, streaming, or awaiting no transaction   | wait |
+/// | direct, wakeup          | never                                              | wait |
+/// | passivate               | never                                              | wait |
+/// | resume                  | never                                              | run  |
+/// | passivate_at_once, kill | never                                              | stop |
+///
+/// An activation is *leaving* after `quit()` or `passivation_mode::finish`. Every input stops an
+/// activation that is abandoned or closed, or whose factory has quit. The actor itself may still
+/// skip an admitted message, as it does during an `await`.
+///
+/// A turn is `admit`, `begin`, the input's own call under "inputs", the handler, `prepare`,
+/// `finish` and `clean_up`.
+///
+/// Invariants:
+/// * No handler runs while the entity is lent, and no loan starts during an ordinary `await`.
+/// * At most one durable message is unconsumed, and a suspect runs only with its permit.
+/// * A handler that runs again derives the same keys.
+///
+/// Threads: the calls under "the executor" are atomic. `begin`, `finish` and `close` need the lock
+/// that `entity_turn` needs. All others belong to the actor's thread.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "caf_gossip/entities/turn/activation_input.hpp"
+#include "caf_gossip/entities/turn/deferred_wakeup.hpp"
+#include "caf_gossip/entities/turn/durable_handling.hpp"
+#include "caf_gossip/entities/turn/durable_reply.hpp"
+#include "caf_gossip/entities/turn/entity_turn.hpp"
+#include "caf_gossip/entities/turn/passivation_state.hpp"
+
+namespace caf_gossip::detail {
+
+enum class machine_phase : std::uint8_t { starting, serving, lent, stopping, abandoned, closed };
+
+enum class input_verdict : std::uint8_t {
+  run,
+  /// First take a turn without a handler. Otherwise the factory's changes, or the new order of a
+  /// reloaded hash table, would count as a change by the input.
+  commit_baseline_first,
+  /// The input needs no turn. Offer the waiting inputs again.
+  absorbed,
+  /// The input stays in the mailbox.
+  wait,
+  /// The same, and call `entity_core::durable_awaits` or `durable_continues`.
+  return_permit,
+  request_permit,
+  /// Terminate the actor without a last turn.
+  stop,
+};
+
+struct durable_delivery {
+  std::shared_ptr<const inbox_message> message;
+  bool is_retry = false;
+  bool is_suspect = false;
+};
+
+/// One attempt of a durable message.
+struct message_work {
+  durable_delivery delivery;
+  durable_handling handling;
+  turn_number last_turn = 0;
+  bool is_refused = false;
+  /// The message has left the inbox, and was not returned.
+  bool is_consumed = false;
+};
+using work_ref = std::shared_ptr<message_work>;
+
+/// What a response says about its request.
+struct response_facts {
+  /// Set for an error that is not the fault of the message which the entity is handling.
+  std::optional<delay_reason> excuse{};
+};
+
+class activation_machine {
+public:
+  enum class wakeup_step : std::uint8_t {
+    done,
+    /// The wakeup stays in the mailbox.
+    skipped,
+    /// Send a wakeup with `no_wake` after `deferred_wakeup::delay_max`.
+    deferred,
+  };
+  /// Calls `begin_reminder` and the handler. Returns false if the actor has skipped the message.
+  using reminder_handler = std::function<bool(const reminder_entry&, wake_time now)>;
+
+  /// As for `entity_turn`.
+  activation_machine(const entity_config& config, std::string record,
+                     std::unique_ptr<item_map> items = nullptr);
+
+  [[nodiscard]] machine_phase phase() const {
+    return is_abandoned() ? machine_phase::abandoned : phase_;
+  }
+  /// Also after it was abandoned.
+  [[nodiscard]] bool is_lent() const { return phase_ == machine_phase::lent; }
+  /// For the draft and the outputs.
+  [[nodiscard]] entity_turn& turn() { return turn_; }
+  [[nodiscard]] const entity_turn& turn() const { return turn_; }
+  [[nodiscard]] passivation_state& passivation() { return passivation_; }
+
+  // -- the executor -------------------------------------------------------------------------------
+
+  /// Returns whether the actor needs a signal.
+  [[nodiscard]] bool request_passivation(passivation_mode mode, bool is_forgotten);
+  void abandon() { set(abandoned, true); }
+  [[nodiscard]] bool is_abandoned() const { return has(abandoned); }
+  [[nodiscard]] bool is_forgotten() const { return has(forgotten); }
+  void forget() { set(forgotten, true); }
+  void set_draining(bool is_draining) { set(draining, is_draining); }
+
+  // -- turns --------------------------------------------------------------------------------------
+
+  [[nodiscard]] input_verdict admit(const activation_input& input, const actor_facts& facts);
+  void begin(const activation_input& input, request_number last_request);
+  /// The handler is over. `is_skipped`: the input stays in the mailbox.
+  template <class Save>
+  void prepare(turn_end end, bool is_skipped, const actor_port& actor, const Save& save) {
+    if (reactivation_.is_open())
+      try_finish_reactivation(actor);
+    turn_.prepare(end, save);
+    if (durable_ && !is_skipped)
+      conclude(actor);
+  }
+  /// For every turn, also for those that a shell has begun and prepared on `turn()`.
+  [[nodiscard]] turn_result finish();
+  /// After the core has got the result. Returns whether to call `entity_core::durable_awaits`.
+  [[nodiscard]] bool clean_up(actor_port& actor);
+
+  // -- inputs -------------------------------------------------------------------------------------
+
+  void begin_keyed(std::shared_ptr<const keyed_call> call);
+  /// `is_handled`: a handler has matched, and has not skipped the request.
+  void end_keyed(bool is_handled);
+  work_ref begin_durable(durable_delivery delivery);
+  /// The durable message of the present turn stays in its inbox.
+  void retry_durable(const std::string& reason, std::optional<delay_reason> excuse = {});
+  /// In any turn, and at most once for each attempt.
+  void take_result(const work_ref& work, const handler_result& result);
+  /// Does this response need `begin_continuation`?
+  [[nodiscard]] bool continues_work(request_number request) const {
+    return durable_ && durable_->handling.has_request(request);
+  }
+  void begin_continuation(request_number request, const response_facts& response,
+                          const actor_port& actor);
+  /// One turn fires one reminder. The core repeats the wakeup while the record stays due.
+  [[nodiscard]] wakeup_step wake(wake_time woken_at, const std::vector<reminder_id>& postponed,
+                                 const actor_facts& facts, const actor_port& actor,
+                                 const reminder_handler& fire);
+  void begin_reminder(const reminder_entry& fired, wake_time now);
+  /// No handler has taken the reminder, so it stays due.
+  void keep_reminder(const reminder_entry& fired);
+  [[nodiscard]] passivation_state::step on_passivation(passivation_mode mode,
+                                                       const actor_port& actor);
+
+  // -- phases -------------------------------------------------------------------------------------
+
+  /// After the turn of `suspend`: may the shell call `entity_turn::begin_loan`?
+  [[nodiscard]] bool may_lend(bool has_quit) const;
+  /// The core has confirmed the loan.
+  void lend();
+  /// Also if the core has not. Prepares the loan's turn, so `finish` follows.
+  void end_loan(bool is_reloaded);
+  /// Before the last turn. An unconsumed message stays in its inbox.
+  void stop();
+  [[nodiscard]] turn_result close(const error& reason, std::unique_ptr<entity_payload> marker);
+
+  // -- for handlers -------------------------------------------------------------------------------
+
+  /// Will a turn commit what the entity's code does now?
+  [[nodiscard]] bool allows_effects() const;
+  /// What the present turn works on; otherwise nullptr.
+  [[nodiscard]] const inbox_message* handled_message() const;
+  [[nodiscard]] const keyed_call* handled_call() const { return keyed_.get(); }
+  /// The retry of a durable message passes a full inbox, so that two inboxes cannot deadlock.
+  [[nodiscard]] bool checks_backlog() const;
+  /// Fails the turn with any error.
+  expected<void> send(expected<outbox_message> message);
+  /// The present turn waits for its own commit, so it has to consume its message.
+  void note_barrier() { barrier_turn_ = turn_.number(); }
+  [[nodiscard]] bool has_barrier() const { return barrier_turn_ == turn_.number(); }
+  /// `entity` has the type's original name. Errors: invalid_state, without a key or a message.
+  [[nodiscard]] expected<std::string> idempotency_key(const row_id& entity);
+  /// Returns the key for the handler's next keyed call to `target`, if the handler may run again.
+  /// Errors: invalid_state, if the next run could give the call another key.
+  [[nodiscard]] expected<std::optional<std::string>> derive_key(const row_id& entity,
+                                                                const std::string& target);
+
+private:
+  enum executor_request : unsigned {
+    /// A signal with `passivation_mode::drain` is on its way, or waits for responses.
+    draining = 1,
+    leaves_messages_unread = 2,
+    forgotten = 4,
+    abandoned = 8,
+  };
+  enum class turn_permit : std::uint8_t { granted, returned, requested };
+
+  [[nodiscard]] bool has(executor_request request) const { return (requests_ & request) != 0; }
+  /// Returns the previous value.
+  bool set(executor_request request, bool value);
+  void enter(machine_phase next);
+  [[nodiscard]] input_verdict admit_message(const activation_input& input,
+                                            const actor_facts& facts);
+  [[nodiscard]] input_verdict admit_durable(input_kind kind, const actor_facts& facts);
+  [[nodiscard]] input_verdict run_with_permit();
+  [[nodiscard]] input_verdict run_from_baseline();
+  [[nodiscard]] bool return_permit();
+  void try_finish_reactivation(const actor_port& actor);
+  void conclude(const actor_port& actor);
+
+  const entity_config& config_;
+  std::atomic<unsigned> requests_ = 0;
+  machine_phase phase_ = machine_phase::starting;
+  turn_permit permit_ = turn_permit::granted;
+  /// A request waits behind an awaited response, and a deletion must not overtake it.
+  bool has_waiting_message_ = false;
+  /// Since the last baseline, the state was loaded or the factory has run.
+  bool needs_baseline_ = true;
+  /// The input of the present turn concerns a durable message.
+  bool is_durable_input_ = false;
+  passivation_state passivation_;
+  deferred_wakeup reactivation_;
+  turn_number barrier_turn_ = 0;
+  /// The last request before the present turn.
+  request_number last_request_ = 0;
+  /// The unconsumed message, and from `prepare` to `clean_up` the message whose attempt ends.
+  work_ref durable_;
+  work_ref concluded_;
+  bool is_committed_ = false;
+  std::shared_ptr<const keyed_call> keyed_;
+  /// By target, for `derive_key`.
+  std::map<std::string, unsigned> keyed_calls_;
+  entity_turn turn_;
+};
+
+} // namespace caf_gossip::detail

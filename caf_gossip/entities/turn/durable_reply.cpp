@@ -1,0 +1,17 @@
+#include "caf_gossip/entities/turn/durable_reply.hpp"
+
+#include "caf_gossip/entities/shard.hpp"
+
+namespace caf_gossip::detail {
+
+expected<void> reply_to(entity_turn& turn, const inbox_message& message,
+                        const handler_result& result) {
+  if (!result.reply.empty())
+    return turn.send({message.sender, shard_of(message.sender.key, shard_count), result.reply});
+  if (result.is_error())
+    return fail(errc::entity_failed,
+                "a durable message failed: it cannot be returned twice: " + result.text);
+  return {};
+}
+
+} // namespace caf_gossip::detail
