@@ -255,7 +255,7 @@ expected<node_id> actor_access::choose_member(routing_policy how) const {
         const auto all = owner()->directory()->index().find(gate_name);
         if (all->empty())
           return fail(errc::not_started, "no member is reachable yet");
-        chooser sut{std::move(how), owner()->state()};
+        chooser sut{std::move(how), owner()->state(), detail::timing_seed(system())};
         return sut.choose(*all, caf::make_message()).map([](const auto* chosen) {
           return chosen->member.id;
         });

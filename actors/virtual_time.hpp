@@ -22,12 +22,17 @@ inline constexpr std::chrono::years virtual_epoch{50};
   return now.time_since_epoch() + virtual_epoch;
 }
 
-/// The configuration of the test kit's nodes, whose actors run only on the thread of the test.
-struct driven_config : caf::actor_system_config {
-  std::function<void(const std::function<bool()>& condition, duration limit)> run_until;
+/// See the functions below.
+struct test_hooks {
   std::function<std::uint64_t()> next_seed;
   std::function<void(const std::string& text)> on_defect;
   std::function<void(const std::string& text)> on_step;
+};
+
+/// The configuration of the test kit's nodes, whose actors run only on the thread of the test.
+struct driven_config : caf::actor_system_config {
+  std::function<void(const std::function<bool()>& condition, duration limit)> run_until;
+  test_hooks hooks;
 };
 
 /// Returns null outside the test kit.
@@ -35,10 +40,11 @@ struct driven_config : caf::actor_system_config {
   return dynamic_cast<const driven_config*>(&sys.config());
 }
 
-/// For peer choices and jitter. The test kit repeats its seeds, so derive no id from them.
+/// For whatever decides the order of events. The test kit can repeat these seeds in another
+/// cluster.
 [[nodiscard]] inline std::uint64_t timing_seed(const caf::actor_system& sys) {
   if (const auto* kit = test_kit_of(sys))
-    return kit->next_seed();
+    return kit->hooks.next_seed();
   std::random_device device;
   return std::uniform_int_distribution<std::uint64_t>{}(device);
 }
@@ -46,13 +52,13 @@ struct driven_config : caf::actor_system_config {
 /// Fails a test in strict mode, after the running actor has returned.
 inline void report_test_defect(const caf::actor_system& sys, const std::string& text) {
   if (const auto* kit = test_kit_of(sys))
-    kit->on_defect(text);
+    kit->hooks.on_defect(text);
 }
 
 /// An actor of the library has run code of the program, so a test may crash the host afterwards.
 inline void report_test_step(const caf::actor_system& sys, const std::string& text) {
   if (const auto* kit = test_kit_of(sys))
-    kit->on_step(text);
+    kit->hooks.on_step(text);
 }
 
 /// Since 1970. Only the database of the test kit follows a virtual clock.

@@ -28,4 +28,23 @@ std::string to_text(const caf::actor_system& sys, const message_signature& signa
   return text + (signature.size > signature.values.size() ? ", ...)" : ")");
 }
 
+bool matches_signature(const caf::actor_system& sys, const caf::message& content,
+                       std::string_view signature) {
+  const auto consume = [&signature](std::string_view prefix) {
+    const bool is_found = signature.starts_with(prefix);
+    signature.remove_prefix(is_found ? prefix.size() : 0);
+    return is_found;
+  };
+  if (!consume("caf::replies_to<"))
+    return false;
+  for (std::size_t index = 0; index < content.size(); ++index) {
+    const char* const separator = index + 1 < content.size() ? "," : ">::with<";
+    if (!consume(sys.types().portable_name(content.type(index)) + separator)
+        && !(content.match_element<caf::atom_value>(index)
+             && consume(caf::to_string(content.get_as<caf::atom_value>(index)) + separator)))
+      return false;
+  }
+  return !content.empty();
+}
+
 } // namespace caf_gossip::compat

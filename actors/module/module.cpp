@@ -34,6 +34,7 @@
 #include "actors/serialization/node_identity.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/incarnation.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -296,7 +297,7 @@ void cluster_module::start() {
                                                                                       : config{});
   if (settings_)
     state_ = std::make_shared<shared_gossiper>(
-        *settings_, random_bits(), [this] { return system_.clock().now(); }, keys_);
+        *settings_, detail::timing_seed(system_), [this] { return system_.clock().now(); }, keys_);
   // In tests CAF's clock lets time pass, and everything runs on one thread.
   if (!is_deterministic(system_))
     for (auto* thread : {&node_thread_, &events_thread_, &service_thread_})

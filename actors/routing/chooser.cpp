@@ -27,8 +27,8 @@ overloaded(Visitors...) -> overloaded<Visitors...>;
 
 } // namespace
 
-chooser::chooser(routing_policy how, std::shared_ptr<shared_gossiper> state)
-    : how_(std::move(how)), state_(std::move(state)), turn_(std::random_device{}()) {}
+chooser::chooser(routing_policy how, std::shared_ptr<shared_gossiper> state, std::uint64_t seed)
+    : how_(std::move(how)), state_(std::move(state)), turn_(seed) {}
 
 expected<const listed_actor*> chooser::choose(const actor_listing& from,
                                               const compat::message_content& message) {

@@ -37,7 +37,7 @@ template <class Places, class HashOf>
 /// Thread-safe.
 class chooser {
 public:
-  chooser(routing_policy how, std::shared_ptr<shared_gossiper> state);
+  chooser(routing_policy how, std::shared_ptr<shared_gossiper> state, std::uint64_t seed);
 
   [[nodiscard]] bool is_broadcast() const { return std::holds_alternative<route::broadcast>(how_); }
 

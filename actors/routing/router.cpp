@@ -4,6 +4,7 @@
 
 #include "actors/error.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "seam/actors.hpp"
@@ -19,7 +20,7 @@ router::router(caf::actor_config& cfg, std::shared_ptr<actor_directory> director
       state_(state),
       name_(std::move(name)),
       limits_(limits),
-      chooser_(std::move(how), std::move(state)),
+      chooser_(std::move(how), std::move(state), detail::timing_seed(home_system())),
       filter_(std::move(preference), std::move(interface)) {}
 
 void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) {

@@ -9,6 +9,7 @@
 
 #include "actors/spawn_blocking.hpp"
 #include "actors/type_ids.hpp"
+#include "actors/virtual_time.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
 
@@ -55,7 +56,7 @@ store_executor::store_executor(caf::actor_system& sys, std::shared_ptr<store_bac
       scheduler_({threads_, backend_->traits().conditional != nullptr,
                   backend_->traits().batching != nullptr ? std::optional<duration>{probe_interval}
                                                          : std::nullopt},
-                 std::random_device{}()) {}
+                 detail::timing_seed(sys)) {}
 
 std::vector<caf::actor> store_executor::start() {
   std::vector<caf::actor> handles(threads_);

@@ -61,10 +61,6 @@ struct selected_entity {
 
 } // namespace
 
-struct test_cluster::impl : detail::test_deployment {
-  using test_deployment::test_deployment;
-};
-
 test_cluster::test_cluster(host_setup setup, test_options options)
     : impl_(std::make_unique<impl>(std::move(setup), std::move(options))) {
   impl_->start({&impl_->caller()});
@@ -186,10 +182,7 @@ void test_cluster::crash_all() {
 }
 
 void test_cluster::stop(const node_id& host) {
-  impl_->expect_changes();
-  const auto stopped = impl_->running_host(host).process->facade().stop();
-  crash(host);
-  detail::value_or_throw(stopped);
+  impl_->stop(impl_->running_host(host));
 }
 
 void test_cluster::restart(const node_id& host) {
@@ -248,6 +241,23 @@ void test_cluster::partition(const std::vector<node_id>& side) {
 void test_cluster::heal_network() {
   impl_->partition({});
   impl_->await_stable();
+}
+
+// -- for `crash_after_each_step` ------------------------------------------------------------------
+
+void test_cluster::begin_faults() {
+  impl_->plan().begin();
+}
+
+void test_cluster::end_faults(caf::timespan recovery) {
+  run();
+  impl_->plan().end();
+  advance(recovery);
+}
+
+std::string test_cluster::fault_text() const {
+  const auto& fault = impl_->plan().fault();
+  return fault ? fault->text : "no fault";
 }
 
 } // namespace caf_gossip

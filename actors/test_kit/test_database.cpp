@@ -185,6 +185,8 @@ private:
     renderers_.swap(store_->renderers());
     auto results = is_down() ? std::vector<write_result>{} : apply();
     renderers_.swap(store_->renderers());
+    if (!is_down())
+      hooks_.on_write();
     if (hooks_.fault())
       results.assign(count, {write_status::unknown, outage_text});
     return results;
@@ -226,6 +228,16 @@ std::vector<std::vector<std::string>> test_database::query(const std::string& sq
   if (!scanned)
     throw test_failure{scanned.error().message + "; expected one valid SELECT, got: " + sql};
   return rows;
+}
+
+std::vector<parked_row> test_database::parked_messages() {
+  std::vector<parked_row> messages;
+  if (query("SELECT 1 FROM sqlite_master WHERE name = 'caf_gossip_inbox'").empty())
+    return messages;
+  for (const auto& row : query(
+           "SELECT position, type, key, last_error, payload FROM caf_gossip_inbox WHERE mark = 3"))
+    messages.push_back({std::stoll(row[0]), row[1], row[2], row[3], row[4]});
+  return messages;
 }
 
 } // namespace caf_gossip::detail

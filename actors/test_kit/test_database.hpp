@@ -24,6 +24,16 @@ struct connection_hooks {
   std::function<std::optional<store_fault>()> fault;
   /// A singleton requests a lease of this duration.
   std::function<void(std::chrono::milliseconds)> on_lease;
+  /// A write has reached the database. `fault` is checked again afterwards.
+  std::function<void()> on_write;
+};
+
+struct parked_row {
+  std::int64_t position = 0;
+  std::string type;
+  std::string key;
+  std::string last_error;
+  std::string payload;
 };
 
 class test_database {
@@ -33,6 +43,7 @@ public:
   [[nodiscard]] std::shared_ptr<entity_store> store() const;
   [[nodiscard]] std::shared_ptr<entity_store> connect(connection_hooks hooks) const;
   [[nodiscard]] std::vector<std::vector<std::string>> query(const std::string& sql);
+  [[nodiscard]] std::vector<parked_row> parked_messages();
 
 private:
   /// The store caches prepared statements by the address of their text.

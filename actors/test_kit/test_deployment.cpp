@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/shares/published_share.hpp"
 #include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -20,23 +21,48 @@ constexpr std::chrono::seconds reaction_time{15};
 /// The same for a partition, in which an isolated node waits for `isolation-timeout`.
 constexpr std::chrono::seconds partition_reaction_time{45};
 
-time_point real_time_as_virtual() {
+time_point start_time(const test_options& options) {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return time_point{std::chrono::floor<std::chrono::seconds>(now) - virtual_epoch};
+  const std::chrono::seconds unit = options.seed ? std::chrono::days{1} : std::chrono::seconds{1};
+  return time_point{now - now % unit - virtual_epoch};
+}
+
+class scoped_flag {
+public:
+  explicit scoped_flag(bool& flag) : flag_(flag) { flag_ = true; }
+  ~scoped_flag() { flag_ = false; }
+  scoped_flag(const scoped_flag&) = delete;
+  scoped_flag& operator=(const scoped_flag&) = delete;
+
+private:
+  bool& flag_;
+};
+
+std::string turn_text(caf::scheduled_actor& actor) {
+  const auto activation = entity_activation::of(&actor);
+  if (!activation)
+    return "a turn of actor " + std::string{actor.name()};
+  const auto region = (*activation)->weak_region().lock();
+  return "a turn of entity " + region->name() + " "
+         + region->reports().printed_id((*activation)->key());
 }
 
 } // namespace
 
 test_deployment::test_deployment(host_setup setup, test_options options)
-    : virtual_world(real_time_as_virtual()),
+    : virtual_world(start_time(options)),
       options_(std::move(options)),
-      database_([this] { return time_of_day(); }) {
+      database_([this] { return time_of_day(); }),
+      seeds_(options_.seed.value_or(std::random_device{}())) {
   setups_.push_back(std::move(setup));
   machines_.push_back({"caller", at(0)});
 }
 
 // NOLINTNEXTLINE(bugprone-exception-escape): a test cannot continue after a failed teardown
 test_deployment::~test_deployment() {
+  plan_.end();
+  options_.strict = false;
+  strict_ = {}; // It holds actor handles.
   for (auto& process : processes_)
     process.kill();
   for (auto& process : processes_)
@@ -81,13 +107,26 @@ test_deployment::machine& test_deployment::add_host() {
 }
 
 void test_deployment::launch(machine& target) {
-  auto& process = processes_.emplace_back(*this, target.name, target.address, options_.configure);
+  const scoped_flag launching{is_in_lifecycle_call_};
+  const test_hooks hooks{[this] { return seeds_(); },
+                         [this](const std::string& text) { strict_.report(text); },
+                         [&](const std::string& text) { count_step(target.name, text); }};
+  auto& process =
+      processes_.emplace_back(*this, target.name, target.address, options_.configure, hooks);
   target.process = &process;
-  const auto fault = [&] { return process.is_running() ? target.fault : store_fault::unavailable; };
+  const auto fault = [&] {
+    needs_check_ = true;
+    return process.is_running() && !plan_.is_crashing(target.name) ? target.fault
+                                                                   : store_fault::unavailable;
+  };
+  const auto on_write = [&] {
+    writer_ = &target;
+    count_step(target.name, "a commit, before its acknowledgment", true);
+  };
   const auto on_lease = [this](duration term) { skipper_.hold_until(now() + term); };
   try {
     if (target.setup != nullptr)
-      (*target.setup)(process.system(), database_.connect({fault, on_lease}));
+      (*target.setup)(process.system(), database_.connect({fault, on_lease, on_write}));
     if (const auto started = process.facade().start();
         !started && started.error().code != errc::already_started)
       throw test_failure{target.name + " cannot start: " + started.error().text};
@@ -105,6 +144,89 @@ void test_deployment::start(const std::vector<machine*>& targets) {
   for (auto* target : targets)
     launch(*target);
   await_stable();
+}
+
+void test_deployment::stop(machine& target) {
+  expect_changes();
+  const auto stopped = [&] {
+    const scoped_flag stopping{is_in_lifecycle_call_};
+    return target.process->facade().stop();
+  }();
+  target.process->kill();
+  await_stable();
+  value_or_throw(stopped);
+}
+
+bool test_deployment::run_job(virtual_scheduler& scheduler) {
+  if (!options_.strict && !plan_.is_counting())
+    return virtual_world::run_job(scheduler);
+  auto* const actor = dynamic_cast<caf::scheduled_actor*>(next_job(scheduler));
+  const caf::strong_actor_ptr keeps_actor{actor != nullptr ? actor->ctrl() : nullptr};
+  auto* const entity = dynamic_cast<entity_body*>(actor);
+  // The library's own actors are hidden.
+  const bool is_turn =
+      entity != nullptr ? !strict_.is_passivating(*entity)
+                        : actor != nullptr && actor->getf(caf::abstract_actor::is_registered_flag);
+  writer_ = nullptr;
+  if (!virtual_world::run_job(scheduler))
+    return false;
+  if (writer_ != nullptr)
+    count_step(writer_->name, "the acknowledgment of a commit");
+  if (is_turn && plan_.is_counting())
+    count_step(cluster::of(actor->system()).self().id, turn_text(*actor));
+  if (entity != nullptr && options_.strict) {
+    needs_check_ = true;
+    strict_.after_job(*entity);
+  }
+  if (plan_.take_due_fault())
+    inject(*plan_.fault());
+  return true;
+}
+
+void test_deployment::count_step(const node_id& node, std::string action, bool is_unacknowledged) {
+  if (!plan_.is_counting() || is_in_lifecycle_call_)
+    return;
+  test_step step{node, std::move(action), is_unacknowledged};
+  for (const auto* candidate : hosts())
+    if (candidate->is_running())
+      step.running_hosts.push_back(candidate->name);
+  plan_.count(std::move(step));
+}
+
+void test_deployment::inject(const planned_fault& fault) {
+  auto targets = hosts();
+  std::erase_if(targets, [&](const machine* candidate) {
+    return !candidate->is_running() || !fault.affects(candidate->name);
+  });
+  for (auto* target : targets) {
+    if (fault.kind == host_fault::stop)
+      stop(*target);
+    else
+      target->process->kill();
+  }
+  await_stable();
+  start(targets);
+}
+
+bool test_deployment::on_idle() {
+  if (!options_.strict)
+    return false;
+  if (strict_.passivate_postponed())
+    return true;
+  if (std::exchange(needs_check_, false))
+    check_messages();
+  if (!is_in_lifecycle_call_)
+    strict_.throw_defects();
+  return false;
+}
+
+void test_deployment::check_messages() {
+  std::vector<std::shared_ptr<shard_region>> regions;
+  for (const auto* candidate : hosts())
+    if (candidate->is_running())
+      for (auto& region : candidate->process->regions())
+        regions.push_back(std::move(region));
+  strict_.check_messages(regions, database_);
 }
 
 bool test_deployment::is_stable() {

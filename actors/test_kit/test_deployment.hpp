@@ -4,10 +4,13 @@
 #include <chrono>
 #include <deque>
 #include <optional>
+#include <random>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "actors/test_kit/fault_plan.hpp"
+#include "actors/test_kit/strict_mode.hpp"
 #include "actors/test_kit/test_database.hpp"
 #include "actors/test_kit/test_process.hpp"
 #include "actors/test_kit/time_skipper.hpp"
@@ -37,6 +40,7 @@ public:
 
   [[nodiscard]] const test_options& options() const { return options_; }
   [[nodiscard]] test_database& database() { return database_; }
+  [[nodiscard]] fault_plan& plan() { return plan_; }
   [[nodiscard]] std::chrono::system_clock::time_point time_of_day() const;
 
   [[nodiscard]] machine& caller() { return machines_.front(); }
@@ -51,6 +55,8 @@ public:
 
   /// Starts a new process on each machine, and calls `await_stable`.
   void start(const std::vector<machine*>& targets);
+  /// Leaves gracefully, and calls `await_stable`.
+  void stop(machine& target);
   /// Advances the clock until all nodes agree on the members, and all shards run. It gives up
   /// silently, because a fault or the split-brain strategy may prevent that.
   void await_stable();
@@ -64,15 +70,29 @@ public:
 
 private:
   time_point next_stop(time_point end) override;
+  bool run_job(virtual_scheduler& scheduler) override;
+  bool on_idle() override;
+  void count_step(const node_id& node, std::string action, bool is_unacknowledged = false);
+  void inject(const planned_fault& fault);
+  void check_messages();
   void launch(machine& target);
   void apply_partitions();
   [[nodiscard]] bool is_stable();
 
   /// New hosts get the first. Replaced ones stay, because actors may refer to their captures.
   std::deque<host_setup> setups_;
-  const test_options options_;
+  test_options options_;
   test_database database_;
   time_skipper skipper_;
+  std::mt19937_64 seeds_;
+  fault_plan plan_;
+  strict_mode strict_;
+  /// Inside a node's `setup`, `start` or `stop`, which neither a fault nor a defect may interrupt.
+  bool is_in_lifecycle_call_ = false;
+  /// The host whose running job has written to the store.
+  const machine* writer_ = nullptr;
+  /// An entity or the store has worked since `check_messages`.
+  bool needs_check_ = false;
   unsigned last_side_ = 0;
   /// The caller is the first. New hosts inherit its `fault`.
   std::deque<machine> machines_;
@@ -80,3 +100,7 @@ private:
 };
 
 } // namespace caf_gossip::detail
+
+struct caf_gossip::test_cluster::impl : detail::test_deployment {
+  using test_deployment::test_deployment;
+};

@@ -15,6 +15,7 @@
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/test_response.hpp"
+#include "seam/module/options.hpp"
 
 namespace caf_gossip::detail {
 
@@ -50,7 +51,8 @@ time_point next_stored_reminder(shard_region& region) {
 } // namespace
 
 test_process::test_process(virtual_world& world, const node_id& name, const authority& address,
-                           const std::function<void(caf::actor_system_config&)>& configure)
+                           const std::function<void(caf::actor_system_config&)>& configure,
+                           test_hooks hooks)
     : world_(world) {
   caf_gossip::load(config_);
   caf::put(config_.content, "gossip.quarantine-ttl", caf::timespan{0});
@@ -61,12 +63,15 @@ test_process::test_process(virtual_world& world, const node_id& name, const auth
     return std::make_shared<net::memory_transport>(world.network, limits);
   });
   caf::put(config_.content, "gossip.seeds", std::vector{to_string(virtual_world::at(0))});
+  // Otherwise entities would run inside the job of a connection, for a span of real time.
+  config_.set(compat::option_name("scheduler.max-threads"), 1);
   // Skipped time would look like silence.
   caf::put(config_.content, "gossip.heartbeat-expiration", std::string{"disabled"});
   config_.run_until = [&world](const std::function<bool()>& condition, duration limit) {
     if (!world.advance_until(condition, limit))
       throw test_failure{"a blocking call has no response, because its node is not running"};
   };
+  config_.hooks = std::move(hooks);
   system_.emplace(config_);
   system_->await_actors_before_shutdown(false);
   world.attach(*system_);

@@ -22,7 +22,7 @@ namespace caf_gossip::detail {
 class test_process {
 public:
   test_process(virtual_world& world, const node_id& name, const authority& address,
-               const std::function<void(caf::actor_system_config&)>& configure);
+               const std::function<void(caf::actor_system_config&)>& configure, test_hooks hooks);
 
   [[nodiscard]] caf::actor_system& system() { return *system_; }
   [[nodiscard]] cluster facade() { return cluster::of(*system_); }

@@ -56,14 +56,18 @@ void virtual_world::detach(caf::actor_system& sys) {
 }
 
 bool virtual_world::step() {
-  return std::ranges::any_of(schedulers_, [](auto* scheduler) { return scheduler->run(1) > 0; });
+  for (auto* scheduler : schedulers_)
+    if (run_job(*scheduler))
+      return true;
+  return on_idle();
 }
 
 void virtual_world::settle() {
-  for (bool active = true; active;) {
+  for (bool active = true; active || on_idle();) {
     active = false;
-    for (auto* scheduler : schedulers_)
-      active = scheduler->run() > 0 || active;
+    for (std::size_t index = 0; index < schedulers_.size(); ++index)
+      while (index < schedulers_.size() && run_job(*schedulers_[index]))
+        active = true;
   }
 }
 

@@ -67,6 +67,11 @@ public:
 protected:
   /// Returns the time that the clock shows next, on its way to `end`.
   [[nodiscard]] virtual time_point next_stop(time_point end);
+  /// Returns false if the scheduler has no job. An override may attach and detach systems, and
+  /// advance the clock.
+  virtual bool run_job(virtual_scheduler& scheduler) { return scheduler.run(1) > 0; }
+  /// Returns true if it may have scheduled jobs.
+  virtual bool on_idle() { return false; }
 
 private:
   [[nodiscard]] time_point next_timer() const;

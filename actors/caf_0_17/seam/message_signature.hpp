@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <typeinfo>
 
 #include <caf/atom.hpp>
@@ -49,5 +50,9 @@ struct message_signature {
 
 /// Returns a text like "('add', i32)".
 [[nodiscard]] std::string to_text(const caf::actor_system& sys, const message_signature& signature);
+
+/// `signature` is one of the `message_types()` of a typed actor.
+[[nodiscard]] bool matches_signature(const caf::actor_system& sys, const caf::message& content,
+                                     std::string_view signature);
 
 } // namespace caf_gossip::compat

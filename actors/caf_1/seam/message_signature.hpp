@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <string>
+#include <string_view>
 
 #include <caf/fwd.hpp>
 #include <caf/message.hpp>
@@ -30,5 +31,8 @@ struct message_signature {
 }
 
 [[nodiscard]] std::string to_text(const caf::actor_system& sys, const message_signature& signature);
+
+[[nodiscard]] bool matches_signature(const caf::actor_system& sys, const caf::message& content,
+                                     std::string_view signature);
 
 } // namespace caf_gossip::compat

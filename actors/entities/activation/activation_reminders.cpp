@@ -17,6 +17,7 @@
 #include "actors/messages/activation_signals.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/type_ids.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
@@ -44,6 +45,10 @@ public:
     is_unhandled = failure == caf::sec::unexpected_message;
     warn(is_unhandled ? "stays due, because no handler matches its message"
                       : "fired, and its handler failed: " + render_error(home_system(), failure));
+    if (is_unhandled)
+      detail::report_test_defect(home_system(), region_->reports().label(key_)
+                                                    + "no handler matches the reminder "
+                                                    + in_quotes(name_));
   }
   void warn(const std::string& text) const {
     region_->reports().warn(key_, "the reminder " + in_quotes(name_) + " " + text);

@@ -6,6 +6,8 @@
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/serialization/reminder_codec.hpp"
+#include "actors/spawn_blocking.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
@@ -30,6 +32,7 @@ expected<void> add_reminder(caf::scheduled_actor& self, entity_activation& activ
   if (!bytes)
     return fail(bytes.error().code,
                 "cannot set the reminder " + in_quotes(name) + ": " + bytes.error().text);
+  activation.weak_region().lock()->monitor().check_reminder(self, activation.key(), name, message);
   constexpr std::chrono::milliseconds delay_max = std::chrono::years{8000};
   const auto period_ms = time.period ? time.period->count() : 0;
   // Otherwise the activation for a reminder would postpone it each time.
@@ -129,6 +132,16 @@ expected<std::optional<unix_time>> detail::reminder_due(caf::scheduled_actor* se
           return std::nullopt;
         return unix_time{std::chrono::milliseconds{found->due}};
       });
+}
+
+std::chrono::system_clock::time_point time_of_day(caf::actor_system& sys) {
+  using clock = std::chrono::system_clock;
+  return is_deterministic(sys) ? clock::time_point{detail::virtual_time_of_day(sys.clock().now())}
+                               : clock::now();
+}
+
+std::chrono::system_clock::time_point time_of_day(caf::scheduled_actor* self) {
+  return time_of_day(self->home_system());
 }
 
 void set_reminder_message(caf::scheduled_actor* self, const std::string& name,

@@ -11,6 +11,7 @@
 #include "actors/links/peer_connection.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 
@@ -42,7 +43,9 @@ bool names_unreadable(actor_directory& directory, const node_id& member) {
 } // namespace
 
 call_retrier::call_retrier(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory)
-    : service_actor(cfg), directory_(std::move(directory)), random_(std::random_device{}()) {
+    : service_actor(cfg),
+      directory_(std::move(directory)),
+      random_(detail::timing_seed(home_system())) {
   std::random_device device;
   for (key_prefix_ = "g"; key_prefix_.size() <= 16;)
     key_prefix_.push_back(static_cast<char>(device()));

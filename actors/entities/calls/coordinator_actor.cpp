@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
@@ -30,9 +31,8 @@ private:
 };
 
 coordinator_actor::coordinator_actor(caf::actor_config& cfg) : service_actor(cfg) {
-  std::random_device device;
-  core_ = std::make_unique<detail::transaction_coordinator>(
-      shard_count, std::uniform_int_distribution<std::uint64_t>{}(device));
+  core_ = std::make_unique<detail::transaction_coordinator>(shard_count,
+                                                            detail::timing_seed(home_system()));
 }
 
 void coordinator_actor::on_exit() {

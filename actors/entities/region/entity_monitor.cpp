@@ -13,7 +13,9 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/virtual_time.hpp"
 #include "actors/worker_canary.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {
 
@@ -200,6 +202,22 @@ void entity_monitor::count_failure(request_failure kind, const std::string& key,
     faults_.log(*fault, key, text, message, time);
   else if (fault)
     faults_.report(*fault, key, text, message, time);
+}
+
+void entity_monitor::check_reminder(const caf::abstract_actor& entity, const std::string& key,
+                                    const std::string& name, const caf::message& content) {
+  std::call_once(has_interface_, [&] { interface_ = entity.message_types(); });
+  const auto& sys = entity.home_system();
+  if (interface_.empty() || std::ranges::any_of(interface_, [&](const std::string& signature) {
+        return compat::matches_signature(sys, content, signature);
+      }))
+    return;
+  const auto signature = compat::signature_of(content);
+  const auto text = "the reminder " + in_quotes(name)
+                    + " cannot fire until the entity's typed interface accepts its message "
+                    + compat::to_text(sys, signature);
+  faults_.report(entity_fault::unhandled, key, text, nullptr, now());
+  detail::report_test_defect(sys, "entity type " + in_quotes(type_) + ": " + text);
 }
 
 // -- stuck entities -------------------------------------------------------------------------------

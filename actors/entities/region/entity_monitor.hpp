@@ -9,6 +9,7 @@
 #include <limits>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -125,6 +126,9 @@ public:
   void report_refusal(const std::string& key, const std::string& text) {
     faults_.report(entity_fault::refused_write, key, text, nullptr, now());
   }
+  /// Reports a reminder that the interface of a typed entity does not accept.
+  void check_reminder(const caf::abstract_actor& entity, const std::string& key,
+                      const std::string& name, const caf::message& content);
 
   /// The region manager calls it about twice a second while there are activations or inputs. It
   /// logs stuck entities, and publishes changed findings. Returns true if time alone changes them.
@@ -173,6 +177,9 @@ private:
   const std::string& type_;
   const time_point start_;
   entity_faults faults_;
+  /// All activations have the same interface. It is empty for an untyped entity.
+  std::set<std::string> interface_;
+  std::once_flag has_interface_;
   std::array<stripe, stripe_count> stripes_;
 };
 

@@ -103,9 +103,8 @@ entity_kind_type move_factory_to(decltype(entity_kind_type::make)& factory, enti
   return type;
 }
 
-std::uint64_t random_origin() {
-  std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>{1}(device);
+std::uint64_t random_origin(const caf::actor_system& sys) {
+  return std::max<std::uint64_t>(detail::timing_seed(sys), 1);
 }
 
 caf::mailbox_element_ptr for_region(entity_message message) {
@@ -162,7 +161,7 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       are_wakeups_paused_(module_.status()->wakeups_paused),
       core_(std::make_unique<entity_core>(config_,
                                           policy_of(*module_.status(), options.needs_majority),
-                                          random_origin(), std::move(host_wakeups))) {
+                                          random_origin(sys), std::move(host_wakeups))) {
   core_->set_wakeups_paused(are_wakeups_paused_ || !storage_.may_wake());
 }
 

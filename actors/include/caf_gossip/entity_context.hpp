@@ -15,6 +15,7 @@
 #include "caf_gossip/durations.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/pointer_view.hpp"
+#include "caf_gossip/reminders.hpp"
 #include "caf_gossip/topic.hpp"
 
 namespace caf_gossip {
@@ -53,6 +54,11 @@ public:
   expected<void> passivate() const { return caf_gossip::passivate(self_); }
   [[nodiscard]] auto when_durable() const {
     return detail::request_flush(self_, detail::durability_barrier(self_));
+  }
+
+  /// Works for any actor.
+  [[nodiscard]] std::chrono::system_clock::time_point time_of_day() const {
+    return caf_gossip::time_of_day(self_);
   }
 
   /// As in reminders.hpp. An error also rolls the turn back.

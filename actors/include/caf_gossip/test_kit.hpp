@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -40,8 +41,9 @@ struct test_options {
   /// Passivates each entity after each turn. The cluster's calls throw after a durable message has
   /// failed or was parked, after interrupted work, and after a reminder without a handler.
   bool strict = false;
-  /// For gossip peers and retry delays. Equal seeds give equal runs.
-  std::uint64_t seed = 1;
+  /// Makes gossip peers and retry delays repeatable, and starts the clock at midnight UTC.
+  /// `crash_after_each_step` always uses a seed.
+  std::optional<std::uint64_t> seed{};
 };
 
 /// The affected hosts start again after each of these faults.
@@ -168,7 +170,7 @@ public:
 
   // -- time ---------------------------------------------------------------------------------------
 
-  /// The time of day that reminders and the store see. It starts at the real time.
+  /// The time of day that reminders and the store see. Without a seed, it starts at the real time.
   [[nodiscard]] std::chrono::system_clock::time_point now() const;
   /// Runs actors until all are idle. The clock stands still.
   void run();

@@ -5,6 +5,7 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
+#include <caf/scheduled_actor.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
 
 #include "caf_gossip/base/time.hpp"
@@ -25,6 +26,23 @@ using virtual_scheduler = caf::scheduler::test_coordinator;
         || !actors.contains(static_cast<const clock::actor_msg&>(*event).receiver->id()))
       return due;
   return never;
+}
+
+/// Returns null if there is no job.
+[[nodiscard]] inline caf::resumable* next_job(virtual_scheduler& scheduler) {
+  return scheduler.jobs.empty() ? nullptr : scheduler.jobs.front();
+}
+
+/// Visits the messages that an actor has neither handled nor skipped. The actor is not running.
+template <class Visitor>
+void for_each_unread(caf::scheduled_actor& self, const Visitor& visit) {
+  auto& mailbox = self.mailbox();
+  if (mailbox.closed() || mailbox.blocked())
+    return;
+  mailbox.fetch_more();
+  mailbox.queue().peek_all([&](const caf::mailbox_element& element) {
+    visit(const_cast<caf::mailbox_element&>(element));
+  });
 }
 
 class virtual_system final : public caf::actor_system {

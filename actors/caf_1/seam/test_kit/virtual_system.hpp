@@ -19,6 +19,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/detail/actor_system_access.hpp>
 #include <caf/disposable.hpp>
+#include <caf/scheduled_actor.hpp>
 #include <caf/scheduler.hpp>
 
 #include "caf_gossip/base/time.hpp"
@@ -76,6 +77,7 @@ public:
   explicit virtual_scheduler(virtual_clock& clock) : clock_(clock) {}
 
   virtual_clock& clock() { return clock_; }
+  [[nodiscard]] const std::deque<caf::resumable*>& jobs() const { return jobs_; }
 
   /// An open promise keeps its own actor alive, so the system has to end these when it ends.
   std::vector<caf::actor_addr> actors_with_promises;
@@ -123,6 +125,22 @@ private:
     if (!timer.call.disposed() && !actors.contains(timer.owner))
       return due;
   return never;
+}
+
+[[nodiscard]] inline caf::resumable* next_job(virtual_scheduler& scheduler) {
+  return scheduler.jobs().empty() ? nullptr : scheduler.jobs().front();
+}
+
+template <class Visitor>
+void for_each_unread(caf::scheduled_actor& self, const Visitor& visit) {
+  auto& mailbox = self.mailbox();
+  if (mailbox.closed() || mailbox.blocked())
+    return;
+  std::vector<caf::mailbox_element_ptr> unread;
+  while (auto element = mailbox.pop_front())
+    visit(*unread.emplace_back(std::move(element)));
+  for (; !unread.empty(); unread.pop_back())
+    mailbox.push_front(std::move(unread.back()));
 }
 
 class virtual_system final : public caf::actor_system {
