@@ -30,6 +30,8 @@ std::string printed_by(Print print) {
 
 /// Stands in the context of an error behind its text.
 constexpr auto not_sent_mark = static_cast<compat::wire_atom>(atom_number("not sent"));
+/// The same, followed by the code of the refusal. It is a number, because receipts store it.
+constexpr std::uint64_t refusal_mark = atom_number("refused");
 
 std::string text_of(const caf::error& failure) {
   return failure ? text_of_context(failure.context()) : std::string{};
@@ -111,6 +113,22 @@ errc cause_of(const error& failure) {
 
 detail::entity_failure failure_of(const caf::error& failure) {
   return detail::decode_failure(from_caf(failure), !not_delivered(failure));
+}
+
+caf::error detail::refusal_to_error(const refused& refusal) {
+  return caf::make_error(errc::application_error, refusal.text, refusal_mark,
+                         static_cast<std::uint8_t>(refusal.code));
+}
+
+std::optional<refused> refusal_in(const caf::error& failure) {
+  if (failure != errc::application_error)
+    return std::nullopt;
+  const auto& context = failure.context();
+  if (!context.match_elements<std::string, std::uint64_t, std::uint8_t>()
+      || context.get_as<std::uint64_t>(1) != refusal_mark)
+    return std::nullopt;
+  return refused{text_of(failure),
+                 to_errc(context.get_as<std::uint8_t>(2)).value_or(errc::application_error)};
 }
 
 caf::error as_own_error(const caf::error& failure) {

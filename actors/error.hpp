@@ -2,6 +2,7 @@
 /// and how CAF prints these.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -15,6 +16,7 @@
 
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/refused.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {
@@ -38,6 +40,9 @@ using compat::fulfil;
 [[nodiscard]] std::string text_of_context(const caf::message& context);
 
 [[nodiscard]] detail::entity_failure failure_of(const caf::error& failure);
+
+/// Returns the refusal from which `to_caf` has made this error.
+[[nodiscard]] std::optional<refused> refusal_in(const caf::error& failure);
 
 /// For an error that the application has made: its text sets no cause.
 [[nodiscard]] caf::error as_own_error(const caf::error& failure);

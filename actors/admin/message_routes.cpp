@@ -141,12 +141,15 @@ http_response page_response(const char* name, json value, const std::string& nex
 
 json message_json(const listed_message& message) {
   auto content = json::parse(message.content, nullptr, false);
+  auto context = json::parse(message.context, nullptr, false);
   return {{"id", message.id},
           {"position", message.position},
           {"state", message.is_parked ? "parked" : "waiting"},
           {"sender_type", message.sender_type},
           {"sender_id", message.sender_id},
           {"message_type", message.message_type},
+          {"kind", message.kind},
+          {"context", context.is_discarded() ? json{} : std::move(context)},
           {"returned", message.is_returned},
           {"age_ms", message.age_ms ? json(*message.age_ms) : json{}},
           {"attempts", message.attempts},

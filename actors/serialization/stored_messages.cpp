@@ -1,11 +1,13 @@
 #include "actors/serialization/stored_messages.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 #include "actors/error.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 #include "seam/errors.hpp"
 #include "seam/messages.hpp"
@@ -30,7 +32,9 @@ expected<std::string> encode_as(char kind, caf::actor_system& sys, const caf::me
 }
 
 expected<std::string_view> bytes_after_prefix(std::string_view bytes) {
-  if (bytes.empty() || bytes.front() < 'a' || bytes.front() > 'z')
+  if (const auto request = detail::decode_request(bytes))
+    return request->values;
+  if (bytes.empty() || detail::is_request(bytes) || bytes.front() < 'a' || bytes.front() > 'z')
     return fail(errc::invalid_argument, "its message is corrupt");
   if (bytes.find_first_of(std::string{values_prefix, error_prefix, returned_prefix}) != 0)
     return fail(errc::wrong_interface, "it has an unknown format; upgrade caf_gossip");
@@ -41,6 +45,54 @@ expected<caf::message> decode_after_prefix(caf::actor_system& sys, std::string_v
                                            std::size_t skipped = 0) {
   return bytes_after_prefix(bytes).and_then(
       [&](std::string_view values) { return load_stored_values(sys, values, skipped); });
+}
+
+bool is_refusal(std::string_view response) {
+  return response.starts_with(error_prefix) || detail::decode_refusal(response);
+}
+
+refused to_refusal(const caf::error& failure) {
+  if (auto refusal = refusal_in(failure))
+    return std::move(*refusal);
+  auto reason = from_caf(failure);
+  return {std::move(reason.text), reason.code};
+}
+
+/// Returns nothing if the response has values.
+std::optional<caf::message> refusal_message(caf::actor_system& sys, std::string_view response) {
+  const auto decoded = is_refusal(response) ? decode_response(sys, response) : caf::message{};
+  if (!decoded.match_elements<caf::error>())
+    return std::nullopt;
+  return caf::make_message(to_refusal(decoded.get_as<caf::error>(0)));
+}
+
+expected<caf::message> decode_reply_values(caf::actor_system& sys,
+                                           const detail::stored_reply& reply) {
+  const auto refusal = refusal_message(sys, reply.response);
+  const auto outcome = refusal ? *refusal : decode_after_prefix(sys, reply.response);
+  if (!outcome)
+    return tl::unexpected<error>{outcome.error()};
+  return load_stored_values(sys, reply.context, 0).map([&](const caf::message& context) {
+    return outcome->empty() ? context : compat::concat_copies(context, *outcome);
+  });
+}
+
+/// Returns the context and the response as one list. Without a system, a refusal has only its
+/// label.
+expected<std::string> list_reply_values(caf::actor_system* sys, const detail::stored_reply& reply) {
+  using value_list = std::vector<stored_value>;
+  expected<value_list> outcome = value_list{{"caf_gossip::refused", 0, ""}};
+  const auto split = [](std::string_view list) { return split_stored_values(list); };
+  if (!is_refusal(reply.response))
+    outcome = bytes_after_prefix(reply.response).and_then(split);
+  else if (const auto refusal =
+               sys != nullptr ? refusal_message(*sys, reply.response) : std::nullopt)
+    outcome = encode_reminder_message(*sys, *refusal).and_then(split);
+  return outcome.and_then([&](const value_list&) { return split(reply.context); })
+      .and_then([&](value_list values) {
+        values.insert(values.end(), outcome->begin(), outcome->end());
+        return join_stored_values(std::move(values));
+      });
 }
 
 } // namespace
@@ -61,12 +113,27 @@ expected<std::string> encode_response(caf::actor_system& sys, const caf::message
   return encode_as(error_prefix, sys, caf::make_message(code, category, text));
 }
 
+expected<std::string> encode_outcome(caf::actor_system& sys, const caf::message& result) {
+  const bool is_error = result.match_elements<caf::error>();
+  if (result.match_elements<caf::unit_t>() || (is_error && !result.get_as<caf::error>(0)))
+    return encode_response(sys, {});
+  if (!is_error && !result.match_elements<refused>())
+    return encode_response(sys, result);
+  const auto refusal =
+      is_error ? to_refusal(result.get_as<caf::error>(0)) : result.get_as<refused>(0);
+  return detail::encode_refusal({refusal.code, refusal.text});
+}
+
 std::string response_or_error(caf::actor_system& sys, expected<std::string> response) {
+  if (response && detail::decode_refusal(*response)) // A caller of 0.5.0 knows only errors.
+    response = encode_response(sys, decode_response(sys, *response));
   return response ? std::move(*response)
                   : encode_response(sys, caf::make_message(to_caf(response.error()))).value_or("");
 }
 
 caf::message decode_response(caf::actor_system& sys, std::string_view bytes) {
+  if (const auto reason = detail::decode_refusal(bytes))
+    return caf::make_message(to_caf(refused{reason->text, reason->code}));
   auto values = decode_after_prefix(sys, bytes);
   if (!values)
     return caf::make_message(to_caf(
@@ -85,6 +152,8 @@ expected<std::string> encode_durable(caf::actor_system& sys, const caf::message&
 }
 
 expected<caf::message> decode_durable(caf::actor_system& sys, std::string_view payload) {
+  if (const auto reply = detail::decode_reply(payload))
+    return decode_reply_values(sys, *reply);
   if (!is_returned(payload))
     return decode_after_prefix(sys, payload, 1);
   return decode_after_prefix(sys, payload).map([](const caf::message& content) {
@@ -99,6 +168,10 @@ expected<std::vector<std::string>> durable_type_names(std::string_view payload) 
     return report->work.is_payload ? durable_type_names(report->work.message)
                                    : reminder_type_names(report->work.message);
   }
+  if (const auto reply = detail::decode_reply(payload))
+    return list_reply_values(nullptr, *reply).and_then([](std::string_view values) {
+      return reminder_type_names(values);
+    });
   return bytes_after_prefix(payload).and_then(
       [](std::string_view values) { return reminder_type_names(values, 1); });
 }
@@ -110,8 +183,18 @@ expected<std::string> durable_to_json(caf::actor_system& sys, std::string_view p
     return report->work.is_payload ? durable_to_json(sys, report->work.message)
                                    : reminder_to_json(sys, report->work.message);
   }
+  if (const auto reply = detail::decode_reply(payload))
+    return list_reply_values(&sys, *reply).and_then([&](std::string_view values) {
+      return reminder_to_json(sys, values);
+    });
   return bytes_after_prefix(payload).and_then(
       [&](std::string_view values) { return reminder_to_json(sys, values, 1); });
+}
+
+std::string durable_kind(std::string_view payload) {
+  if (const auto reply = detail::decode_reply(payload))
+    return is_refusal(reply->response) ? "refusal" : "response";
+  return detail::is_request(payload) ? "request" : is_returned(payload) ? "returned" : "message";
 }
 
 bool is_returned(std::string_view payload) {

@@ -19,6 +19,9 @@ inline constexpr std::size_t stored_message_bytes_max = std::size_t{4} << 20U;
 /// Errors: those of `encode_reminder_message`, and limit_reached.
 [[nodiscard]] expected<std::string> encode_response(caf::actor_system& sys,
                                                     const caf::message& response);
+/// For a durable request or a reply token: an error or `refused` becomes a refusal.
+[[nodiscard]] expected<std::string> encode_outcome(caf::actor_system& sys,
+                                                   const caf::message& result);
 /// Returns the encoded response, or else encodes its error.
 [[nodiscard]] std::string response_or_error(caf::actor_system& sys, expected<std::string> response);
 /// Returns an error message if the bytes cannot be read.
@@ -35,6 +38,8 @@ inline constexpr std::size_t stored_message_bytes_max = std::size_t{4} << 20U;
 [[nodiscard]] expected<std::vector<std::string>> durable_type_names(std::string_view payload);
 [[nodiscard]] expected<std::string> durable_to_json(caf::actor_system& sys,
                                                     std::string_view payload);
+/// See `listed_message::kind`.
+[[nodiscard]] std::string durable_kind(std::string_view payload);
 [[nodiscard]] bool is_returned(std::string_view payload);
 [[nodiscard]] std::string as_returned(std::string payload);
 

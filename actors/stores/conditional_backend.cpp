@@ -39,8 +39,8 @@ private:
 class conditional_call {
 public:
   conditional_call(const store_traits& store, detail::store_lane lane,
-                   std::span<const typed_request> parts)
-      : store_(store), lane_(lane), parts_(parts) {
+                   std::span<const typed_request> parts, detail::renamed_callers& callers)
+      : store_(store), lane_(lane), parts_(parts), callers_(callers) {
     assert(is_single() || store.batching != nullptr);
     for (const auto& part : parts)
       monitors_.push_back(&part.monitor);
@@ -215,10 +215,14 @@ private:
       for (const auto& part : parts_)
         std::ranges::move(field_of(part, &detail::write_request::groups),
                           std::back_inserter(merged));
-    const auto& groups = is_single() ? field_of(parts_[0], &detail::write_request::groups) : merged;
+    auto& groups = is_single() ? field_of(parts_[0], &detail::write_request::groups) : merged;
     if (groups.empty())
       return {};
-    const auto commit = [&] { return store_.transactional->commit(groups); };
+    const auto commit = [&] {
+      return callers_.redirect(*store_.transactional, groups).map([&] {
+        return store_.transactional->commit(groups);
+      });
+    };
     return result_for_each(call_for<write_result>(store_call::write, groups.size(), commit),
                            groups.size());
   }
@@ -296,6 +300,7 @@ private:
   const store_traits& store_;
   const detail::store_lane lane_;
   const std::span<const typed_request> parts_;
+  detail::renamed_callers& callers_;
   std::vector<store_monitor*> monitors_;
 };
 
@@ -303,7 +308,7 @@ private:
 
 std::vector<detail::store_reply>
 conditional_backend::execute(detail::store_lane lane, std::span<const typed_request> parts) {
-  conditional_call call{traits(), lane, parts};
+  conditional_call call{traits(), lane, parts, callers_};
   std::visit(call, parts.front().request);
   return std::move(call.replies);
 }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/stores/renamed_callers.hpp"
 #include "actors/stores/store_backend.hpp"
 
 namespace caf_gossip {
@@ -25,6 +26,7 @@ public:
 private:
   /// Keeps the traits valid.
   const std::shared_ptr<conditional_store> store_;
+  detail::renamed_callers callers_;
 };
 
 } // namespace caf_gossip

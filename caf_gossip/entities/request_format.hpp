@@ -18,7 +18,6 @@ inline constexpr std::size_t request_context_bytes_max = std::size_t{64} << 10U;
 /// Refers to its payload.
 struct stored_request {
   call_number number = 0;
-  /// Empty if the response is for a continuation in memory, and not for a handler.
   std::string_view context{};
   /// They start with the receiver's id.
   std::string_view values{};

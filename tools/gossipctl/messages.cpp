@@ -99,8 +99,8 @@ json readable_message(json message) {
 std::string message_table(json messages) {
   for (auto& message : messages) {
     message = readable_message(std::move(message));
-    if (message.at("returned") == true)
-      message["sender"] = text_of(message["sender"]) + " (returned)";
+    if (const auto kind = message.value("kind", "message"); kind != "message")
+      message["sender"] = text_of(message["sender"]) + " (" + kind + ")";
     auto& content = message.at("content");
     for (auto& value : content)
       value = value.value("value", json("?"));
@@ -214,10 +214,14 @@ void show_message(const node& at, const message_arguments& arguments) {
   }
   auto message = readable_message(found.front());
   const auto content = std::move(message["content"]);
+  const auto context = std::move(message["context"]);
   message.erase("content");
+  message.erase("context");
   if (!content.is_null())
     message.erase("content_problem");
   std::cout << fields(message) << "\ncontent\n" << content.dump(2) << '\n';
+  if (!context.is_null())
+    std::cout << "\ncontext\n" << context.dump(2) << '\n';
 }
 
 void list_message_types(const node& at, const message_arguments& arguments) {

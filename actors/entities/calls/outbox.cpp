@@ -1,12 +1,20 @@
 #include "actors/entities/calls/outbox.hpp"
 
+#include <chrono>
+#include <cstddef>
 #include <utility>
 
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/calls/entity_ref.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
+#include "seam/messages.hpp"
 
 namespace caf_gossip {
 
@@ -31,6 +39,33 @@ expected<row_id> durable_receiver(shard_region& senders, const detail::durable_s
   });
 }
 
+expected<void> check_backlog(shard_region& senders, const std::string& key,
+                             const row_id& receiver) {
+  expected<void> admitted;
+  senders.decide(
+      [&](const entity_core& core, time_point) { admitted = core.admit_durable(key, receiver); });
+  return admitted;
+}
+
+/// Afterwards the content starts with an id.
+expected<row_id> request_receiver(shard_region& senders, detail::durable_send& request) {
+  if (const auto* binding = entity_binding_of(request.receivers))
+    request = {binding->entities, compat::concat(binding->id, request.content)};
+  if (!entity_types::region_of(request.receivers))
+    return fail(errc::invalid_argument,
+                "its handle must come from `entities`, `entity_ref`, "
+                "`transaction` or `service` on this node, and not from `once`");
+  return durable_receiver(senders, request);
+}
+
+std::string request_label(const caf::actor_system& sys, const caf::message& content) {
+  std::string label;
+  for (std::size_t index = 1; index < content.size(); ++index)
+    label.append(index > 1 ? "," : "")
+        .append(compat::wire_name_at(sys, content, index).value_or("?"));
+  return label;
+}
+
 } // namespace
 
 expected<outbox_message> make_outbox_message(shard_region& senders, const std::string& key,
@@ -43,12 +78,7 @@ expected<outbox_message> make_outbox_message(shard_region& senders, const std::s
       .and_then([&](row_id receiver) {
         result.shard = shard_of(receiver.key, shard_count);
         result.receiver = std::move(receiver);
-        expected<void> admitted;
-        if (checks_backlog)
-          senders.decide([&](const entity_core& core, time_point) {
-            admitted = core.admit_durable(key, result.receiver);
-          });
-        return admitted;
+        return checks_backlog ? check_backlog(senders, key, result.receiver) : expected<void>{};
       })
       .and_then([&] { return encode_durable(senders.system(), message.content); })
       .map([&](std::string payload) {
@@ -58,6 +88,53 @@ expected<outbox_message> make_outbox_message(shard_region& senders, const std::s
       .map_error([](const error& failure) {
         return error{failure.code, "cannot send a durable message: " + failure.text};
       });
+}
+
+expected<detail::outgoing_request>
+make_outgoing_request(shard_region& senders, const std::string& key, detail::durable_send request,
+                      const caf::message& context, bool checks_backlog) {
+  auto& sys = senders.system();
+  detail::outgoing_request result;
+  return senders.config()
+      .require_effects("it")
+      .and_then([&] { return check_request_hosts(senders, senders.name()); })
+      .and_then([&] { return request_receiver(senders, request); })
+      .and_then([&](row_id receiver) {
+        result.receiver = std::move(receiver);
+        return check_request_hosts(senders, result.receiver.type);
+      })
+      .and_then([&] {
+        return checks_backlog ? check_backlog(senders, key, result.receiver) : expected<void>{};
+      })
+      .and_then([&] { return encode_durable(sys, request.content); })
+      .and_then([&](const std::string& message) {
+        result.values = message.substr(1); // A request has its own prefix.
+        return encode_reminder_message(sys, context);
+      })
+      .map([&](std::string encoded_context) {
+        result.context = std::move(encoded_context);
+        result.label = request_label(sys, request.content);
+        result.now = senders.time_of_day() / std::chrono::milliseconds{1};
+        return std::move(result);
+      });
+}
+
+expected<void> check_request_hosts(const shard_region& local, const std::string& type) {
+  const auto directory = local.services().directory();
+  if (!directory)
+    return fail(errc::already_stopped, "this node is terminating");
+  const auto gates = directory->index().find(gate_name);
+  for (const auto& gate : *gates) {
+    if (gate->local || gate->revision >= inbox_revision)
+      continue;
+    const auto regions = directory->index().find(region_name(type));
+    for (const auto& region : *regions)
+      if (region->member.id == gate->member.id)
+        return fail(errc::wrong_protocol, "the host " + in_quotes(gate->member.id)
+                                              + " of the entity type " + in_quotes(type)
+                                              + " runs 0.5.0 or earlier; upgrade it first");
+  }
+  return {};
 }
 
 } // namespace caf_gossip

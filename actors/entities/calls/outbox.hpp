@@ -1,4 +1,4 @@
-/// Checks and encodes a durable message of an entity or a participant.
+/// Checks and encodes a durable message or request of an entity or a participant.
 #pragma once
 
 #include <string>
@@ -6,6 +6,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/turn/durable_calls.hpp"
 
 namespace caf_gossip {
 
@@ -16,5 +17,14 @@ class shard_region;
                                                            const std::string& key,
                                                            const detail::durable_send& message,
                                                            bool checks_backlog);
+
+/// The same for `request_durable`.
+[[nodiscard]] expected<detail::outgoing_request>
+make_outgoing_request(shard_region& senders, const std::string& key, detail::durable_send request,
+                      const caf::message& context, bool checks_backlog);
+
+/// Fails with `wrong_protocol` while a host of `type` does not know durable requests.
+[[nodiscard]] expected<void> check_request_hosts(const shard_region& local,
+                                                 const std::string& type);
 
 } // namespace caf_gossip

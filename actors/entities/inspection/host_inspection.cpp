@@ -60,6 +60,11 @@ void host_inspection::start() {
     unhosted_.schedule();
 }
 
+void host_inspection::note_parked(std::uint64_t messages) {
+  if (region_->config().has_effects() && inboxes_.is_supported())
+    repair_.poll(messages);
+}
+
 expected<void> host_inspection::check_key_type(const std::string& key_type) const {
   if (key_type.empty() || key_types_match(key_type, region_->type().key_type))
     return {};

@@ -15,6 +15,7 @@
 
 #include "actors/entities/inspection/inbox_commands.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
+#include "actors/entities/inspection/rollback_repair.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/messages/entity_messages.hpp"
@@ -33,6 +34,8 @@ public:
 
   /// Call it once, when the manager runs.
   void start();
+  /// Call it with each new count of this host's parked messages.
+  void note_parked(std::uint64_t messages);
 
   caf::response_promise handle(const inbox_request& request);
   caf::response_promise handle(const json_request& request);
@@ -68,6 +71,7 @@ private:
   detail::inspection_jobs jobs_{manager_, *region_};
   detail::inbox_commands inboxes_{manager_, *region_, jobs_};
   detail::unhosted_watch unhosted_{manager_, *region_, jobs_};
+  detail::rollback_repair repair_{*region_, jobs_};
 };
 
 } // namespace caf_gossip

@@ -15,6 +15,8 @@
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/turn/durable_calls.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::detail {
@@ -81,6 +83,26 @@ expected<void> validate_query(const message_query& query) {
   if (!query.selects_parked && !query.selects_waiting)
     return fail(errc::invalid_argument, "set selects_parked, selects_waiting or both");
   return {};
+}
+
+/// Otherwise its caller would wait forever.
+void refuse_if_request(inbox_edit& edit, const error& reason) {
+  if (!decode_request(edit.row.payload))
+    return;
+  edit.row.payload = response_to(edit.row.payload, encode_refusal(reason));
+  edit.change = inbox_edit::action::send_back;
+}
+
+void count_edit(message_changes& changes, const inbox_edit& edit, inbox_operation operation) {
+  // By `inbox_edit::action`.
+  constexpr std::array counters{&message_changes::retried, &message_changes::discarded,
+                                &message_changes::returned, &message_changes::parked};
+  if (edit.goes_back() && operation != inbox_operation::delete_and_return)
+    ++changes.discarded;
+  else
+    ++(changes.*counters.at(static_cast<std::size_t>(edit.change)));
+  if (edit.goes_back() && is_response(edit.row.payload))
+    ++changes.refused_requests;
 }
 
 } // namespace
@@ -192,6 +214,9 @@ expected<void> message_pages::list(const std::vector<inbox_row>& rows) {
         format_entity_id(key_types_[row.sender.type], row.sender.key),
         message_type_text(durable_type_names(row.payload)), row.is_parked, is_returned(row.payload),
         row.age_ms, row.attempts, row.last_error, row.payload.size()});
+    message.kind = durable_kind(row.payload);
+    if (const auto request = decode_request(row.payload))
+      message.context = reminder_to_json(system_, request->context).value_or("");
     if (auto content = durable_to_json(system_, row.payload); !content)
       message.content_problem = content.error().text;
     else if (content->size() > listed_bytes_max && !query_.position)
@@ -199,7 +224,8 @@ expected<void> message_pages::list(const std::vector<inbox_row>& rows) {
     else
       message.content = std::move(*content);
     bytes += message.id.size() + message.sender_id.size() + message.message_type.size()
-             + message.last_error.size() + message.content.size() + message.content_problem.size();
+             + message.last_error.size() + message.content.size() + message.content_problem.size()
+             + message.context.size();
     if (bytes > listed_bytes_max && &row != &rows.back()) {
       response_.changes.next = message_cursor({row.key, row.id.position});
       break;
@@ -273,6 +299,11 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
   for (auto& row : rows) {
     const bool needs_parked = is_discard ? row.is_parked : !query_.selects_waiting;
     edits.push_back({std::move(row), action, needs_parked});
+    if (is_discard)
+      refuse_if_request(edits.back(),
+                        {errc::application_error, query_.reason.empty()
+                                                      ? "an operator has discarded the request"
+                                                      : query_.reason});
   }
   const bool is_hosted = request_.store_of == query_.type;
   if (!is_discard || !is_hosted || std::ranges::all_of(edits, &inbox_edit::needs_parked))
@@ -295,12 +326,16 @@ expected<bool> message_pages::clear_inbox(const std::string& key, bool is_delete
   std::vector<inbox_edit> edits;
   edits.reserve(page->rows.size());
   for (auto& row : page->rows) {
-    const bool goes_back = request_.operation == inbox_operation::delete_and_return
-                           && row.sender != row_id{query_.type, key} && !is_returned(row.payload);
+    const bool is_from_other = row.sender != row_id{query_.type, key};
+    const bool goes_back = request_.operation == inbox_operation::delete_and_return && is_from_other
+                           && !is_returned(row.payload) && !is_request(row.payload)
+                           && !is_response(row.payload);
     if (goes_back && !row.payload.empty())
       row.payload = as_returned(std::move(row.payload));
     edits.push_back(
         {std::move(row), goes_back ? inbox_edit::action::send_back : inbox_edit::action::discard});
+    if (is_from_other)
+      refuse_if_request(edits.back(), deleted_receiver_error());
   }
   return park_for_deleted_senders(edits).and_then([&] { return apply(edits); }).map([&] {
     return page->next.has_value();
@@ -318,11 +353,11 @@ expected<void> message_pages::mark_deleted(const std::string& key) {
 expected<void> message_pages::park_for_deleted_senders(std::vector<inbox_edit>& edits) {
   std::set<row_id> senders;
   for (const auto& edit : edits)
-    if (edit.goes_back())
+    if (edit.goes_back() && is_returned(edit.row.payload))
       senders.insert(edit.row.sender);
   return find_deleted(store_, senders).map([&](const std::set<row_id>& deleted) {
     for (auto& edit : edits)
-      if (edit.goes_back() && deleted.contains(edit.row.sender))
+      if (edit.goes_back() && is_returned(edit.row.payload) && deleted.contains(edit.row.sender))
         edit.change = inbox_edit::action::park_at_sender;
   });
 }
@@ -335,12 +370,9 @@ expected<void> message_pages::apply(const std::vector<inbox_edit>& edits) {
   return inboxes_->edit(query_.type, edits)
       .map_error(as_store_error)
       .map([&](const std::vector<bool>& is_applied) {
-        // By `inbox_edit::action`.
-        constexpr std::array counters{&message_changes::retried, &message_changes::discarded,
-                                      &message_changes::returned, &message_changes::parked};
         for (std::size_t index = 0; index < edits.size(); ++index)
           if (is_applied[index])
-            ++(response_.changes.*counters.at(static_cast<std::size_t>(edits[index].change)));
+            count_edit(response_.changes, edits[index], request_.operation);
       });
 }
 

@@ -230,6 +230,7 @@ void region_manager::poll_handoff() {
   if (is_leaving() && (!region_->is_empty() || awaits_successor()))
     return compat::send_after(this, this, handoff_poll, caf::flush_atom{});
   flush_control({});
+  region_->waiters().release(std::nullopt); // The drain would wait for these requests.
   for (auto& promise : std::exchange(handoff_promises_, {}))
     fulfil(promise);
 }
@@ -256,6 +257,8 @@ void region_manager::publish_stats() {
   });
   sample.is_paused = notices.are_wakeups_paused;
   notices.delivery = deliveries_.update(sample, stats, clock().now());
+  region_->waiters().expire(clock().now());
+  inspection_->note_parked(stats.parked_messages);
   const bool has_findings = region_->monitor().tick(node_, notices, clock().now());
   // An activation can get stuck in a message that its region does not see.
   if (is_store_slow || has_findings || stats.running > 0 || stats.store_failing > 0

@@ -223,6 +223,7 @@ void shard_region::close() {
     wire().losses().add(name_ + ": still buffered when this program terminated", buffered);
   reports_.set_manager({});
   subscriptions_.close();
+  waiters_.release(std::nullopt);
   for (const auto& entity : entities)
     if (entity.actor)
       compat::send_exit(entity.actor, caf::exit_reason::kill);
@@ -670,6 +671,7 @@ void shard_region::run(entity_action::abandon& action, const action_context& con
 void shard_region::run(entity_action::release_shard& action, const action_context&) {
   subscriptions_.release(action.shard, action.is_revoked);
   reports_.release(action.shard);
+  waiters_.release(action.shard);
 }
 
 void shard_region::run(entity_action::reap& action, const action_context&) {

@@ -36,6 +36,7 @@
 #include "actors/entities/region/entity_subscriptions.hpp"
 #include "actors/entities/region/region_reports.hpp"
 #include "actors/entities/region/region_store.hpp"
+#include "actors/entities/region/reply_waiters.hpp"
 #include "actors/entities/region/route_table.hpp"
 #include "actors/messages.hpp"
 #include "actors/serialization/initial_states.hpp"
@@ -165,6 +166,7 @@ public:
   [[nodiscard]] entity_monitor& monitor() { return monitor_; }
   [[nodiscard]] entity_subscriptions& subscriptions() { return subscriptions_; }
   [[nodiscard]] region_reports& reports() { return reports_; }
+  [[nodiscard]] reply_waiters& waiters() { return waiters_; }
   [[nodiscard]] initial_states& defaults() { return defaults_; }
   [[nodiscard]] std::optional<node_id> owner(const std::string& key);
   /// After this call, the next input makes the manager call it again a moment later.
@@ -253,6 +255,7 @@ private:
   entity_subscriptions subscriptions_;
   region_reports reports_;
   entity_monitor monitor_;
+  reply_waiters waiters_;
   initial_states defaults_;
   region_store storage_;
   std::atomic<bool> are_wakeups_paused_;
