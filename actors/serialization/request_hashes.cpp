@@ -2,14 +2,20 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "actors/serialization/added_fields.hpp"
+#include "actors/serialization/json_writer.hpp"
 #include "actors/serialization/message_schemas.hpp"
 #include "actors/serialization/reminder_codec.hpp"
+#include "actors/serialization/unordered_hash.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/byte_codec.hpp"
+#include "seam/messages.hpp"
 
 namespace caf_gossip {
 
@@ -21,10 +27,8 @@ std::uint8_t pack_generations(std::uint64_t program, std::uint64_t request) {
   return static_cast<std::uint8_t>(fold(program) << 4U | fold(request));
 }
 
-} // namespace
-
-detail::keyed_call with_equivalent_hashes(caf::actor_system& sys, detail::keyed_call call,
-                                          std::string_view message) {
+detail::keyed_call with_other_layouts(caf::actor_system& sys, detail::keyed_call call,
+                                      std::string_view message) {
   const auto& schemas = message_schemas::instance();
   call.generation = pack_generations(schemas.generation(), 0);
   // Only one process uses a generated key, and it repeats the same bytes.
@@ -55,6 +59,74 @@ detail::keyed_call with_equivalent_hashes(caf::actor_system& sys, detail::keyed_
     call.equivalent_hashes.push_back(hash_bytes(bytes.data(), bytes.size()));
   }
   std::swap(call.request_hash, call.equivalent_hashes.front());
+  return call;
+}
+
+struct reloaded_value {
+  caf::message value;
+  stored_value saved;
+};
+
+/// Returns nothing unless reloading changes the bytes.
+std::optional<reloaded_value> changed_by_reload(caf::actor_system& sys,
+                                                const stored_value& stored) {
+  const auto& [label, fingerprint, bytes] = stored;
+  // CAF's own types have no fingerprint and no hash table.
+  if (fingerprint == 0 || bytes.empty())
+    return std::nullopt;
+  auto value = load_message_value(sys, stored);
+  auto saved =
+      value.and_then([&](const auto& loaded) { return save_message_value(sys, loaded, 0); });
+  if (!saved || *saved == stored)
+    return std::nullopt;
+  return reloaded_value{std::move(*value), std::move(*saved)};
+}
+
+std::optional<std::uint64_t> hash_by_structure(const caf::message& value,
+                                               const caf::message& reloaded) {
+  const auto to_json = [](const caf::message& source) {
+    return detail::write_json(
+        [&](caf::serializer& sink) { return compat::save_at(source, 0, sink); });
+  };
+  const auto first = to_json(value);
+  const auto second = to_json(reloaded);
+  return first && second ? detail::hash_without_table_order(*first, *second) : std::nullopt;
+}
+
+void ignore_table_order(caf::actor_system& sys, detail::keyed_call& call,
+                        std::string_view message) {
+  std::string content;
+  bool has_table = false;
+  for (const auto& stored : split_stored_values(message).value_or(std::vector<stored_value>{})) {
+    // The first reload may only have upgraded the value.
+    const auto first = changed_by_reload(sys, stored);
+    const auto second = first ? changed_by_reload(sys, first->saved) : std::nullopt;
+    const auto& [label, fingerprint, bytes] = first ? first->saved : stored;
+    const auto hash = second ? hash_by_structure(first->value, second->value)
+                             : hash_bytes(bytes.data(), bytes.size());
+    detail::append_text(content, label);
+    detail::append_number(content, hash ? *hash : detail::hash_without_byte_order(bytes));
+    has_table |= second.has_value();
+  }
+  if (!has_table)
+    return;
+  // The JSON depends on the version of CAF and on the program's types.
+  const auto dialect = (message_schemas::instance().generation() + highest_field_version()) << 1U
+                       | (detail::json_has_names() ? 1U : 0U);
+  call.has_hash_table = true;
+  call.equivalent_hashes.push_back(call.request_hash);
+  call.request_hash = detail::unordered_request_hash(hash_bytes(content.data(), content.size()),
+                                                     static_cast<std::uint8_t>(dialect));
+}
+
+} // namespace
+
+detail::keyed_call with_equivalent_hashes(caf::actor_system& sys, detail::keyed_call call,
+                                          std::string_view message) {
+  call = with_other_layouts(sys, std::move(call), message);
+  // After an exception the handler cannot read the request either.
+  if (!call.id.starts_with(detail::generated_key_prefix))
+    (void)thrown_by([&] { ignore_table_order(sys, call, message); });
   return call;
 }
 

@@ -1,4 +1,5 @@
-/// Recognizes a keyed request that another release has encoded differently.
+/// Recognizes a keyed request that another release has encoded differently, or whose hash tables
+/// have another order.
 #pragma once
 
 #include <cstddef>

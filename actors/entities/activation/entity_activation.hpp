@@ -74,7 +74,7 @@ public:
   /// From any thread.
   void missed(const caf::mailbox_element& element) override;
 
-  [[nodiscard]] const shard_region& region() const { return *region_; }
+  [[nodiscard]] shard_region& region() const { return *region_; }
   [[nodiscard]] std::weak_ptr<shard_region> weak_region() const { return region_; }
   [[nodiscard]] region_reports& reports() const;
   [[nodiscard]] const std::string& key() const { return key_; }

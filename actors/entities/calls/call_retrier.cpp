@@ -47,7 +47,7 @@ call_retrier::call_retrier(caf::actor_config& cfg, std::shared_ptr<actor_directo
       directory_(std::move(directory)),
       random_(detail::timing_seed(home_system())) {
   std::random_device device;
-  for (key_prefix_ = "g"; key_prefix_.size() <= 16;)
+  for (key_prefix_ = detail::generated_key_prefix; key_prefix_.size() <= 16;)
     key_prefix_.push_back(static_cast<char>(device()));
 }
 

@@ -54,6 +54,12 @@ expected<void> call_services::add(caf::actor_system& sys,
   return published;
 }
 
+std::string call_services::database_of(const std::string& transaction) {
+  const std::lock_guard guard{mutex_};
+  const auto found = transactions_.find(transaction);
+  return found == transactions_.end() ? "" : found->second->regions.front()->store().identity();
+}
+
 void call_services::granted(const std::string& type, const std::vector<detail::loan_ref>& loans) {
   if (loans.empty())
     return;

@@ -25,6 +25,8 @@ public:
   /// Publishes the transaction. Errors: already_started, already_stopped, and those of `publish`.
   [[nodiscard]] expected<void> add(caf::actor_system& sys,
                                    const std::shared_ptr<const hosted_transaction>& transaction);
+  /// Returns the identity of its store; empty unless this node has registered the transaction.
+  [[nodiscard]] std::string database_of(const std::string& transaction);
   void granted(const std::string& type, const std::vector<detail::loan_ref>& loans);
   void clear();
 

@@ -25,6 +25,7 @@
 #include "actors/serialization/state_schema.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/once.hpp"
 #include "seam/messages.hpp"
 
@@ -42,9 +43,9 @@ struct keyed_target {
   std::optional<std::string> key{};
   once_options options{};
 
-  [[nodiscard]] std::chrono::milliseconds key_lifetime(bool is_derived = false) const {
+  [[nodiscard]] std::chrono::milliseconds key_lifetime(bool is_from_entity = false) const {
     using namespace std::chrono_literals;
-    return options.key_lifetime.value_or(key || is_derived ? 24h : 10min);
+    return options.key_lifetime.value_or(key || is_from_entity ? 24h : 10min);
   }
 
   [[nodiscard]] expected<void> check() const {
@@ -145,14 +146,42 @@ private:
     if (!derivation)
       return tl::unexpected<error>{derivation.error()};
     const auto& derived = *derivation;
-    if (const auto* outer = derived ? caller->machine().handled_call() : nullptr)
-      return keyed_request{'d' + *derived, outer->expires_at, outer->needs_lookup,
+    const auto* outer = derived ? caller->machine().handled_call() : nullptr;
+    return expiry(derived.has_value()).map([&](wake_time expires_at) {
+      return keyed_request{derived       ? 'd' + *derived
+                           : target_.key ? detail::chosen_key_prefix + *target_.key
+                                         : "",
+                           expires_at,
+                           outer != nullptr ? outer->needs_lookup : derived || target_.key,
                            std::move(message)};
-    auto id = derived ? 'd' + *derived : target_.key ? 'k' + *target_.key : "";
-    const auto expiry =
-        detail::store_time_of_day(home_system()) + target_.key_lifetime(derived.has_value());
-    return keyed_request{std::move(id), expiry / std::chrono::milliseconds{1},
-                         derived || target_.key, std::move(message)};
+    });
+  }
+
+  [[nodiscard]] expected<wake_time> expiry(bool is_derived) const {
+    auto* const caller = entity_activation::running();
+    const bool is_from_entity = caller != nullptr && caller->region().config().has_effects();
+    detail::key_facts facts{target_.key_lifetime(is_from_entity), target_.key.has_value(),
+                            is_derived};
+    const auto now = detail::store_time_of_day(home_system()) / std::chrono::milliseconds{1};
+    if (!is_from_entity)
+      return detail::receipt_expiry(facts, now);
+    facts.message = caller->machine().handled_message();
+    facts.outer = caller->machine().handled_call();
+    facts.can_hold = can_hold_receipts(caller->region());
+    if (target_.key)
+      if (const auto own = caller->machine().idempotency_key(caller->original_id()))
+        facts.is_derived = target_.key->find(*own) != std::string::npos;
+    auto result = detail::receipt_expiry(facts, now);
+    if (!result) // The handler must not take it for a refusal.
+      caller->turn().fail(result.error());
+    return result;
+  }
+
+  [[nodiscard]] bool can_hold_receipts(shard_region& callers) const {
+    const auto database =
+        target_.region ? target_.region->storage().inbox_database().value_or("")
+                       : callers.services().entities().calls().database_of(target_.transaction);
+    return callers.store().traits().batching != nullptr && database == callers.store().identity();
   }
 
   const keyed_target target_;
@@ -194,7 +223,10 @@ caf::strong_actor_ptr detail::make_keyed_handle(const caf::strong_actor_ptr& tar
   auto result = keyed != nullptr ? keyed->target() : keyed_target{entity_types::region_of(target)};
   if (key)
     result.key = std::move(key);
-  result.options = options;
+  if (options.retry_for.count() != once_options{}.retry_for.count())
+    result.options.retry_for = options.retry_for;
+  if (options.key_lifetime)
+    result.options.key_lifetime = options.key_lifetime;
   return keyed_handle::make(*target->home_system, std::move(result));
 }
 

@@ -4,11 +4,11 @@
 #include <chrono>
 #include <map>
 
+#include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/reminder_codec.hpp"
-#include "actors/serialization/request_hashes.hpp"
 #include "actors/serialization/state_codec.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "actors/serialization/stored_messages.hpp"
@@ -125,7 +125,7 @@ expected<void> transaction_request::decode(const keyed_request& request) {
     if (const auto limit = region->config().request_age_max)
       age_max = std::min(*limit, age_max.value_or(*limit));
   arrival_ = transaction_->regions.front()->now();
-  key = with_equivalent_hashes(system(), request.call(), request.message);
+  key = identify_call(system(), request);
   key.id = 't' + transaction_->name + '\0' + key.id;
   return detail::check_expiry(key, transaction_->regions.front()->time_of_day()
                                        / std::chrono::milliseconds{1});

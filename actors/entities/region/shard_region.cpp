@@ -20,13 +20,13 @@
 #include "actors/ending.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
+#include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
-#include "actors/serialization/request_hashes.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
@@ -117,8 +117,7 @@ std::unique_ptr<entity_payload> make_envelope(caf::actor_system& sys,
   if (const auto& content = element->content();
       content.size() == 2 && content.match_element<keyed_request>(1)) {
     const auto& request = content.get_as<keyed_request>(1);
-    call = std::make_shared<detail::keyed_call>(
-        with_equivalent_hashes(sys, request.call(), request.message));
+    call = std::make_shared<detail::keyed_call>(identify_call(sys, request));
   }
   auto envelope = std::make_unique<entity_envelope>(std::move(element), may_be_seen);
   envelope->call = std::move(call);

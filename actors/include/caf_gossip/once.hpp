@@ -15,11 +15,12 @@
 
 namespace caf_gossip {
 
+/// For a handle that `once` has returned, an option with its default value keeps that handle's.
 struct once_options {
   /// A request is retried for this long. Give the request itself a longer timeout.
   detail::any_duration retry_for{std::chrono::seconds{30}};
-  /// How long the store remembers a key: by default 10 minutes if generated, 24 hours if chosen.
-  /// It must exceed `retry_for`.
+  /// How long the store remembers a key: by default 24 hours, and 10 minutes if it is generated
+  /// outside an entity. It must exceed `retry_for`.
   std::optional<detail::any_duration> key_lifetime{};
 };
 

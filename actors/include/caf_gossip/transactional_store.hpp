@@ -57,7 +57,8 @@ public:
   load_receipts(std::span<const receipt_key> keys) = 0;
 
   /// Deletes up to `limit` expired receipts, and returns their number. It uses the clock of
-  /// `commit`, so a late duplicate cannot add a deleted receipt again.
+  /// `commit`, so a late duplicate cannot add a deleted receipt again. The built-in stores also
+  /// count the held receipts that they have checked (atomic-groups.md).
   virtual expected<std::size_t> delete_expired_receipts(std::size_t limit) = 0;
 
   /// Returns the first messages of each inbox that are not parked, by position.

@@ -14,6 +14,7 @@
 
 #include "actors/stores/sqlite/connection.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/group_support.hpp"
 
@@ -136,8 +137,10 @@ public:
     return exist().and_then([&](bool is_created) -> result<bool> {
       if (!is_created)
         return false;
-      return database_.has_row("SELECT 1 FROM caf_gossip_receipts WHERE expires_at <= ?",
-                               {now_ms()});
+      return database_.has_row(
+          "SELECT 1 FROM caf_gossip_receipts WHERE expires_at <= ? UNION ALL SELECT 1 FROM "
+          "caf_gossip_receipts WHERE expires_at >= ? AND expires_at < ? LIMIT 1",
+          {now_ms(), hold::first, hold::due_at(now_ms())});
     });
   }
 
@@ -146,7 +149,15 @@ public:
         .execute("DELETE FROM caf_gossip_receipts WHERE rowid IN (SELECT rowid FROM "
                  "caf_gossip_receipts WHERE expires_at <= ? ORDER BY expires_at LIMIT ?)",
                  {now_ms(), to_limit(limit)})
-        .map([&] { deleted = static_cast<std::size_t>(database_.changes()); });
+        .and_then([&] {
+          deleted = static_cast<std::size_t>(database_.changes());
+          const auto now = now_ms();
+          return database_.execute(check_holds_sql,
+                                   {hold::first, hold::due_at(now), to_limit(limit - deleted),
+                                    hold::position_mask, hold::due_at(now + hold::recheck_ms),
+                                    now + hold::grace_ms});
+        })
+        .map([&] { deleted += static_cast<std::size_t>(database_.changes()); });
   }
 
   result<void> read_items(const row_id& entity, std::map<std::string, std::string>& items) {
@@ -159,6 +170,16 @@ public:
   }
 
 private:
+  using hold = detail::receipt_hold;
+
+  static constexpr const char* check_holds_sql = R"(
+UPDATE caf_gossip_receipts SET expires_at = iif(
+  EXISTS (SELECT 1 FROM caf_gossip_inbox WHERE position = (expires_at & ?4))
+    OR (expires_at & ?4) IN (SELECT position & ?4 FROM caf_gossip_inbox WHERE position > ?4),
+  ?5 + (expires_at & ?4), ?6)
+WHERE rowid IN (SELECT rowid FROM caf_gossip_receipts WHERE expires_at >= ?1 AND expires_at < ?2
+                ORDER BY expires_at LIMIT ?3))";
+
   static constexpr const char* create_sql = R"(
 CREATE TABLE caf_gossip_receipts (
   type BLOB NOT NULL, key_hash BLOB NOT NULL, id BLOB NOT NULL, expires_at INTEGER NOT NULL,
