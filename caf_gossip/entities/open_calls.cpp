@@ -1,6 +1,5 @@
 #include "caf_gossip/entities/open_calls.hpp"
 
-#include <algorithm>
 #include <cassert>
 #include <utility>
 
@@ -34,11 +33,6 @@ row_id read_row_id(byte_reader& reader) {
 }
 
 } // namespace
-
-bool open_calls::has_promises() const {
-  return std::ranges::any_of(
-      tokens, [](const auto& token) { return token.second.kind == caller_kind::promised; });
-}
 
 bool open_calls::has_room_for(const waiting_caller& caller) const {
   auto bytes = variable_bytes(caller);

@@ -82,7 +82,6 @@ struct open_calls {
   [[nodiscard]] bool awaits(call_number request) const {
     return request_count > 0 && request >= first_number && request < next_number;
   }
-  [[nodiscard]] bool has_promises() const;
   [[nodiscard]] bool has_room_for(const waiting_caller& caller) const;
 
   /// `seed` is a random number.

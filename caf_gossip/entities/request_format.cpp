@@ -12,6 +12,7 @@ namespace {
 constexpr char request_prefix = 'q';
 constexpr char reply_prefix = 'a';
 constexpr char refusal_prefix = 'x';
+constexpr char dismissal_prefix = 'd';
 constexpr std::size_t refusal_text_bytes_max = std::size_t{64} << 10U;
 
 // A durable message is this prefix and a list: a count, and for each value a label, a fingerprint
@@ -105,6 +106,23 @@ std::optional<stored_reply> decode_reply(std::string_view payload) {
 std::string response_to(std::string_view request_payload, std::string response) {
   const auto request = decode_request(request_payload).value_or(stored_request{});
   return encode_reply({request.number, std::string{request.context}, std::move(response)});
+}
+
+std::string encode_dismissal(call_number request) {
+  std::string payload{dismissal_prefix};
+  append_number(payload, request);
+  return payload;
+}
+
+std::optional<call_number> decode_dismissal(std::string_view payload) {
+  if (!payload.starts_with(dismissal_prefix) || payload.size() != 1 + sizeof(call_number))
+    return std::nullopt;
+  return byte_reader{payload.substr(1)}.number<call_number>();
+}
+
+std::string request_without_values(call_number request) {
+  const std::string empty_list(1, '\0');
+  return encode_request({request, empty_list, empty_list});
 }
 
 std::string encode_refusal(const error& reason) {

@@ -32,9 +32,6 @@ struct stored_reply {
   friend bool operator==(const stored_reply&, const stored_reply&) = default;
 };
 
-/// A message from an entity to itself: an operator has given up on its lost promises.
-inline constexpr std::string_view dismissal_payload = "d";
-
 [[nodiscard]] bool is_request(std::string_view payload);
 [[nodiscard]] bool is_response(std::string_view payload);
 
@@ -48,6 +45,13 @@ inline constexpr std::string_view dismissal_payload = "d";
 [[nodiscard]] std::optional<stored_reply> decode_reply(std::string_view payload);
 /// Returns the payload for the request's sender. No caller awaits the reply to a corrupt request.
 [[nodiscard]] std::string response_to(std::string_view request_payload, std::string response);
+
+/// A message from an entity to itself: an operator has given up on the promise for this request, or
+/// with 0 on all lost promises.
+[[nodiscard]] std::string encode_dismissal(call_number request);
+[[nodiscard]] std::optional<call_number> decode_dismissal(std::string_view payload);
+/// Stands for a request in a `work_mark` that has no room for its values.
+[[nodiscard]] std::string request_without_values(call_number request);
 
 /// Cuts a text after 64 KiB.
 [[nodiscard]] std::string encode_refusal(const error& reason);

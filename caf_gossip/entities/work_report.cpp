@@ -6,6 +6,7 @@
 
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/byte_codec.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 
 namespace caf_gossip::detail {
 
@@ -34,9 +35,13 @@ work_mark read_work_mark(byte_reader& reader) {
 } // namespace
 
 work_mark work_mark::of(const inbox_message& message) {
-  return mark_with_message("durable message " + std::to_string(message.id.position) + " from type "
-                               + in_quotes(message.sender.type),
-                           message.payload, true);
+  auto mark = mark_with_message("durable message " + std::to_string(message.id.position)
+                                    + " from type " + in_quotes(message.sender.type),
+                                message.payload, true);
+  // Discarding the report refuses the request.
+  if (const auto request = decode_request(message.payload); request && mark.message.empty())
+    return {std::move(mark.origin), request_without_values(request->number), true};
+  return mark;
 }
 
 work_mark work_mark::of(const keyed_call& call, std::string_view message) {

@@ -6,6 +6,7 @@
 
 #include "actors/entities/activation/durable_attempt.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/messages/call_messages.hpp"
@@ -61,6 +62,23 @@ void entity_activation::handle_durable(entity_body& body, caf::mailbox_element& 
   durable_attempt::run(*this, body.as_actor(),
                        {delivery.message, delivery.is_retry, delivery.is_suspect},
                        std::cref(handle));
+}
+
+bool entity_activation::consume_without_actor(const inbox_message& message,
+                                              compat::execution_unit* ctx) {
+  if (!turn().committed().empty() || !detail::needs_no_handler({}, message.payload))
+    return false;
+  detail::consume_without_handler(turn(), message);
+  turn().prepare(turn_end::skipped, [] { return serialized_state{}; });
+  commit(nullptr, ctx);
+  close_without_actor(ctx);
+  return true;
+}
+
+response_interceptor* entity_activation::running_interceptor() const {
+  return invocation_ != nullptr && invocation_->is_intercepted
+             ? &response_interceptor::from(invocation_->stage)
+             : nullptr;
 }
 
 expected<void> entity_activation::check_effects_allowed() const {

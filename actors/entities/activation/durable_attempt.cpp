@@ -5,19 +5,46 @@
 #include <caf/sec.hpp>
 
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 #include "seam/actors.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
+/// The sender of a returned message or a response expects nothing back.
+bool is_final_message(const std::string& payload) {
+  return is_returned(payload) || detail::is_response(payload);
+}
+
+/// `is_late`: the handler has returned, so an error may come from another actor.
+detail::handler_result response_of(caf::actor_system& sys, const caf::message* content,
+                                   bool is_late) {
+  using kind = detail::result_kind;
+  const auto failure = content != nullptr && content->match_elements<caf::error>()
+                           ? content->get_as<caf::error>(0)
+                           : caf::error{};
+  if (content == nullptr || compat::is_broken_promise(failure))
+    return {kind::dropped, "the receiver has dropped its promise without a response"};
+  if (failure && is_late && failure_of(failure).effect == detail::call_outcome::unknown)
+    return {kind::dropped, "its promise has got an unknown outcome: " + from_caf(failure).text};
+  auto encoded = encode_outcome(sys, *content);
+  if (!encoded)
+    return {kind::dropped, encoded.error().text, {}, encoded.error().code};
+  const auto refusal = detail::decode_refusal(*encoded);
+  if (!refusal)
+    return {kind::value, {}, std::move(*encoded)};
+  return {failure == caf::sec::unexpected_message ? kind::unhandled : kind::refusal, refusal->text,
+          std::move(*encoded)};
+}
+
 /// `content` is what the handler has returned; nullptr if no result will come.
-detail::handler_result result_of(caf::actor_system&, const inbox_message& message,
-                                 const caf::message* content) {
+detail::handler_result result_of(const inbox_message& message, const caf::message* content) {
   using kind = detail::result_kind;
   if (content == nullptr)
     return {kind::dropped};
@@ -27,7 +54,8 @@ detail::handler_result result_of(caf::actor_system&, const inbox_message& messag
   if (compat::is_broken_promise(failure))
     return {kind::dropped};
   return {failure == caf::sec::unexpected_message ? kind::unhandled : kind::refusal,
-          from_caf(failure).text, is_returned(message.payload) ? "" : as_returned(message.payload)};
+          from_caf(failure).text,
+          is_final_message(message.payload) ? "" : as_returned(message.payload)};
 }
 
 } // namespace
@@ -37,6 +65,8 @@ void durable_attempt::run(entity_activation& activation, caf::scheduled_actor& s
   constexpr std::optional unknown{detail::delay_reason::unknown_message};
   auto& machine = activation.machine();
   const auto work = machine.begin_durable(delivery);
+  if (!work)
+    return;
   const auto& payload = delivery.message->payload;
   auto message = decode_durable(self.system(), payload);
   if (!message)
@@ -46,8 +76,11 @@ void durable_attempt::run(entity_activation& activation, caf::scheduled_actor& s
   const auto element = compat::make_element(nullptr, caf::make_message_id(), std::move(*message));
   const auto stage = compat::push_stage<durable_attempt>(
       self.system(), *element, activation.shared_from_this(), delivery.message, work);
+  if (detail::is_request(payload))
+    static_cast<durable_attempt*>(stage->get())->become_requester(*element);
   if (!handle(*element)) // A skipped message would block the other senders.
-    machine.retry_durable("no handler matches it", is_returned(payload) ? std::nullopt : unknown);
+    machine.retry_durable("no handler matches it",
+                          is_final_message(payload) ? std::nullopt : unknown);
 }
 
 durable_attempt::durable_attempt(caf::actor_config& cfg,
@@ -57,13 +90,34 @@ durable_attempt::durable_attempt(caf::actor_config& cfg,
     : compat::response_stage(cfg),
       activation_(std::move(activation)),
       message_(std::move(message)),
-      work_(std::move(work)) {}
+      work_(std::move(work)),
+      first_turn_(activation_->turn().number()) {}
+
+/// Only a request has a result if its handler is void or on another node, and errors bypass stages.
+void durable_attempt::become_requester(caf::mailbox_element& request) {
+  const caf::strong_actor_ptr stage{ctrl()};
+  (void)compat::pop_stage(request, stage);
+  request.mid = caf::make_message_id(1);
+  request.sender =
+      function_actor::make(home_system(), [this, stage](caf::mailbox_element& element) {
+        if (element.mid.is_response() && !has_result_.exchange(true)) {
+          const auto content = compat::take_content(element);
+          respond(&content);
+        }
+      });
+}
+
+void durable_attempt::respond(const caf::message* content) {
+  const bool is_late = !activation_->is_in_handler() || activation_->turn().number() != first_turn_;
+  activation_->post([work = work_, result = response_of(home_system(), content, is_late)](
+                        auto& machine) { machine.take_result(work, result); });
+}
 
 void durable_attempt::on_response(caf::mailbox_element_ptr response, compat::execution_unit*) {
   if (has_result_.exchange(true))
     return;
   const auto content = compat::take_content(*response);
-  auto result = result_of(home_system(), *message_, &content);
+  auto result = result_of(*message_, &content);
   if (result.is_error())
     refusal_ = result.text;
   else if (result.reply.empty())
@@ -73,6 +127,8 @@ void durable_attempt::on_response(caf::mailbox_element_ptr response, compat::exe
 }
 
 void durable_attempt::on_destroy() {
+  if (!has_result_ && detail::is_request(message_->payload))
+    respond(nullptr);
   if (refusal_ && work_->is_consumed)
     activation_->reports().report_missed(
         activation_->key(), 1,

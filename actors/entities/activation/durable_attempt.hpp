@@ -33,10 +33,14 @@ public:
 private:
   void on_response(caf::mailbox_element_ptr response, compat::execution_unit*) override;
   void on_destroy() override;
+  /// For a durable request. `content` is null if no result will come.
+  void become_requester(caf::mailbox_element& request);
+  void respond(const caf::message* content);
 
   const std::shared_ptr<entity_activation> activation_;
   const std::shared_ptr<const inbox_message> message_;
   const detail::work_ref work_;
+  const turn_number first_turn_;
   std::atomic<bool> has_result_ = false;
   std::optional<std::string> refusal_;
 };

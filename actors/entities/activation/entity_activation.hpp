@@ -94,6 +94,11 @@ public:
   /// Errors: invalid_state, where no turn would commit an effect.
   [[nodiscard]] expected<void> check_effects_allowed() const;
   expected<void> send_durable(const detail::durable_send& message);
+  /// Of the running handler; otherwise nullptr.
+  [[nodiscard]] const caf::mailbox_element* running_message() const {
+    return invocation_ != nullptr ? invocation_->message : nullptr;
+  }
+  [[nodiscard]] response_interceptor* running_interceptor() const;
   /// This request of the actor has reached the handle of a transaction. From any thread.
   void note_transaction(entity_body& body, caf::message_id request);
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
@@ -114,10 +119,12 @@ public:
   /// See `entity_action::abandon`. Copies of its unread messages migrate, and the actor terminates
   /// when it runs again.
   void abandon(bool is_leaving, compat::execution_unit* ctx);
-  /// These four terminate an activation that has no actor.
+  /// These five terminate an activation that has no actor.
   void execute_without_actor(entity_message command, compat::execution_unit* ctx);
   /// Returns false, and does nothing, unless the entity has no subscription for this publication.
   bool close_if_unsubscribed(const entity_message& message, compat::execution_unit* ctx);
+  /// The same, unless the message needs no handler.
+  bool consume_without_actor(const inbox_message& message, compat::execution_unit* ctx);
   void close_without_actor(compat::execution_unit* ctx);
   void failed_to_spawn(const std::string& exception, compat::execution_unit* ctx);
   [[nodiscard]] unread_messages take_unread();

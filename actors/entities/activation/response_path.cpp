@@ -189,6 +189,15 @@ bool response_interceptor::cancel() {
   return was_open;
 }
 
+caf::mailbox_element_ptr response_interceptor::hand_over(const caf::mailbox_element& request) {
+  if (!cancel())
+    return nullptr;
+  auto element = compat::make_element(requester(), id_, {});
+  compat::set_stages(*element, compat::stages_of(request));
+  (void)compat::pop_stage(*element, ctrl());
+  return element;
+}
+
 void response_interceptor::fail(const caf::error& reason, compat::execution_unit* ctx) {
   if (cancel())
     fail_request(requester(), id_, reason, ctx);

@@ -58,7 +58,10 @@ public:
 
   /// Drops all later responses. Returns whether the request was still open.
   bool cancel();
-  /// The same, and the sender of an open request gets this error.
+  /// The same for a reply token. Returns the `request` as it was before this stage, without its
+  /// content; null unless it was open.
+  [[nodiscard]] caf::mailbox_element_ptr hand_over(const caf::mailbox_element& request);
+  /// As `cancel`, and the sender of an open request gets this error.
   void fail(const caf::error& reason, compat::execution_unit* ctx);
 
   /// The turn that received the request has failed. A delegate can respond before `fail` is called,

@@ -87,9 +87,15 @@ expected<void> validate_query(const message_query& query) {
 
 /// Otherwise its caller would wait forever.
 void refuse_if_request(inbox_edit& edit, const error& reason) {
-  if (!decode_request(edit.row.payload))
+  auto& payload = edit.row.payload;
+  const auto report = decode_work_report(payload);
+  const auto request =
+      decode_request(report && report->work.is_payload ? report->work.message : payload);
+  if (!request)
     return;
-  edit.row.payload = response_to(edit.row.payload, encode_refusal(reason));
+  // The entity itself knows whether an interrupted request still lacks its response.
+  payload =
+      report ? encode_dismissal(request->number) : response_to(payload, encode_refusal(reason));
   edit.change = inbox_edit::action::send_back;
 }
 

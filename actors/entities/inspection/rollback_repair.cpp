@@ -8,6 +8,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/stored_call.hpp"
 
 namespace caf_gossip::detail {
 
@@ -16,8 +17,8 @@ namespace {
 /// A table without send times has no errors either, so it would make poison look like such a row.
 bool is_parked_by_rollback(const inbox_row& row) {
   return row.age_ms && row.last_error.empty()
-         && (is_request(row.payload) || is_response(row.payload)
-             || row.payload == dismissal_payload);
+         && (is_request(row.payload) || is_response(row.payload) || is_stored_call(row.payload)
+             || decode_dismissal(row.payload));
 }
 
 expected<void> resume_rolled_back(shard_region& region, inbox_range& range) {

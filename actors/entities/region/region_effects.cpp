@@ -41,6 +41,9 @@ void shard_region::run(entity_action::replay& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::deliver_durable& action, const action_context& context) {
+  if (auto& unstarted = entities_[action.index]; !unstarted.is_started && action.message)
+    unstarted.is_started =
+        unstarted.activation->consume_without_actor(*action.message, context.unit);
   const auto& entity = start(action.index, context.unit);
   if (action.reports_start && entity.actor)
     entity.activation->await_worker(context.unit);

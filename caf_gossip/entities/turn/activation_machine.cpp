@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 
 namespace caf_gossip::detail {
@@ -156,8 +157,26 @@ void activation_machine::conclude(const actor_port& actor) {
     return;
   if (exit_reason && !exit_reason->empty() && !durable_->is_refused)
     retry_durable("the entity has terminated: " + *exit_reason);
-  if (handling.conclude(turn_, is_waiting && !has_barrier()))
-    concluded_ = std::move(durable_);
+  if (!handling.conclude(turn_, is_waiting && !has_barrier()))
+    return;
+  concluded_ = std::move(durable_);
+  concluded_->call.conclude(turn_, actor.time_of_day());
+  report_loss(*concluded_);
+}
+
+void activation_machine::report_loss(message_work& work) {
+  if (const auto loss = work.call.take_loss())
+    turn_.work().report(work_mark::of(*work.delivery.message), loss->text);
+}
+
+void activation_machine::respond(message_work& work, const handler_result& result) {
+  if (result.reply.empty()) {
+    work.call.lose({result.code, result.text});
+    return report_loss(work);
+  }
+  work.last_turn = turn_.number();
+  work.is_refused = result.is_error();
+  work.call.respond(turn_, result.reply);
 }
 
 turn_result activation_machine::finish() {
@@ -197,9 +216,14 @@ void activation_machine::end_keyed(bool is_handled) {
 work_ref activation_machine::begin_durable(durable_delivery delivery) {
   passivation_.note_delivery();
   passivation_.note_activity(false);
+  if (needs_no_handler(turn_.header(), delivery.message->payload)) {
+    consume_without_handler(turn_, *delivery.message);
+    return nullptr;
+  }
   const auto id = delivery.message->id;
+  call_handling call{*delivery.message, turn_.number()};
   durable_ = std::make_shared<message_work>(
-      message_work{std::move(delivery), durable_handling{id}, turn_.number()});
+      message_work{std::move(delivery), durable_handling{id}, std::move(call), turn_.number()});
   return durable_;
 }
 
@@ -213,8 +237,12 @@ void activation_machine::retry_durable(const std::string& reason,
 void activation_machine::take_result(const work_ref& work, const handler_result& result) {
   const bool is_open = work == durable_;
   const bool has_reply = !result.reply.empty();
-  if (!turn_.is_live() || phase_ == machine_phase::lent
-      || !(is_open ? has_reply || result.is_error() : has_reply && work->is_consumed))
+  if (!turn_.is_live() || phase_ == machine_phase::lent)
+    return;
+  if (is_request(work->delivery.message->payload)
+      && (is_open ? result.kind != result_kind::unhandled : work->is_consumed))
+    return respond(*work, result);
+  if (!(is_open ? has_reply || result.is_error() : has_reply && work->is_consumed))
     return;
   work->last_turn = turn_.number();
   work->is_refused = true;
@@ -344,8 +372,16 @@ expected<void> activation_machine::send(expected<outbox_message> message) {
   // The retry counts if another limit is the cause.
   if (handled_message() != nullptr && checks_backlog() && sent.error().code == errc::limit_reached)
     durable_->handling.excuse(delay_reason::inbox_full);
+  if (handled_message() != nullptr && sent.error().code == errc::wrong_protocol)
+    durable_->handling.excuse(delay_reason::unknown_message); // The upgrade of a host ends it.
   turn_.fail(sent.error());
   return sent;
+}
+
+expected<call_number> activation_machine::defer(wake_time now, std::uint64_t seed) {
+  if (handled_message() != nullptr && is_request(handled_message()->payload))
+    return durable_->call.defer(turn_, now, seed);
+  return open_token(turn_, handled_call(), now, seed);
 }
 
 expected<std::string> activation_machine::idempotency_key(const row_id& entity) {

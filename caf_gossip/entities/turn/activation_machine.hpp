@@ -46,6 +46,7 @@
 
 #include "caf_gossip/entities/turn/activation_input.hpp"
 #include "caf_gossip/entities/turn/deferred_wakeup.hpp"
+#include "caf_gossip/entities/turn/durable_calls.hpp"
 #include "caf_gossip/entities/turn/durable_handling.hpp"
 #include "caf_gossip/entities/turn/durable_reply.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
@@ -81,6 +82,7 @@ struct durable_delivery {
 struct message_work {
   durable_delivery delivery;
   durable_handling handling;
+  call_handling call;
   turn_number last_turn = 0;
   bool is_refused = false;
   /// The message has left the inbox, and was not returned.
@@ -153,6 +155,7 @@ public:
   void begin_keyed(std::shared_ptr<const keyed_call> call);
   /// `is_handled`: a handler has matched, and has not skipped the request.
   void end_keyed(bool is_handled);
+  /// Returns null if the turn consumes the message without a handler.
   work_ref begin_durable(durable_delivery delivery);
   /// The durable message of the present turn stays in its inbox.
   void retry_durable(const std::string& reason, std::optional<delay_reason> excuse = {});
@@ -197,6 +200,8 @@ public:
   [[nodiscard]] bool checks_backlog() const;
   /// Fails the turn with any error.
   expected<void> send(expected<outbox_message> message);
+  /// Opens a reply token for the message of the running handler. `seed` is a random number.
+  [[nodiscard]] expected<call_number> defer(wake_time now, std::uint64_t seed);
   /// The present turn waits for its own commit, so it has to consume its message.
   void note_barrier() { barrier_turn_ = turn_.number(); }
   [[nodiscard]] bool has_barrier() const { return barrier_turn_ == turn_.number(); }
@@ -229,6 +234,8 @@ private:
   [[nodiscard]] bool return_permit();
   void try_finish_reactivation(const actor_port& actor);
   void conclude(const actor_port& actor);
+  void respond(message_work& work, const handler_result& result);
+  void report_loss(message_work& work);
 
   const entity_config& config_;
   std::atomic<unsigned> requests_ = 0;

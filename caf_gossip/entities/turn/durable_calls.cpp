@@ -4,6 +4,7 @@
 #include <cassert>
 #include <utility>
 
+#include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
@@ -32,7 +33,7 @@ std::vector<call_number> refuse_tokens(entity_turn& turn, const error& reason, w
                                        const Predicate& is_selected) {
   std::vector<call_number> tokens;
   for (const auto& [token, caller] : turn.header().calls.tokens)
-    if (is_selected(token, caller))
+    if (is_selected(caller))
       tokens.push_back(token);
   const auto refusal = encode_refusal(reason);
   for (const auto token : tokens)
@@ -57,11 +58,27 @@ expected<call_number> send_request(entity_turn& turn, outgoing_request request,
       .map([number] { return number; });
 }
 
-bool is_stray(const record_header& header, std::string_view payload) {
-  if (payload == dismissal_payload)
-    return !header.calls.has_promises();
+bool needs_no_handler(const record_header& header, std::string_view payload) {
   const auto reply = decode_reply(payload);
-  return reply && !header.calls.awaits(reply->number);
+  return reply ? !header.calls.awaits(reply->number) : decode_dismissal(payload).has_value();
+}
+
+void consume_without_handler(entity_turn& turn, const inbox_message& message) {
+  turn.consume(message.id, delay_reason::no_response);
+  const auto dismissed = decode_dismissal(message.payload);
+  if (turn.failure() != nullptr)
+    return;
+  if (!dismissed)
+    return turn.work().report(work_mark::of(message),
+                              "it is the response to a request of a deleted entity");
+  if (*dismissed == 0 && turn.work().has_open())
+    return turn.fail({errc::entity_failed, "a dismissal waits for the entity's open promises"});
+  refuse_tokens(turn,
+                {errc::invalid_state, "an operator has discarded the receiver's interrupted work"},
+                0, [&](const waiting_caller& caller) {
+                  return caller.kind == caller_kind::promised
+                         && (*dismissed == 0 || caller.request == *dismissed);
+                });
 }
 
 // -- tokens ---------------------------------------------------------------------------------------
@@ -93,6 +110,10 @@ void reply_to_token(entity_turn& turn, call_number token, const std::string& res
   }
 }
 
+error second_response_error() {
+  return {errc::invalid_state, "the request already has a response or a reply token"};
+}
+
 error deleted_receiver_error() {
   return {errc::actor_not_found, "the receiver was deleted before it responded"};
 }
@@ -101,20 +122,13 @@ std::vector<call_number> refuse_tokens_if_deleted(entity_turn& turn, wake_time n
   if (!turn.is_deleting())
     return {};
   return refuse_tokens(turn, deleted_receiver_error(), now,
-                       [](call_number, const waiting_caller&) { return true; });
-}
-
-void refuse_lost_promises(entity_turn& turn, const std::set<call_number>& kept) {
-  refuse_tokens(turn,
-                {errc::invalid_state, "an operator has dismissed the receiver's interrupted work"},
-                0, [&](call_number token, const waiting_caller& caller) {
-                  return caller.kind == caller_kind::promised && !kept.contains(token);
-                });
+                       [](const waiting_caller&) { return true; });
 }
 
 // -- inbox messages -------------------------------------------------------------------------------
 
-call_handling::call_handling(const inbox_message& message) : message_(message.id) {
+call_handling::call_handling(const inbox_message& message, turn_number first_turn)
+    : message_(message.id), first_turn_(first_turn) {
   if (const auto request = decode_request(message.payload))
     caller_ = {caller_kind::durable, 0, message.sender, request->number,
                std::string{request->context}};
@@ -135,22 +149,30 @@ void call_handling::respond(entity_turn& turn, const std::string& response) {
 }
 
 expected<call_number> call_handling::defer(entity_turn& turn, wake_time now, std::uint64_t seed) {
+  if (!is_open())
+    return tl::unexpected<error>{second_response_error()};
   auto caller = take_caller();
   caller.since = now;
   return add_checked_token(turn, std::move(caller), seed);
 }
 
-void call_handling::refuse(entity_turn& turn, const error& reason) {
-  turn.fail_and_refuse(reason, message_, reply_message(take_caller(), encode_refusal(reason)));
+std::optional<error> call_handling::take_loss() {
+  return promise_ != 0 ? std::exchange(loss_, std::nullopt) : std::nullopt;
 }
 
-void call_handling::conclude(entity_turn& turn, wake_time now, std::uint64_t seed) {
+void call_handling::conclude(entity_turn& turn, wake_time now) {
   if (turn.failure() != nullptr)
     return;
   if (turn.header().calls.awaits(request_))
     turn.edit_calls().remove_request(std::exchange(request_, 0));
   if (!is_open())
     return;
+  // `quit()` drops the promises in continuations, and the deletion refuses them.
+  const bool is_dropped_by_quit = loss_ && loss_->code == errc::entity_failed && turn.is_deleting();
+  if (loss_ && turn.number() == first_turn_ && !is_dropped_by_quit)
+    return turn.fail_and_refuse(*loss_, message_,
+                                reply_message(take_caller(), encode_refusal(*loss_)));
+  const auto seed = hash_bytes(&caller_->request, sizeof(call_number));
   caller_->kind = caller_kind::promised;
   if (const auto token = defer(turn, now, seed))
     promise_ = *token;

@@ -9,9 +9,9 @@
 
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
@@ -35,9 +35,10 @@ struct outgoing_request {
 [[nodiscard]] expected<call_number> send_request(entity_turn& turn, outgoing_request request,
                                                  std::uint64_t seed);
 
-/// Is it a response to a deleted entity, or an obsolete dismissal? Such a message is consumed
-/// without the factory and without a handler.
-[[nodiscard]] bool is_stray(const record_header& header, std::string_view payload);
+/// Is it a response to a deleted entity, or a dismissal? It must not start an absent entity.
+[[nodiscard]] bool needs_no_handler(const record_header& header, std::string_view payload);
+/// Reports such a response, or refuses the dismissed promises, and consumes the message.
+void consume_without_handler(entity_turn& turn, const inbox_message& message);
 
 /// For a keyed request, or without `call` for an ordinary message.
 [[nodiscard]] expected<call_number> open_token(entity_turn& turn, const keyed_call* call,
@@ -46,22 +47,21 @@ struct outgoing_request {
 void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
                     wake_time now);
 
+[[nodiscard]] error second_response_error();
 [[nodiscard]] error deleted_receiver_error();
 /// Call it before each `finish`. If the turn deletes the entity, it refuses all tokens, and returns
 /// their numbers.
 std::vector<call_number> refuse_tokens_if_deleted(entity_turn& turn, wake_time now);
-/// For a dismissal. `kept` has the tokens of the promises that can still be fulfilled.
-void refuse_lost_promises(entity_turn& turn, const std::set<call_number>& kept);
 
 /// One attempt to handle an inbox message. For a request:
 ///
-///     open -> settled             by `respond`, `defer` or `refuse`
-///     open -> promised            by `conclude`; `respond` then closes the token
+///     open -> settled             by `respond` or `defer`, or by `conclude` after `lose` in the
+///     first turn open -> promised            by `conclude`; `respond` then closes the token
 ///
 /// Other messages start as settled. Drop the object if the attempt fails.
 class call_handling {
 public:
-  explicit call_handling(const inbox_message& message);
+  call_handling(const inbox_message& message, turn_number first_turn);
 
   /// It is a request that has neither a response nor a token.
   [[nodiscard]] bool is_open() const { return caller_.has_value(); }
@@ -70,18 +70,23 @@ public:
 
   /// The handler's result. Does nothing if the request has a response or a reply token.
   void respond(entity_turn& turn, const std::string& response);
-  /// These two need an open request.
+  /// Errors: invalid_state unless the request is open, and limit_reached.
   [[nodiscard]] expected<call_number> defer(entity_turn& turn, wake_time now, std::uint64_t seed);
-  /// Rolls the turn back, and consumes and refuses the request all the same.
-  void refuse(entity_turn& turn, const error& reason);
+  /// No response will come. If the first turn consumes the request, it is rolled back and refuses
+  /// the request. Later the request may have had effects, so its caller has to keep waiting.
+  void lose(error reason) { loss_ = std::move(reason); }
+  /// Returns that reason once, if the caller keeps waiting. Report it as interrupted work.
+  [[nodiscard]] std::optional<error> take_loss();
 
   /// For the prepared turn that consumes the message.
-  void conclude(entity_turn& turn, wake_time now, std::uint64_t seed);
+  void conclude(entity_turn& turn, wake_time now);
 
 private:
   [[nodiscard]] waiting_caller take_caller();
 
   inbox_id message_;
+  turn_number first_turn_;
+  std::optional<error> loss_;
   std::optional<waiting_caller> caller_;
   call_number promise_ = 0;
   /// Of a response.

@@ -1,5 +1,6 @@
 #include "caf_gossip/entities/turn/durable_reply.hpp"
 
+#include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip::detail {
@@ -10,7 +11,10 @@ expected<void> reply_to(entity_turn& turn, const inbox_message& message,
     return turn.send({message.sender, shard_of(message.sender.key, shard_count), result.reply});
   if (result.is_error())
     return fail(errc::entity_failed,
-                "a durable message failed: it cannot be returned twice: " + result.text);
+                std::string{"a durable message failed: "}
+                    + (is_response(message.payload) ? "a response cannot be refused: "
+                                                    : "it cannot be returned twice: ")
+                    + result.text);
   return {};
 }
 

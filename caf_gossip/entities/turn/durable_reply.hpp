@@ -26,8 +26,10 @@ struct handler_result {
   result_kind kind = result_kind::value;
   /// Of an error.
   std::string text{};
-  /// The payload for the sender's inbox; empty if the sender gets nothing.
+  /// The payload for the sender's inbox; empty if the sender gets nothing. For a durable
+  /// request it is only the response or the refusal; if it is empty, `text` and `code` say why.
   std::string reply{};
+  errc code = errc::entity_failed;
 
   [[nodiscard]] bool is_error() const {
     return kind == result_kind::refusal || kind == result_kind::unhandled;

@@ -1,4 +1,5 @@
 #include "caf_gossip/entities/turn/unfinished_work.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -83,8 +84,9 @@ unfinished_work::changes unfinished_work::take_changes() {
     else
       ++counted;
   if (counted > 0)
-    result.marks += encode_work_mark(
-        work_mark::of("the work of " + std::to_string(counted) + " further messages"));
+    result.marks +=
+        encode_work_mark({"the work of " + std::to_string(counted) + " further messages",
+                          request_without_values(0), true});
   return result;
 }
 

@@ -1,0 +1,197 @@
+#include "actors/entities/activation/request_port.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <random>
+#include <string>
+#include <utility>
+
+#include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/response_path.hpp"
+#include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/calls/outbox.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/error.hpp"
+#include "actors/serialization/stored_messages.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/durable_requests.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/turn/durable_calls.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+std::uint64_t random_call_seed() {
+  thread_local std::mt19937_64 generator{std::random_device{}()};
+  return generator();
+}
+
+/// The calls of one turn.
+class request_port {
+public:
+  explicit request_port(entity_activation& activation)
+      : activation_(activation), region_(activation.weak_region().lock()) {}
+
+  /// Terminates an actor that is no entity, because callers may ignore the result.
+  static expected<request_port> of(caf::scheduled_actor* self) {
+    if (const auto activation = entity_activation::of(self))
+      return request_port{**activation};
+    const error failure{errc::invalid_state,
+                        "only an entity can use request_durable and reply tokens; use once"};
+    self->quit(to_caf(failure));
+    return tl::unexpected<error>{failure};
+  }
+
+  expected<void> request(const detail::durable_send& request, const caf::message& context) const {
+    const auto encode = [&] {
+      return make_outgoing_request(*region_, activation_.key(), request, context,
+                                   activation_.machine().checks_backlog());
+    };
+    const auto send = [&](detail::outgoing_request encoded) {
+      return send_request(activation_.turn(), std::move(encoded), random_call_seed())
+          .map([](detail::call_number) {});
+    };
+    return checked("cannot send a durable request: ",
+                   activation_.check_effects_allowed().and_then(encode).and_then(send));
+  }
+
+  expected<void> defer(caf::scheduled_actor& self, detail::call_number& token) const {
+    const auto open = [&] { return activation_.machine().defer(now(), random_call_seed()); };
+    const auto keep = [&](detail::call_number opened) { return add_waiter(self, token = opened); };
+    return checked("cannot defer the response: ",
+                   activation_.check_effects_allowed()
+                       .and_then([&] { return check_deferral(token); })
+                       .and_then(open)
+                       .and_then(keep));
+  }
+
+  expected<void> reply(detail::call_number& token, const caf::message& response) const {
+    if (auto allowed = checked("cannot reply: ", activation_.check_effects_allowed()); !allowed)
+      return allowed;
+    if (!is_open(token)) {
+      const std::string text = "the reply token is not open: it replies once, in the entity that "
+                               "has called defer";
+      if (std::exchange(token, 0) != 0) // The program could not have known.
+        region_->reports().report_missed(activation_.key(), 1, text);
+      return fail(errc::invalid_state, text);
+    }
+    const auto commit = [&](const std::string& encoded) {
+      notify_waiter(token, encoded);
+      detail::reply_to_token(activation_.turn(), std::exchange(token, 0), encoded, now());
+    };
+    return checked("cannot reply: ", encode_outcome(region_->system(), response).map(commit));
+  }
+
+  void refuse_all() const {
+    const auto refusal = detail::encode_refusal(detail::deleted_receiver_error());
+    for (const auto& [token, caller] : activation_.turn().header().calls.tokens)
+      notify_waiter(token, refusal);
+    detail::refuse_tokens_if_deleted(activation_.turn(), now());
+  }
+
+private:
+  [[nodiscard]] wake_time now() const {
+    return region_->time_of_day() / std::chrono::milliseconds{1};
+  }
+
+  [[nodiscard]] bool is_open(detail::call_number token) const {
+    return activation_.turn().header().calls.tokens.contains(token);
+  }
+
+  [[nodiscard]] expected<void> checked(const char* prefix, const expected<void>& result) const {
+    if (result)
+      return {};
+    return activation_.machine().send(fail(result.error().code, prefix + result.error().text));
+  }
+
+  [[nodiscard]] expected<void> check_deferral(detail::call_number token) const {
+    if (const auto* message = activation_.running_message();
+        message == nullptr || message->mid.is_response())
+      return fail(errc::invalid_state,
+                  "call defer in the handler of the request, not in a factory or a continuation");
+    if (is_open(token))
+      return fail(errc::invalid_state, "the reply token is open for an earlier request; check "
+                                       "is_open(), or keep a token for each caller");
+    return region_->config().require_effects("it").and_then(
+        [this] { return check_request_hosts(*region_, region_->name()); });
+  }
+
+  /// The request leaves the activation, which can then be passivated.
+  expected<void> add_waiter(caf::scheduled_actor& self, detail::call_number token) const {
+    auto* const interceptor = activation_.running_interceptor();
+    if (interceptor == nullptr)
+      return {};
+    const auto request = interceptor->hand_over(*activation_.running_message());
+    if (!request)
+      return tl::unexpected<error>{detail::second_response_error()};
+    if (!request->mid.is_request())
+      return {};
+    self.make_response_promise().deliver(caf::make_message()); // It releases the interceptor.
+    const reply_waiters::waiter waiter{
+        activation_.key(), token, std::make_shared<open_request>(*request),
+        activation_.machine().handled_call() != nullptr, region_->now()};
+    after_commit(self.system(), activation_, [region = region_, waiter](const caf::error& failure) {
+      if (failure)
+        waiter.request->fail(failure, true);
+      else if (const auto displaced = region->waiters().add(waiter))
+        region->monitor().count_failure(request_failure::overloaded, waiter.key, displaced->text,
+                                        nullptr);
+    });
+    return {};
+  }
+
+  void notify_waiter(detail::call_number token, const std::string& response) const {
+    using kind = detail::caller_kind;
+    const auto caller = activation_.turn().header().calls.tokens.at(token).kind;
+    if (caller != kind::ordinary && caller != kind::keyed)
+      return;
+    auto& sys = region_->system();
+    const auto content = caller == kind::keyed
+                             ? caf::make_message(keyed_response{response_or_error(sys, response)})
+                             : decode_response(sys, response);
+    const auto respond = [region = region_, key = activation_.key(), token,
+                          content](const caf::error& failure) {
+      if (!failure)
+        region->waiters().respond(key, token, content);
+      else if (failure_of(failure).effect != detail::call_outcome::rolled_back)
+        region->waiters().respond(key, token,
+                                  caf::make_message(to_caf(detail::unknown_outcome(
+                                      errc::timeout, from_caf(failure).text))));
+    };
+    after_commit(sys, activation_, respond);
+  }
+
+  entity_activation& activation_;
+  std::shared_ptr<shard_region> region_;
+};
+
+} // namespace
+
+void refuse_open_tokens(entity_activation& activation) {
+  request_port{activation}.refuse_all();
+}
+
+expected<void> detail::request_from_entity(caf::scheduled_actor* self, const durable_send& request,
+                                           const caf::message& context) {
+  return request_port::of(self).and_then(
+      [&](const request_port& port) { return port.request(request, context); });
+}
+
+void detail::defer_response(caf::scheduled_actor* self, std::uint64_t& token) {
+  if (const auto port = request_port::of(self))
+    (void)port->defer(*self, token);
+  else if (const auto* message = self->current_mailbox_element();
+           message != nullptr && message->mid.is_request())
+    self->make_response_promise().deliver(to_caf(port.error()));
+}
+
+expected<void> detail::send_reply(caf::scheduled_actor* self, std::uint64_t& token,
+                                  const caf::message& response) {
+  return request_port::of(self).and_then(
+      [&](const request_port& port) { return port.reply(token, response); });
+}
+
+} // namespace caf_gossip
