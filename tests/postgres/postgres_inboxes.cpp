@@ -71,6 +71,10 @@ struct inbox_server : primary_server {
 
 BOOST_FIXTURE_TEST_SUITE(postgres_inboxes, inbox_server)
 
+BOOST_AUTO_TEST_CASE(hold_receipts_and_count_reports) {
+  check_holds_and_reports(probe);
+}
+
 BOOST_AUTO_TEST_CASE(calls_are_bounded_and_resume) {
   check_bounded_inbox_calls(probe, [&](const char* sql) { server.sql(sql); });
 }

@@ -71,6 +71,10 @@ BOOST_AUTO_TEST_CASE(migrates_tables_without_marks_and_with_plain_keys) {
   BOOST_TEST(probe.has_effects("c"));
 }
 
+BOOST_AUTO_TEST_CASE(inboxes_hold_receipts_and_count_reports) {
+  check_holds_and_reports(probe);
+}
+
 BOOST_AUTO_TEST_CASE(inbox_calls_are_bounded_and_resume) {
   check_bounded_inbox_calls(probe, [&](const char* statement) { sql.run(statement); });
 }

@@ -6,6 +6,8 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/entities/receipt_hold.hpp"
+#include "caf_gossip/entities/work_report.hpp"
 #include "caf_gossip/store_conformance.hpp"
 
 namespace caf_gossip::test {
@@ -36,6 +38,30 @@ void check_bounded_inbox_calls(const conformance::group_probe& probe, const Sql&
   BOOST_TEST(probe.next_messages(query).at(0).last_error == text);
   probe.mark({{receiver, waiting.id, message_mark::parked}, {receiver}});
   BOOST_TEST((probe.count("a") == inbox_size{2100, 1}));
+}
+
+inline void check_holds_and_reports(const conformance::group_probe& probe) {
+  using hold = detail::receipt_hold;
+  probe.send("a", "a", {"poison", detail::encode_work_report({})});
+  const auto messages = probe.inbox("a");
+  for (const auto& message : messages)
+    probe.mark({{{probe.type, "a"}, message.id, message_mark::parked}});
+  BOOST_TEST((probe.count_page({{probe.type, "a"}}).size == inbox_size{0, 2, 1}));
+  const auto position = messages.at(0).id.position;
+  const auto now = messages.at(0).sent_at;
+  const auto later = hold::by_message(position + 9, now + 24 * hold::recheck_ms);
+  auto change = probe.change("b");
+  change.added_receipts = {{"held", {"", hold::by_message(position, now)}},
+                           {"released", {"", hold::by_message(position + 9, now)}},
+                           {"later", {"", later}}};
+  probe.apply(change);
+  for (const unsigned checked : {1U, 1U, 0U})
+    BOOST_TEST(probe.transactional().delete_expired_receipts(1).value() == checked);
+  const auto expiry = [&](const char* id) { return probe.receipt("b", id).value().expires_at; };
+  BOOST_TEST(
+      (expiry("held") > hold::due_at(now) && (expiry("held") & hold::position_mask) == position));
+  BOOST_TEST((expiry("released") >= now + hold::grace_ms && expiry("released") < hold::first));
+  BOOST_TEST(expiry("later") == later);
 }
 
 } // namespace caf_gossip::test

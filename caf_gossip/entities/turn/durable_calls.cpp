@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
@@ -101,7 +102,7 @@ void reply_to_token(entity_turn& turn, call_number token, const std::string& res
   auto caller = turn.edit_calls().remove_token(token);
   if (caller.kind == caller_kind::keyed) {
     // The key's lifetime starts again, unless a message holds the receipt.
-    const bool is_held = caller.expires_at > held_until_released / 2;
+    const bool is_held = caller.expires_at >= receipt_hold::first;
     const auto waited = is_held ? 0 : std::max<wake_time>(now - caller.since, 0);
     turn.effects().update_receipt(caller.receipt_id,
                                   {caller.receipt_prefix + response, caller.expires_at + waited});

@@ -1,8 +1,9 @@
 #include "caf_gossip/entities/turn/unfinished_work.hpp"
-#include "caf_gossip/entities/request_format.hpp"
 
 #include <algorithm>
 #include <cassert>
+
+#include "caf_gossip/entities/request_format.hpp"
 
 namespace caf_gossip::detail {
 
