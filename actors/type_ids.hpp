@@ -77,6 +77,9 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::host_status))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::inbox_request))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::inbox_response))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::inbox_notice))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::call_origin))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::calls_request))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::calls_response))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_internal)
 

@@ -16,6 +16,7 @@
 #include <caf/actor_system.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/admin/call_json.hpp"
 #include "actors/admin/diagnosis.hpp"
 #include "actors/admin/dial_check.hpp"
 #include "actors/admin/doctor_window.hpp"
@@ -35,6 +36,7 @@
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
+#include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "actors/lines/event_lines.hpp"
@@ -341,7 +343,16 @@ http_response show_entity(admin_context& at, const admin_request& request) {
       info->exists ? request_json(at.sys, info->owner, {entity.type, *entity.id},
                                   std::max<std::chrono::milliseconds>(time_left, survey_timeout))
                    : json_response{};
-  return json_answer(entity_info_json(entity, *info, state));
+  auto result = entity_info_json(entity, *info, state);
+  result.update(waits_json(info->exists ? request_waits(at.sys, info->owner, entity)
+                                        : detail::entity_waits{}));
+  return json_answer(result);
+}
+
+http_response open_calls(admin_context& at, const admin_request&) {
+  const auto hosts = survey_calls(at.sys);
+  return hosts ? json_answer(calls_json(*hosts, detail::published_unhosted_types(at.node)))
+               : error_response(hosts.error());
 }
 
 http_response start_purge(admin_context& at, const admin_request& request) {
@@ -664,6 +675,8 @@ constexpr admin_route routes[] = {
     {"GET", "/v1/entity/", "type", answers::show_entity, "describe the entity given by `?id=`"},
     {"DELETE", "/v1/entity/", "type", on_node<message_routes::remove_entity>,
      "delete the entity given by `?id=`"},
+    {"GET", "/v1/calls", "", answers::open_calls,
+     "show the open calls to each service and transaction"},
     {"GET", "/v1/messages", "", on_node<message_routes::backlogs>,
      "show the backlog of durable messages of each type"},
     {"GET", "/v1/messages/", "type", on_node<message_routes::list>,

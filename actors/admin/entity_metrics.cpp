@@ -16,6 +16,7 @@
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/services/call_status.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -58,9 +59,9 @@ constexpr entity_metric entity_metrics[] = {
 /// By `write_status`.
 constexpr std::array<std::string_view, 4> write_outcomes{"done", "conflict", "refused", "unknown"};
 
-std::string type_label(const std::string& type) {
-  std::string label = "type=\"";
-  for (std::string_view rest = type; !rest.empty();) {
+std::string escaped_label(const std::string& name, std::string_view value) {
+  auto label = name + "=\"";
+  for (auto rest = value; !rest.empty();) {
     const auto begin = rest;
     if (rest.front() == '"' || rest.front() == '\\')
       label += '\\';
@@ -72,6 +73,10 @@ std::string type_label(const std::string& type) {
     }
   }
   return label + '"';
+}
+
+std::string type_label(const std::string& type) {
+  return escaped_label("type", type);
 }
 
 std::string labels_with(const std::string& type, std::string_view name, std::string_view value) {
@@ -159,6 +164,35 @@ void write_delivery_metrics(family_writer& out, const std::vector<typed_request_
     out.add(type_label(metrics.type), metrics.evictions.premature);
 }
 
+void write_call_metrics(family_writer& out, const std::vector<typed_request_metrics>& types) {
+  using detail::call_report;
+  const auto add = [&](std::string_view name, std::string_view help, auto field) {
+    out.begin(name, help);
+    for (const auto& metrics : types)
+      for (const auto& queue : metrics.queues) {
+        const auto labels =
+            labels_with(queue.type, "kind", queue.kind) + ',' + escaped_label("name", queue.name);
+        if constexpr (std::is_invocable_v<decltype(field), call_report>)
+          out.add(labels, queue.calls.*field);
+        else
+          out.add(labels, queue.*field);
+      }
+  };
+  add("calls_open", "calls without a response, except the parked calls", &call_report::open);
+  add("calls_running", "attempts that have a slot", &call_report::running);
+  add("calls_failing", "open calls that have had a failed attempt", &call_report::failing);
+  add("calls_overdue", "functions that have not returned since their timeout",
+      &call_report::overdue);
+  add("calls_parked", "calls that are parked", &detail::queue_status::parked);
+  add("calls_oldest_seconds", "age of the oldest open call", &detail::queue_status::oldest_seconds);
+  add("calls_completed_total", "calls that have got their response or refusal",
+      &call_report::completed);
+  add("calls_failed_attempts_total", "attempts that have failed or timed out",
+      &call_report::failed_attempts);
+  add("calls_overflows_total", "times that a queue was full, so that calls waited in the store",
+      &call_report::overflows);
+}
+
 void write_store_metrics(family_writer& out, const std::vector<typed_store_metrics>& stores) {
   const auto add_calls = [&](auto field) {
     for (const auto& [type, metrics, evictions] : stores)
@@ -207,6 +241,7 @@ std::string entity_metrics_text(const std::vector<entity_stats>& types,
     out.add(type_label(stats.kind), stats.problem.empty() ? 0 : 1);
   write_request_metrics(out, requests);
   write_delivery_metrics(out, requests);
+  write_call_metrics(out, requests);
   write_store_metrics(out, stores);
   return out.text();
 }
@@ -224,6 +259,7 @@ std::string entity_metrics_text(const cluster& node, const entity_types& types) 
                         region.parked().size()});
     region.decide([&](const entity_core& core, time_point) {
       requests.back().delivery = core.delivery();
+      requests.back().queues = detail::queue_statuses(core, region.time_of_day());
       requests.back().evictions = core.evictions();
     });
     if (!region.config().has_store())

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "actors/entities/region/request_counters.hpp"
+#include "actors/messages/inbox_messages.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/store_monitor.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
@@ -30,6 +31,7 @@ struct typed_request_metrics {
   std::size_t parked = 0;
   detail::delivery_report delivery{};
   detail::eviction_report evictions{};
+  std::vector<detail::queue_status> queues{};
 };
 
 /// Each sample has the label `type`. A metric without samples keeps its HELP and TYPE lines.

@@ -89,8 +89,10 @@ bool parse_whole(const std::string& text, Number& number) {
 }
 
 expected<message_query> to_query(const std::string& type, parameter_map parameters) {
-  message_query query{
-      .type = type, .message_type = parameters["message_type"], .cursor = parameters["after"]};
+  message_query query{.type = type,
+                      .message_type = parameters["message_type"],
+                      .cursor = parameters["after"],
+                      .reason = parameters["reason"]};
   if (parameters.contains("id"))
     query.id = parameters["id"];
   if (parameters.contains("position")
@@ -120,8 +122,9 @@ expected<message_query> query_to_read(const admin_request& request,
 
 /// A forgotten id must not select all entities, nor a forgotten state their healthy messages.
 expected<message_query> query_to_change(const admin_request& request) {
-  return check_parameters(decode_parameters(request.request),
-                          {"id", "all", "position", "state", "message_type", "limit", "after"})
+  return check_parameters(
+             decode_parameters(request.request),
+             {"id", "all", "position", "state", "message_type", "limit", "after", "reason"})
       .and_then([&](parameter_map parameters) -> expected<message_query> {
         const auto all = parameters.emplace("all", "false").first->second;
         if (all != "true" && all != "false")
@@ -135,8 +138,10 @@ expected<message_query> query_to_change(const admin_request& request) {
       });
 }
 
-http_response page_response(const char* name, json value, const std::string& next) {
-  return json_answer({{name, std::move(value)}, {"next", next.empty() ? json{} : json(next)}});
+http_response page_response(const char* name, json value, const std::string& next, json page = {}) {
+  page[name] = std::move(value);
+  page["next"] = next.empty() ? json{} : json(next);
+  return json_answer(page);
 }
 
 json message_json(const listed_message& message) {
@@ -149,6 +154,7 @@ json message_json(const listed_message& message) {
           {"sender_id", message.sender_id},
           {"message_type", message.message_type},
           {"kind", message.kind},
+          {"idempotency_key", message.idempotency_key},
           {"context", context.is_discarded() ? json{} : std::move(context)},
           {"returned", message.is_returned},
           {"age_ms", message.age_ms ? json(*message.age_ms) : json{}},
@@ -232,6 +238,9 @@ http_response retry(cluster& node, const admin_request& request) {
 http_response discard(cluster& node, const admin_request& request) {
   const auto changes = query_to_change(request).and_then(
       [&](const message_query& query) { return node.discard_messages(query); });
+  if (changes && changes->refused_requests > 0)
+    return page_response("discarded", changes->discarded, changes->next,
+                         {{"refused", changes->refused_requests}});
   return changes ? page_response("discarded", changes->discarded, changes->next)
                  : error_response(changes.error());
 }

@@ -20,13 +20,6 @@ namespace {
 
 using host_type_reports = std::vector<std::pair<node_id, const type_report*>>;
 
-json missing_json(const std::map<node_id, error>& missing) {
-  json result = json::array();
-  for (const auto& [host, failure] : missing)
-    result.push_back({{"host", host}, {"reason", failure.text}});
-  return result;
-}
-
 json reported_json(const node_id& host, const reported_entity& entity) {
   json result{{"id", entity.id}, {"host", host}};
   if (!entity.label.empty())
@@ -104,6 +97,13 @@ json type_top_json(const std::string& type, const host_type_reports& hosts, std:
 }
 
 } // namespace
+
+json missing_json(const std::map<node_id, error>& missing) {
+  json result = json::array();
+  for (const auto& [host, failure] : missing)
+    result.push_back({{"host", host}, {"reason", failure.text}});
+  return result;
+}
 
 json top_json(const survey<host_report>& reports, std::size_t limit) {
   std::map<std::string, host_type_reports> by_type;

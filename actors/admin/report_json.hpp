@@ -4,12 +4,15 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 
 #include <nlohmann/json_fwd.hpp>
 
 #include "actors/entities/inspection/host_survey.hpp"
 
 namespace caf_gossip {
+
+[[nodiscard]] nlohmann::json missing_json(const std::map<node_id, error>& missing);
 
 /// For each type: rates, latencies, and the first `limit` entities of each ranking.
 [[nodiscard]] nlohmann::json top_json(const survey<host_report>& reports, std::size_t limit);

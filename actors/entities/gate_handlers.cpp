@@ -102,6 +102,7 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](const share_request& x) {
         return to_result(detail::execute_share_request(gate->system(), x));
       },
+      [=](const calls_request& x) { return execute_at_gate<calls_response>(gate, x); },
       [=](const inbox_notice& x) { return execute_at_gate<inbox_response>(gate, x); },
       [=](const inbox_request& x) { return delegate_inspection(gate, x.store_of, x); },
       [=](const json_request& x) { return delegate_inspection(gate, x.type, x); },

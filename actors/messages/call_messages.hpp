@@ -29,6 +29,20 @@ struct keyed_response {
   std::string response;
 };
 
+/// Follows the `keyed_request` of a durable request to a transaction; needs `inbox_revision`. The
+/// `keyed_response` is empty after the commit, and otherwise a refusal that the queue has to send.
+struct call_origin {
+  /// The identity of the caller's store.
+  std::string database;
+  std::string caller_type;
+  std::string caller_key;
+  /// The `inbox_id` of the request, and its payload without the values.
+  std::int64_t position = 0;
+  std::uint64_t sender_tag = 0;
+  std::string payload;
+};
+
+CAF_GOSSIP_FIELDS(call_origin, database, caller_type, caller_key, position, sender_tag, payload)
 CAF_GOSSIP_FIELDS(keyed_request, id, expires_at, needs_lookup, message)
 CAF_GOSSIP_FIELDS(keyed_response, response)
 

@@ -7,9 +7,54 @@
 #include <vector>
 
 #include "caf_gossip/dead_letters.hpp"
+#include "caf_gossip/entities/services/call_report.hpp"
 #include "caf_gossip/fields.hpp"
 
 namespace caf_gossip {
+
+namespace detail {
+
+struct queue_status {
+  /// Of its inbox, as in a `message_query`.
+  std::string type;
+  std::string id;
+  /// "service", "transaction", or without a name "keyed".
+  std::string kind;
+  std::string name;
+  call_report calls{};
+  std::uint64_t parked = 0;
+  std::int64_t oldest_seconds = 0;
+};
+
+struct entity_wait {
+  /// For people, such as "service card".
+  std::string peer;
+  /// Milliseconds since the Unix epoch.
+  std::int64_t since = 0;
+  std::string message_type{};
+};
+
+/// The lists may be shorter than the counts.
+struct entity_waits {
+  std::uint64_t request_count = 0;
+  std::uint64_t caller_count = 0;
+  std::vector<entity_wait> requests{};
+  std::vector<entity_wait> callers{};
+};
+
+CAF_GOSSIP_FIELDS(call_report, key, open, failing, running, overdue, oldest_position,
+                  oldest_sent_at, oldest_error, completed, failed_attempts, overflows)
+CAF_GOSSIP_FIELDS(queue_status, type, id, kind, name, calls, parked, oldest_seconds)
+CAF_GOSSIP_FIELDS(entity_wait, peer, since, message_type)
+CAF_GOSSIP_FIELDS(entity_waits, request_count, caller_count, requests, callers)
+
+} // namespace detail
+
+struct calls_request {};
+
+struct calls_response {
+  std::vector<detail::queue_status> queues;
+};
 
 /// The values travel.
 enum class inbox_operation : std::uint8_t {
@@ -19,6 +64,7 @@ enum class inbox_operation : std::uint8_t {
   discard,
   delete_and_return,
   delete_and_discard,
+  describe_waits,
 };
 
 /// Asks for an `inbox_response`.
@@ -49,6 +95,7 @@ struct inbox_response {
   std::vector<message_type_count> types{};
   /// Its `next` is the cursor of every operation.
   message_changes changes{};
+  detail::entity_waits waits{};
 };
 
 /// Goes to the owner of these entities. The `inbox_response` to a hold lists the messages in
@@ -64,7 +111,9 @@ struct inbox_notice {
 };
 
 CAF_GOSSIP_FIELDS(inbox_request, operation, query, key_type, store_of)
-CAF_GOSSIP_FIELDS(inbox_response, messages, types, changes)
+CAF_GOSSIP_FIELDS(inbox_response, messages, types, changes, waits)
+CAF_GOSSIP_FIELDS(calls_request)
+CAF_GOSSIP_FIELDS(calls_response, queues)
 CAF_GOSSIP_FIELDS(inbox_notice, type, keys, hold, calls)
 
 } // namespace caf_gossip

@@ -159,14 +159,14 @@ groups:
           summary: "The commits of entity type {{ $labels.type }} are slow on {{ $labels.instance }}"
           description: "More than 1 % of the responses wait over a second for the store or the replicas."
       - alert: GossipMessagesOld
-        expr: max by (job, type) (caf_gossip_entities_inbox_age_seconds) > 60
+        expr: max by (job, type) (caf_gossip_entities_inbox_age_seconds{type!~"service:.*"}) > 60
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "Durable messages to entity type {{ $labels.type }} have waited for over a minute"
           description: "`gossipctl messages` has the rate and the backlog, and `gossipctl doctor` the cause."
       - alert: GossipMessagesStalled
-        expr: max by (job, type) (caf_gossip_entities_inbox_messages) > 0 and sum by (job, type) (rate(caf_gossip_entities_deliveries_total{outcome="delivered"}[3m])) == 0
+        expr: max by (job, type) (caf_gossip_entities_inbox_messages{type!~"service:.*"}) > 0 and sum by (job, type) (rate(caf_gossip_entities_deliveries_total{outcome="delivered"}[3m])) == 0
         for: 4m
         labels: {severity: critical}
         annotations:
@@ -200,6 +200,20 @@ groups:
         annotations:
           summary: "Entity type {{ $labels.type }} has durable messages, but no host"
           description: "Start a host, or discard the messages."
+      - alert: GossipCallsOld
+        expr: max by (job, kind, name) (caf_gossip_calls_oldest_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Calls to {{ $labels.kind }} {{ $labels.name }} have been open for over a minute"
+          description: "`gossipctl calls` shows the oldest call and its last error."
+      - alert: GossipServiceHangs
+        expr: caf_gossip_calls_overdue > 0
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "The function of service {{ $labels.name }} does not return on {{ $labels.instance }}"
+          description: "Each such call keeps a slot. Give the function a timeout, or restart the host."
       - alert: GossipInboxScanFailing
         expr: caf_gossip_entities_scan_failing > 0
         for: 1m

@@ -146,6 +146,20 @@ tests:
           - {labels: '{alertname="GossipMessagesWithoutHost"}', value: 1}
           - {labels: '{alertname="GossipInboxScanFailing"}', value: 1}
           - {labels: '{alertname="GossipEntitiesThrashing"}', value: 1}
+  - name: the outage of a service fires only the alerts of calls
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_calls_oldest_seconds{job="c", instance="a", type="service:card", kind="service", name="card"}', values: "0+60x20"}
+      - {series: 'caf_gossip_calls_overdue{job="c", instance="a", type="service:card", kind="service", name="card"}', values: "1x20"}
+      - {series: 'caf_gossip_entities_inbox_age_seconds{job="c", instance="a", type="service:card"}', values: "0+60x20"}
+      - {series: 'caf_gossip_entities_inbox_messages{job="c", instance="a", type="service:card"}', values: "1x20"}
+      - {series: 'caf_gossip_entities_deliveries_total{job="c", instance="a", type="service:card", outcome="delivered"}', values: "7x20"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="GossipCallsOld"}', value: 1}
+          - {labels: '{alertname="GossipServiceHangs"}', value: 1}
   - name: messages that flow fire nothing
     interval: 1m
     input_series:

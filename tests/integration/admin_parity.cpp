@@ -33,6 +33,7 @@ const std::map<std::string, std::string> function_of{
     {"GET /v1/entities/", "list_entities"},
     {"GET /v1/entity/", "describe_entity"},
     {"DELETE /v1/entity/", "delete_entity"},
+    {"GET /v1/calls", "list_messages"},
     {"GET /v1/messages", "get_merged_map_state"},
     {"GET /v1/messages/", "list_messages"},
     {"DELETE /v1/messages/", "discard_messages"},

@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
@@ -99,6 +100,16 @@ void print_disposal(const node& at, const json& inbox) {
               << " parked at deleted senders, " << inbox.at("discarded") << " discarded\n";
 }
 
+/// Takes a list out of the entity, and its count if that is 0. Returns the list as a table.
+std::string take_waits(json& entity, const char* count, const char* list, const char* heading,
+                       const std::vector<std::string>& columns) {
+  const auto rows = entity.value(list, json::array());
+  entity.erase(list);
+  if (entity.value(count, 0U) == 0)
+    entity.erase(count);
+  return rows.empty() ? "" : heading + table(for_people(rows), columns);
+}
+
 void print_id(const json& entity) {
   std::cout << text_of(entity.at("id"));
   if (entity.contains("label"))
@@ -159,7 +170,11 @@ void show_entity(const node& at, const entity_arguments& arguments) {
   entity.erase("state");
   if (entity.value("state_problem", "").empty())
     entity.erase("state_problem");
-  std::cout << fields(entity);
+  const auto requests = take_waits(entity, "open_requests", "waits_for", "\nwaits for\n",
+                                   {"target", "message_type", "since"});
+  const auto callers = take_waits(entity, "open_replies", "owes_replies_to", "\nowes replies to\n",
+                                  {"caller", "since"});
+  std::cout << fields(entity) << requests << callers;
   if (!reminders.empty())
     std::cout << '\n' << table(for_people(reminders), {"name", "due", "period_ms"});
   print_inbox(at, arguments.type, arguments.id);

@@ -20,20 +20,6 @@ namespace {
 
 constexpr std::size_t message_page_max = 1000;
 
-json parse_response(const node& at, const reply& response) {
-  if (response.status == 404 && response.body.find("unknown path") != std::string::npos)
-    throw std::runtime_error{"the node runs 0.5.0 or earlier, which cannot manage durable "
-                             "messages; pass the --address of a newer node"};
-  try {
-    at.require(response);
-  } catch (const std::runtime_error& failure) {
-    if (response.status == 400)
-      throw usage_error{failure.what()};
-    throw;
-  }
-  return json::parse(response.body);
-}
-
 json fetch_backlogs(const node& at) {
   return parse_response(at, at.connect().ask("GET", "/v1/messages"));
 }
@@ -74,13 +60,6 @@ private:
   bool is_done_ = false;
 };
 
-std::string age_text(std::int64_t seconds) {
-  for (const auto& [length, unit] : {std::pair{86400, "d"}, {3600, "h"}, {60, "min"}})
-    if (seconds / length >= 2)
-      return std::to_string(seconds / length) + unit;
-  return std::to_string(seconds) + "s";
-}
-
 std::string shortened(const std::string& text) {
   constexpr std::size_t cell_bytes_max = 60;
   return text.size() <= cell_bytes_max ? text
@@ -96,10 +75,10 @@ json readable_message(json message) {
   return message;
 }
 
-std::string message_table(json messages) {
+std::string message_table(json messages, bool has_calls = false) {
   for (auto& message : messages) {
     message = readable_message(std::move(message));
-    if (const auto kind = message.value("kind", "message"); kind != "message")
+    if (const auto kind = message.value("kind", "message"); kind != "message" && !has_calls)
       message["sender"] = text_of(message["sender"]) + " (" + kind + ")";
     auto& content = message.at("content");
     for (auto& value : content)
@@ -108,6 +87,9 @@ std::string message_table(json messages) {
         shortened(content.is_null() ? text_of(message.at("content_problem")) : content.dump());
     message["last_error"] = shortened(message.at("last_error"));
   }
+  if (has_calls)
+    return table(messages, {"position", "state", "sender", "age", "attempts", "idempotency_key",
+                            "last_error", "content"});
   return table(messages, {"id", "position", "state", "sender", "message_type", "age", "attempts",
                           "last_error", "content"});
 }
@@ -132,6 +114,9 @@ std::string no_match_text(const message_arguments& arguments) {
   const auto condition = [&](const char* name, const char* prefix) {
     return filters.contains(name) ? prefix + in_quotes(filters.at(name)) : "";
   };
+  if (arguments.has_calls)
+    return "no open call matches" + condition("position", " at position ")
+           + "; it may have got its response; see `gossipctl calls list`";
   const bool has_default_state = !filters.contains("state") && !filters.contains("position");
   std::string state = has_default_state ? "parked " : "";
   if (filters.contains("state") && filters.at("state") != "any")
@@ -151,9 +136,13 @@ void change_messages(const node& at, const message_arguments& arguments, const c
   if (arguments.parameters.contains("id") == arguments.parameters.contains("all"))
     throw usage_error{"expected exactly one of ID (one receiver) and --all (all receivers)"};
   std::uint64_t count = 0;
+  std::uint64_t refusals = 0;
   try {
-    for (message_pager pages{at, method, route, arguments}; !pages.is_done();)
-      count += pages.next(message_page_max).at(outcome).get<std::uint64_t>();
+    for (message_pager pages{at, method, route, arguments}; !pages.is_done();) {
+      const auto page = pages.next(message_page_max);
+      count += page.at(outcome).get<std::uint64_t>();
+      refusals += page.value("refused", 0U);
+    }
   } catch (const std::runtime_error& failure) {
     if (count == 0)
       throw;
@@ -161,15 +150,40 @@ void change_messages(const node& at, const message_arguments& arguments, const c
                              + std::to_string(count)
                              + " messages before this error; repeat the command for the rest"};
   }
-  std::cout << (at.as_json ? json{{outcome, count}}.dump(2) : outcome + " " + std::to_string(count))
+  const auto verb = arguments.has_calls && outcome == "discarded" ? "refused" : outcome;
+  std::cout << (at.as_json ? json{{verb, count}}.dump(2) : verb + " " + std::to_string(count))
             << '\n';
-  if (count == 0 && arguments.parameters.contains("id"))
+  if (refusals > 0 && !arguments.has_calls)
+    std::cerr << "gossipctl: " << refusals
+              << " of them were durable requests, whose callers get a refusal\n";
+  if (count == 0 && arguments.parameters.contains(arguments.has_calls ? "position" : "id"))
     throw std::runtime_error{no_match_text(arguments)};
   if (count == 0)
     std::cerr << "gossipctl: " << no_match_text(arguments) << '\n';
 }
 
 } // namespace
+
+json parse_response(const node& at, const reply& response) {
+  if (response.status == 404 && response.body.find("unknown path") != std::string::npos)
+    throw std::runtime_error{"the node runs 0.5.0 or earlier, which cannot manage durable "
+                             "messages; pass the --address of a newer node"};
+  try {
+    at.require(response);
+  } catch (const std::runtime_error& failure) {
+    if (response.status == 400)
+      throw usage_error{failure.what()};
+    throw;
+  }
+  return json::parse(response.body);
+}
+
+std::string age_text(std::int64_t seconds) {
+  for (const auto& [length, unit] : {std::pair{86400, "d"}, {3600, "h"}, {60, "min"}})
+    if (seconds / length >= 2)
+      return std::to_string(seconds / length) + unit;
+  return std::to_string(seconds) + "s";
+}
 
 std::string backlog_table(json backlogs) {
   for (auto& backlog : backlogs) {
@@ -199,7 +213,7 @@ void list_messages(const node& at, const message_arguments& arguments) {
     std::cout << json{{"messages", std::move(messages)}, {"next", next}}.dump(2) << '\n';
     return;
   }
-  std::cout << message_table(std::move(messages));
+  std::cout << message_table(std::move(messages), arguments.has_calls);
   if (!pages.is_done())
     std::cerr << "gossipctl: more may follow; continue with --after " << pages.cursor() << '\n';
 }
@@ -217,6 +231,8 @@ void show_message(const node& at, const message_arguments& arguments) {
   const auto context = std::move(message["context"]);
   message.erase("content");
   message.erase("context");
+  if (message.value("idempotency_key", "").empty())
+    message.erase("idempotency_key");
   if (!content.is_null())
     message.erase("content_problem");
   std::cout << fields(message) << "\ncontent\n" << content.dump(2) << '\n';

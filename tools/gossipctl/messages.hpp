@@ -17,7 +17,13 @@ struct message_arguments {
   std::map<std::string, std::string> parameters{};
   /// Of a list; 0 = all messages.
   unsigned limit = 100;
+  /// The inbox is that of a service or a transaction.
+  bool has_calls = false;
 };
+
+/// Returns the body of a response from a route that 0.5.0 lacks, or throws its error.
+[[nodiscard]] nlohmann::json parse_response(const node& at, const reply& response);
+[[nodiscard]] std::string age_text(std::int64_t seconds);
 
 /// These throw what `node::ask` throws, and `usage_error`.
 void show_backlogs(const node& at);

@@ -34,9 +34,9 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
   return has_host_survived ? transient : disconnect;
 }
 
-bool names_unreadable(actor_directory& directory, const node_id& member) {
+bool has_revision(actor_directory& directory, const node_id& member, std::uint8_t revision) {
   return std::ranges::none_of(*directory.index().find(gate_name), [&](const auto& gate) {
-    return gate->member.id == member && !gate->local && gate->revision < factory_revision;
+    return gate->member.id == member && !gate->local && gate->revision < revision;
   });
 }
 
@@ -99,11 +99,15 @@ void call_retrier::attempt(call_map::iterator entry) {
                       compat::make_element(sender_, id, caf::make_message(true, call.request)),
                       context());
   else if (const auto coordinator = choose_coordinator(call))
-    compat::enqueue(coordinator, sender_, id, caf::make_message(call.request), context());
+    compat::enqueue(coordinator, sender_, id,
+                    call.origin ? caf::make_message(call.request, *call.origin)
+                                : caf::make_message(call.request),
+                    context());
   else
-    on_failure(entry, as_not_delivered(
-                          to_caf({errc::actor_not_found, "no member has registered the transaction "
-                                                             + in_quotes(call.target)})));
+    on_failure(entry, as_not_delivered(to_caf(
+                          {errc::actor_not_found,
+                           "no member has registered the transaction " + in_quotes(call.target)
+                               + (call.origin ? " with a release after 0.5.0" : "")})));
 }
 
 caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const {
@@ -114,7 +118,8 @@ caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const
   const auto candidates = directory_->index().find(transaction_name(call.target));
   const listed_actor* best = nullptr;
   for (const auto& listed : *candidates)
-    if (best == nullptr || rank(*listed) < rank(*best))
+    if ((best == nullptr || rank(*listed) < rank(*best))
+        && (!call.origin || has_revision(*directory_, listed->member.id, inbox_revision)))
       best = listed.get();
   if (best == nullptr)
     return nullptr;
@@ -128,8 +133,10 @@ void call_retrier::on_response(std::uint64_t request_id, const caf::message& res
     return;
   auto& call = *entry->second;
   if (response.match_elements<keyed_response>()) {
-    call.caller.respond(decode_response(system(), response.get_as<keyed_response>(0).response),
-                        context());
+    if (const auto& bytes = response.get_as<keyed_response>(0).response; call.on_outcome)
+      call.on_outcome(bytes);
+    else
+      call.caller.respond(decode_response(system(), bytes), context());
     erase(entry);
   } else if (response.match_elements<caf::error>() && call.is_in_flight
              && static_cast<std::uint8_t>(request_id) == call.attempt) {
@@ -143,8 +150,9 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
   if (failure == caf::sec::request_receiver_down)
     call.coordinator.note_unreachable();
   else if (!call.region
-           && call.coordinator.note_error(from_caf(failure),
-                                          names_unreadable(*directory_, call.coordinator.chosen()))
+           && call.coordinator.note_error(
+               from_caf(failure),
+               has_revision(*directory_, call.coordinator.chosen(), factory_revision))
            && choose_coordinator(call) && call.coordinator.is_able())
     return set_due(entry, clock().now());
   const auto next = call.schedule.failed(classify_attempt(failure), !not_delivered(failure),
@@ -162,7 +170,9 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
 }
 
 void call_retrier::fail_call(retried_call& call, const caf::error& failure) {
-  if (call.caller.has_requester())
+  if (call.on_outcome)
+    call.on_outcome(tl::unexpected<error>{from_caf(failure)});
+  else if (call.caller.has_requester())
     call.caller.fail(failure, !not_delivered(failure), context());
   else
     directory_->wire()->give_up(*compat::make_element(nullptr, caf::make_message_id(), {}),

@@ -3,8 +3,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -32,6 +34,9 @@ struct retried_call {
   std::string target;
   /// An empty id is generated.
   keyed_request request;
+  /// For a call queue. The function replaces `caller`, and gets the bytes of the response.
+  std::optional<call_origin> origin;
+  std::function<void(const expected<std::string>&)> on_outcome;
 
   std::uint8_t attempt = 0;
   bool is_in_flight = false;

@@ -53,7 +53,8 @@ coordinator_actor::make_entry(const caf::actor& coordinator,
                               std::weak_ptr<const hosted_transaction> transaction) {
   const auto receive = [=, weak = std::move(transaction)](caf::mailbox_element& element) {
     auto caller = std::make_shared<open_request>(element);
-    if (!element.content().match_elements<keyed_request>())
+    if (!element.content().match_elements<keyed_request>()
+        && !element.content().match_elements<keyed_request, call_origin>())
       return caller->fail(to_caf({errc::invalid_argument,
                                   "call a transaction through the handle from `transaction`"}),
                           false);
@@ -61,14 +62,15 @@ coordinator_actor::make_entry(const caf::actor& coordinator,
     if (!hosted)
       return caller->fail(to_caf({errc::already_stopped, "this node is terminating"}), false);
     post<coordinator_actor>(coordinator,
-                            [hosted, caller, request = element.content().get_as<keyed_request>(0)](
-                                auto& actor) { actor.submit(hosted, caller, request); });
+                            [hosted, caller, request = compat::take_content(element)](auto& actor) {
+                              actor.submit(hosted, caller, request);
+                            });
   };
   return function_actor::make(coordinator->home_system(), receive);
 }
 
 void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& transaction,
-                               std::shared_ptr<open_request> caller, const keyed_request& request) {
+                               std::shared_ptr<open_request> caller, const caf::message& request) {
   auto call = std::make_unique<transaction_request>(transaction, std::move(caller));
   // An excluded host may have another database than the owners.
   if (!std::ranges::all_of(transaction->regions, &shard_region::is_admitted))
@@ -77,10 +79,11 @@ void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& 
             errc::invalid_state, detail::failure_cause::store,
             "its coordinator does not host all its entity types now; see gossipctl entities"),
         false, context());
-  else if (const auto decoded = call->decode(request))
-    core_->submit(std::move(call), clock().now());
-  else
+  else if (const auto decoded = call->decode(request.get_as<keyed_request>(0), request.size() > 1);
+           !decoded)
     call->reject(decoded.error(), false, context());
+  else if (request.size() == 1 || call->accept_origin(request.get_as<call_origin>(1), context()))
+    core_->submit(std::move(call), clock().now());
 }
 
 time_point coordinator_actor::proceed(time_point now) {
@@ -102,13 +105,18 @@ time_point coordinator_actor::proceed(time_point now) {
 }
 
 void coordinator_actor::call_store(detail::coordinator_actions& actions) {
+  // A call queue may belong to a type that takes part in no transaction here.
+  const auto type_of = [this](const std::string& name) -> const auto& {
+    const auto found = types_.find(name);
+    return (found != types_.end() ? found : types_.begin())->second;
+  };
   if (auto& commit = actions.commit) {
-    const auto& type = types_.at(commit->groups.front().front().type);
+    const auto& type = type_of(commit->groups.front().front().type);
     type.executor->submit(type.client, detail::store_lane::commit, std::move(*commit));
   }
   if (auto& round = actions.round) {
     const auto& first = round->rows.empty() ? round->receipts.front().entity : round->rows.front();
-    const auto& type = types_.at(first.type);
+    const auto& type = type_of(first.type);
     type.executor->submit(type.client, detail::store_lane::round, std::move(*round));
   }
 }

@@ -44,7 +44,7 @@ private:
 
   time_point proceed(time_point now) override;
   void submit(const std::shared_ptr<const hosted_transaction>& transaction,
-              std::shared_ptr<open_request> caller, const keyed_request& request);
+              std::shared_ptr<open_request> caller, const caf::message& request);
   /// A request uses the store and the monitor of its first entity.
   void call_store(detail::coordinator_actions& actions);
   void warn_uninitialized(const row_id& entity, detail::factory_status status, time_point now);

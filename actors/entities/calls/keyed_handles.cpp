@@ -1,4 +1,6 @@
 // The handles that `once` and `transaction` return.
+#include "actors/entities/calls/keyed_handles.hpp"
+
 #include <chrono>
 #include <cstddef>
 #include <memory>
@@ -210,6 +212,13 @@ expected<void> check_participant(shard_region* region, const detail::participant
 }
 
 } // namespace
+
+std::optional<std::string> transaction_behind(const caf::strong_actor_ptr& handle) {
+  const auto* keyed = handle ? dynamic_cast<const keyed_handle*>(handle->get()) : nullptr;
+  if (keyed == nullptr || keyed->target().key || keyed->target().transaction.empty())
+    return std::nullopt;
+  return keyed->target().transaction;
+}
 
 caf::strong_actor_ptr detail::make_keyed_handle(const caf::strong_actor_ptr& target,
                                                 std::optional<std::string> key,

@@ -7,12 +7,15 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/calls/entity_ref.hpp"
+#include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "seam/messages.hpp"
 
@@ -20,23 +23,29 @@ namespace caf_gossip {
 
 namespace {
 
+expected<void> check_database(shard_region& senders, shard_region& receivers) {
+  if (&receivers == &senders)
+    return {};
+  return receivers.storage().inbox_database().and_then(
+      [&](const std::string& database) -> expected<void> {
+        if (database != senders.store().identity())
+          return fail(errc::invalid_argument, "the entity type " + in_quotes(receivers.name())
+                                                  + " must use the sender's database");
+        return {};
+      });
+}
+
 expected<row_id> durable_receiver(shard_region& senders, const detail::durable_send& message) {
   const auto receivers = entity_types::region_of(message.receivers);
   if (!receivers)
     return fail(
         errc::invalid_argument,
         "its handle must come from `entities` on this node, not from `once` or `entity_ref`");
-  if (receivers.get() != &senders) {
-    const auto database = receivers->storage().inbox_database();
-    if (!database)
-      return tl::unexpected<error>{database.error()};
-    if (*database != senders.store().identity())
-      return fail(errc::invalid_argument, "the entity type " + in_quotes(receivers->name())
-                                              + " must use the sender's database");
-  }
-  return receivers->type().key_of(message.content).map([&](const byte_buffer& key) {
-    return row_id{receivers->name(), {key.begin(), key.end()}};
-  });
+  return check_database(senders, *receivers)
+      .and_then([&] { return receivers->type().key_of(message.content); })
+      .map([&](const byte_buffer& key) {
+        return row_id{receivers->name(), {key.begin(), key.end()}};
+      });
 }
 
 expected<void> check_backlog(shard_region& senders, const std::string& key,
@@ -51,7 +60,16 @@ expected<void> check_backlog(shard_region& senders, const std::string& key,
 expected<row_id> request_receiver(shard_region& senders, detail::durable_send& request) {
   if (const auto* binding = entity_binding_of(request.receivers))
     request = {binding->entities, compat::concat(binding->id, request.content)};
-  if (!entity_types::region_of(request.receivers))
+  const auto receivers = entity_types::region_of(request.receivers);
+  const auto transaction = transaction_behind(request.receivers);
+  if (transaction || (receivers && receivers->type().is_service)) {
+    request.content = compat::concat_copies(caf::make_message(true), request.content);
+    auto& owners = transaction ? senders : *receivers;
+    return check_database(senders, owners).map([&] {
+      return row_id{owners.name(), detail::call_queue_key(transaction.value_or(""))};
+    });
+  }
+  if (!receivers)
     return fail(errc::invalid_argument,
                 "its handle must come from `entities`, `entity_ref`, "
                 "`transaction` or `service` on this node, and not from `once`");

@@ -13,13 +13,20 @@
 #include "actors/serialization/state_schema.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
+#include "caf_gossip/entities/calls/transaction_coordinator.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 #include "seam/message_signature.hpp"
 
 namespace caf_gossip {
 
 namespace {
+
+/// Such a receipt only saves a rerun that would conflict. The time allows for wrong clocks.
+constexpr std::chrono::hours durable_receipt_lifetime{1};
 
 class state_copy final : public detail::participant_copy {
 public:
@@ -97,7 +104,7 @@ caf::actor_system& transaction_request::system() const {
   return transaction_->regions.front()->system();
 }
 
-expected<void> transaction_request::decode(const keyed_request& request) {
+expected<void> transaction_request::decode(const keyed_request& request, bool is_durable) {
   auto arguments = decode_reminder_message(system(), request.message);
   if (!arguments)
     return unreadable_arguments(arguments.error().text);
@@ -127,8 +134,29 @@ expected<void> transaction_request::decode(const keyed_request& request) {
   arrival_ = transaction_->regions.front()->now();
   key = identify_call(system(), request);
   key.id = 't' + transaction_->name + '\0' + key.id;
+  if (is_durable)
+    key.expires_at = (detail::store_time_of_day(system()) + durable_receipt_lifetime)
+                     / std::chrono::milliseconds{1};
   return detail::check_expiry(key, transaction_->regions.front()->time_of_day()
                                        / std::chrono::milliseconds{1});
+}
+
+bool transaction_request::accept_origin(const call_origin& origin, compat::execution_unit* ctx) {
+  const auto valid =
+      origin.database == transaction_->regions.front()->store().identity()
+          ? detail::transaction_coordinator::check_size(*this)
+          : fail(errc::invalid_argument, "its participants must use the database of its caller");
+  if (valid)
+    respond_in_group({origin.caller_type, detail::call_queue_key(transaction_->name)},
+                     {{origin.position, origin.sender_tag},
+                      {origin.caller_type, origin.caller_key},
+                      origin.payload});
+  else
+    caller_->respond(caf::make_message(keyed_response{detail::encode_refusal(
+                         {valid.error().code, "transaction " + in_quotes(transaction_->name) + ": "
+                                                  + valid.error().text})}),
+                     ctx);
+  return valid.has_value();
 }
 
 expected<caf::message>
@@ -192,8 +220,9 @@ void transaction_request::respond(expected<std::string> response, compat::execut
   if (refusal_)
     regions_.front()->monitor().count_failure(request_failure::application_error,
                                               participants.front().key, *refusal_, nullptr);
-  caller_->respond(
-      caf::make_message(keyed_response{response_or_error(system(), std::move(response))}), ctx);
+  caller_->respond(caf::make_message(keyed_response{
+                       queued ? "" : response_or_error(system(), std::move(response))}),
+                   ctx);
 }
 
 void transaction_request::reject(const error& failure, bool is_in_doubt,

@@ -34,7 +34,9 @@ public:
       : transaction_(std::move(transaction)), caller_(std::move(caller)) {}
 
   /// Sets the key and the participants. Errors: invalid_argument.
-  [[nodiscard]] expected<void> decode(const keyed_request& request);
+  [[nodiscard]] expected<void> decode(const keyed_request& request, bool is_durable);
+  /// After `decode`. Returns false if it has refused the durable request.
+  [[nodiscard]] bool accept_origin(const call_origin& origin, compat::execution_unit* ctx);
   [[nodiscard]] expected<detail::transaction_output>
   run(std::span<const std::optional<entity_record>> records) override;
 

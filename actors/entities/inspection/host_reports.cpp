@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include "actors/entities/entity_types.hpp"
@@ -9,6 +10,7 @@
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/services/call_status.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
@@ -76,6 +78,17 @@ expected<host_report> execute_on_host(const entity_types& types, const report_re
     if (request.type.empty() || request.type == known.region->name())
       report.types.push_back(report_of(*known.region, request));
   return report;
+}
+
+expected<calls_response> execute_on_host(const entity_types& types, const calls_request&,
+                                         compat::execution_unit*) {
+  calls_response response;
+  for (const auto& known : types.all())
+    known.region->decide([&](const entity_core& core, time_point) {
+      std::ranges::move(detail::queue_statuses(core, known.region->time_of_day()),
+                        std::back_inserter(response.queues));
+    });
+  return response;
 }
 
 expected<stats_response> execute_on_host(const entity_types& types, const stats_request&,

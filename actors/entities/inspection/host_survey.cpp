@@ -105,6 +105,14 @@ expected<survey<Response>> ask_hosts(caf::actor_system& sys, const std::set<node
   return result;
 }
 
+actor_listing gates_of_member(caf::actor_system& sys, const node_id& member) {
+  const auto* services = entity_services::of(sys);
+  auto gates =
+      services != nullptr ? *services->directory()->index().find(gate_name) : actor_listing{};
+  std::erase_if(gates, [&](const auto& gate) { return gate->member.id != member; });
+  return gates;
+}
+
 tl::unexpected<error> hosts_no_type(const node_id& host) {
   return fail(errc::actor_not_found,
               in_quotes(host) + " hosts no entity type; see `gossipctl entities`");
@@ -146,6 +154,12 @@ expected<survey<host_status>> survey_host_status(caf::actor_system& sys) {
   });
 }
 
+expected<survey<calls_response>> survey_calls(caf::actor_system& sys) {
+  return surveyed_hosts(sys, "").and_then([&](const auto& hosts) {
+    return ask_hosts<calls_response>(sys, hosts, calls_request{}, inbox_revision);
+  });
+}
+
 expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
                                const pause_request& request) {
   return ask_one_host<change_count>(sys, host, request, 0).and_then([&](change_count changed) {
@@ -160,10 +174,7 @@ expected<host_status> request_on_host(caf::actor_system& sys, const node_id& hos
 
 json_response request_json(caf::actor_system& sys, const node_id& owner,
                            const json_request& request, std::chrono::milliseconds timeout) {
-  const auto* services = entity_services::of(sys);
-  auto gates =
-      services != nullptr ? *services->directory()->index().find(gate_name) : actor_listing{};
-  std::erase_if(gates, [&](const auto& gate) { return gate->member.id != owner; });
+  const auto gates = gates_of_member(sys, owner);
   const auto subject = "its owner " + in_quotes(owner);
   if (gates.empty())
     return {{}, subject + " is leaving; try again"};
@@ -174,6 +185,23 @@ json_response request_json(caf::actor_system& sys, const node_id& owner,
   if (result.responses.empty())
     return {{}, subject + " has not sent it: " + result.missing[owner].text};
   return std::move(result.responses[owner]);
+}
+
+expected<detail::entity_waits> request_waits(caf::actor_system& sys, const node_id& owner,
+                                             const entity_selector& entity) {
+  const auto gates = gates_of_member(sys, owner);
+  if (gates.empty())
+    return fail(errc::unreachable, "its owner " + in_quotes(owner) + " is leaving; try again");
+  if (!gates.front()->local && gates.front()->revision < inbox_revision)
+    return {};
+  survey<inbox_response> result;
+  collect_responses(
+      sys, gates,
+      inbox_request{inbox_operation::describe_waits, {entity.type, entity.id}, {}, entity.type},
+      result);
+  if (result.responses.empty() && result.missing[owner].code != errc::disabled)
+    return tl::unexpected<error>{result.missing[owner]};
+  return std::move(result.responses[owner].waits);
 }
 
 } // namespace caf_gossip

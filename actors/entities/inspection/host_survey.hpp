@@ -10,6 +10,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/messages/entity_messages.hpp"
+#include "actors/messages/inbox_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
@@ -32,6 +33,7 @@ struct survey {
 [[nodiscard]] expected<survey<change_count>> survey_hosts(caf::actor_system& sys,
                                                           const resume_request& request);
 [[nodiscard]] expected<survey<host_status>> survey_host_status(caf::actor_system& sys);
+[[nodiscard]] expected<survey<calls_response>> survey_calls(caf::actor_system& sys);
 /// Both also return the error of that host.
 [[nodiscard]] expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
                                              const pause_request& request);
@@ -42,5 +44,8 @@ struct survey {
 [[nodiscard]] json_response request_json(caf::actor_system& sys, const node_id& owner,
                                          const json_request& request,
                                          std::chrono::milliseconds timeout);
+/// The result is empty if the owner's release or store cannot tell.
+[[nodiscard]] expected<detail::entity_waits>
+request_waits(caf::actor_system& sys, const node_id& owner, const entity_selector& entity);
 
 } // namespace caf_gossip

@@ -10,11 +10,15 @@
 #include <utility>
 
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
 
 namespace {
+
+/// The name of a transaction may follow.
+constexpr std::string_view queue_id_prefix = "caf.calls:";
 
 template <class Key>
 expected<std::string> serialize_id(const Key& id) {
@@ -82,6 +86,8 @@ const id_notation* notation_for(std::string_view key_type) {
 } // namespace
 
 std::string format_entity_id(std::string_view key_type, const std::string& key) {
+  if (detail::is_call_queue(key))
+    return std::string{queue_id_prefix}.append(detail::transaction_of_queue(key));
   if (const auto* notation = notation_for(key_type))
     if (auto text = notation->format({key.begin(), key.end()});
         text && parse_entity_id(key_type, *text) == key)
@@ -90,6 +96,8 @@ std::string format_entity_id(std::string_view key_type, const std::string& key) 
 }
 
 expected<std::string> parse_entity_id(std::string_view key_type, std::string_view text) {
+  if (text.starts_with(queue_id_prefix))
+    return detail::call_queue_key(text.substr(queue_id_prefix.size()));
   const auto* notation = notation_for(key_type);
   if (text.starts_with(hex_id_prefix)) {
     if (auto key = key_from_hex(text.substr(hex_id_prefix.size())))

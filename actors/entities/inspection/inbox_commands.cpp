@@ -164,6 +164,9 @@ void inbox_commands::delete_entity(const inbox_request& request, std::string key
                                    completion finish) {
   if (!is_supported())
     return finish(no_inbox_admin());
+  if (is_call_queue(key))
+    return finish(fail(errc::invalid_argument,
+                       "this id names open calls, and no entity; run gossipctl calls refuse"));
   const auto timeout = std::max(clamp_limit(request.query.timeout), std::chrono::milliseconds{2});
   const auto task =
       std::make_shared<deletion>(deletion{std::move(key), pages_for(request), std::move(erase),

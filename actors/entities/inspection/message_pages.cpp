@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/entities/inspection/entity_waits.hpp"
 #include "actors/entities/inspection/id_text.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/stored_messages.hpp"
@@ -14,8 +15,10 @@
 #include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/services/call_queue.hpp"
 #include "caf_gossip/entities/turn/durable_calls.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 
@@ -127,6 +130,8 @@ expected<void> message_pages::execute() {
   if (request_.operation == inbox_operation::count_types
       && query_.cursor.starts_with(reminder_cursor))
     return count_reminders(*key);
+  if (request_.operation == inbox_operation::describe_waits && *key)
+    return list_waits(**key);
   auto rows = select(*key);
   if (!rows)
     return tl::unexpected<error>{rows.error()};
@@ -142,6 +147,7 @@ expected<void> message_pages::execute() {
       if (*key) // Ends the hold of an earlier discard, even if its message has gone since.
         changed_keys_.insert(**key);
       return change(std::move(*rows), inbox_edit::action::discard);
+    case inbox_operation::describe_waits:
     case inbox_operation::delete_and_return:
     case inbox_operation::delete_and_discard:
       break;
@@ -220,6 +226,8 @@ expected<void> message_pages::list(const std::vector<inbox_row>& rows) {
         format_entity_id(key_types_[row.sender.type], row.sender.key),
         message_type_text(durable_type_names(row.payload)), row.is_parked, is_returned(row.payload),
         row.age_ms, row.attempts, row.last_error, row.payload.size()});
+    if (row.key == call_queue_key() && is_request(row.payload))
+      message.idempotency_key = key_of_call(row.id, row.sender);
     message.kind = durable_kind(row.payload);
     if (const auto request = decode_request(row.payload))
       message.context = reminder_to_json(system_, request->context).value_or("");
@@ -238,6 +246,17 @@ expected<void> message_pages::list(const std::vector<inbox_row>& rows) {
     }
   }
   return {};
+}
+
+expected<void> message_pages::list_waits(const std::string& key) {
+  const auto print_id = [this](const row_id& peer) {
+    return format_entity_id(key_type_of(peer.type).value_or(""), peer.key);
+  };
+  return store_.load_rows(query_.type, std::span{&key, 1}).and_then([&](const auto& rows) {
+    return decode_record(rows.front().state).map([&](const entity_record& record) {
+      response_.waits = describe_waits(record.calls, print_id);
+    });
+  });
 }
 
 message_type_count& message_pages::count_of(const std::string& message_type) {

@@ -58,6 +58,7 @@ private:
   [[nodiscard]] expected<std::optional<std::string>> selected_key();
   [[nodiscard]] expected<std::vector<inbox_row>> select(const std::optional<std::string>& key);
   [[nodiscard]] expected<void> list(const std::vector<inbox_row>& rows);
+  [[nodiscard]] expected<void> list_waits(const std::string& key);
   void count_messages(const std::vector<inbox_row>& rows);
   [[nodiscard]] expected<void> count_reminders(const std::optional<std::string>& key);
   [[nodiscard]] message_type_count& count_of(const std::string& message_type);

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "actors/entities/services/call_status.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip::detail {
@@ -68,12 +70,14 @@ delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max
     sample.oldest_age = time_of_day - std::chrono::milliseconds{backlog.oldest_sent_at};
   if (core.is_delivering_to(backlog.oldest_key))
     sample.oldest = {backlog.oldest_key, backlog.parked.contains(backlog.oldest_key)};
-  if (backlog.longest > inbox_max / 10)
+  if (backlog.longest > inbox_max / 10 && !is_call_queue(backlog.longest_key))
     sample.longest = {backlog.longest_key, backlog.parked.contains(backlog.longest_key)};
   if (!backlog.parked.empty())
     sample.parked_key = backlog.parked.begin()->first;
   sample.interrupted = backlog.total.interrupted;
   sample.interrupted_key = backlog.interrupted_key;
+  sample.queues = queue_statuses(core, time_of_day);
+  sample.is_oldest_call = is_call_queue(backlog.oldest_key);
   return sample;
 }
 
@@ -130,7 +134,7 @@ void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_s
                "messages over more entities"
                    + listing_advice(stats.kind),
                "late"};
-  if (stats.inbox_messages > 0 && sample.oldest_age >= old_message
+  if (stats.inbox_messages > 0 && sample.oldest_age >= old_message && !sample.is_oldest_call
       && (!sample.oldest || cause_of(*sample.oldest, sample.delivery, findings) == nullptr))
     late.what = "a durable message "
                 + (sample.oldest ? "to entity " + print_id_(sample.oldest->key) + " " : "")
@@ -143,6 +147,9 @@ void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_s
   }
   if (!late.what.empty())
     findings.push_back(std::move(late));
+  for (const auto& queue : sample.queues)
+    if (auto found = queue_finding(queue))
+      findings.push_back(std::move(*found));
 }
 
 std::vector<finding> delivery_monitor::update(const delivery_sample& sample, entity_stats& stats,

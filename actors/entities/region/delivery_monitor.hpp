@@ -12,6 +12,7 @@
 
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/sliding_window.hpp"
+#include "actors/messages/inbox_messages.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
 #include "caf_gossip/entities/census.hpp"
@@ -43,6 +44,9 @@ struct delivery_sample {
   /// The reports of interrupted work among the parked messages, and an entity that has one.
   std::size_t interrupted = 0;
   std::optional<std::string> interrupted_key{};
+  std::vector<queue_status> queues{};
+  /// The oldest waiting message is an open call.
+  bool is_oldest_call = false;
 };
 
 [[nodiscard]] delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max,

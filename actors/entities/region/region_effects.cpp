@@ -6,6 +6,7 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/services/call_starter.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
@@ -81,6 +82,10 @@ void shard_region::run(entity_action::notify& action, const action_context& cont
                       ? caf::make_message(header, std::move(*action.notice))
                       : caf::make_message(header, std::move(*action.notice), std::move(statuses)),
                   context.unit);
+}
+
+void shard_region::run(entity_action::start_call& action, const action_context&) {
+  start_call_attempt(*this, std::move(action));
 }
 
 void shard_region::run(entity_action::hint& action, const action_context& context) {

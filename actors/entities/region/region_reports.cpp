@@ -8,11 +8,13 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/inspection/id_text.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -44,7 +46,9 @@ std::string region_reports::label(const std::string& key) const {
 
 std::string region_reports::printed_id(const std::string& key) const {
   std::string id;
-  if (type_.print_key == nullptr || thrown_by([&] { id = type_.print_key(key); }))
+  if (detail::is_call_queue(key))
+    id = format_entity_id({}, key);
+  else if (type_.print_key == nullptr || thrown_by([&] { id = type_.print_key(key); }))
     id = "?";
   return printable(id);
 }

@@ -24,6 +24,7 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/services/service_provider.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
@@ -56,7 +57,8 @@ constexpr std::chrono::milliseconds stats_delay{500};
 thread_local std::size_t executing_regions = 0;
 
 entity_config entity_config_for(const config& node, const std::string& name,
-                                const entity_options& options, bool is_host) {
+                                const entity_options& options, const entity_kind_type& type) {
+  const bool is_host = type.make != nullptr;
   constexpr std::size_t overhead = shard_placement::batch_bytes + (std::size_t{64} << 10U);
   entity_config result{.idle = clamp_limit(options.idle),
                        .wait = clamp_limit(options.wait),
@@ -77,6 +79,8 @@ entity_config entity_config_for(const config& node, const std::string& name,
                        .blocks_behind_poison = options.on_poison == poison_policy::block_sender};
   if (options.request_age_max.count() > 0)
     result.request_age_max = clamp_limit(options.request_age_max);
+  if (type.provider)
+    result.service = type.provider->settings;
   if (is_host)
     result.shard_bytes_max = node.actors_message_bytes_max - overhead;
   if (!is_host || !options.store)
@@ -151,7 +155,7 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       module_(*entity_services::of(sys)),
       name_(std::move(name)),
       type_(move_factory_to(factory_, std::move(type))),
-      config_(entity_config_for(*module_.status(), name_, options, type_.make != nullptr)),
+      config_(entity_config_for(*module_.status(), name_, options, type_)),
       has_virtual_clock_(is_deterministic(sys)),
       subscriptions_(sys, *this),
       reports_(sys, name_, type_, config_),
@@ -220,6 +224,10 @@ void shard_region::close() {
   guard.unlock();
   if (const auto buffered = core ? core->buffered_one_way() : 0; buffered > 0)
     wire().losses().add(name_ + ": still buffered when this program terminated", buffered);
+  if (const auto running = type_.provider ? type_.provider->close() : 0; running > 0)
+    reports_.warn(std::to_string(running)
+                  + " calls of its function have not returned; their results no longer count, and "
+                    "the next host repeats the calls");
   reports_.set_manager({});
   subscriptions_.close();
   waiters_.release(std::nullopt);

@@ -59,6 +59,8 @@ struct listed_message {
   std::string kind{};
   /// Of a request, like `content`.
   std::string context{};
+  /// Of a call to a service: the key that the service gets.
+  std::string idempotency_key{};
 };
 
 struct message_page {
@@ -99,7 +101,7 @@ CAF_GOSSIP_FIELDS(message_query, type, id, position, selects_parked, selects_wai
                   cursor, page_size, timeout, reason)
 CAF_GOSSIP_FIELDS(listed_message, id, position, sender_type, sender_id, message_type, is_parked,
                   is_returned, age_ms, attempts, last_error, bytes, content, content_problem, kind,
-                  context)
+                  context, idempotency_key)
 CAF_GOSSIP_FIELDS(message_type_count, message_type, waiting, parked, reminders)
 CAF_GOSSIP_FIELDS(message_changes, retried, discarded, returned, parked, next, refused_requests)
 

@@ -164,6 +164,10 @@ using entities_handle = typename with_identity<Key, Handle>::type;
 class entity_home;
 class state_schema;
 
+namespace detail {
+class service_provider;
+} // namespace detail
+
 /// What a node has to know of one kind of entities.
 struct entity_kind_type {
   /// Returns the identity that a message begins with, as bytes.
@@ -189,6 +193,9 @@ struct entity_kind_type {
   bool has_constructor_arguments = false;
   /// It gets those, `self` or the id, so a default-constructed state is no substitute.
   bool state_needs_actor = false;
+  /// The type stands for a service, and has no entities. Only its hosts have a provider.
+  bool is_service = false;
+  std::shared_ptr<detail::service_provider> provider{};
 };
 
 [[nodiscard]] std::string

@@ -121,7 +121,7 @@ private:
   wakeup_window window_;
   receipt_table receipts_{config_};
   inbox_table inboxes_;
-  call_table calls_{config_, actions_, inboxes_.evidence(), random_};
+  call_table calls_{config_, actions_, inboxes_.evidence(), inboxes_.report(), random_};
   inbox_scanner scanner_{config_};
   backlog_guard backlog_{config_.inbox_max};
   /// By `query_index_of`. Each lane fails and backs off by itself.

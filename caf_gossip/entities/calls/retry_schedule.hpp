@@ -70,6 +70,7 @@ public:
 
   /// An attempt may have taken effect, or may still do so.
   [[nodiscard]] bool is_in_doubt() const { return is_in_doubt_; }
+  [[nodiscard]] bool has_lost_host() const { return disconnects_ > 0; }
   [[nodiscard]] bool may_crash_hosts() const { return disconnects_ >= disconnects_max; }
 
 private:

@@ -5,6 +5,8 @@
 #include <iterator>
 #include <utility>
 
+#include "caf_gossip/entities/call_queue_key.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/storage/tag_order.hpp"
 
 namespace caf_gossip::detail {
@@ -39,10 +41,11 @@ expected<std::string> transaction_batch::run(transaction_call& call) {
       return tl::unexpected<error>{record.error()};
     records.push_back(bytes.empty() ? std::nullopt : std::optional{std::move(*record)});
   }
+  records.resize(call.entity_count());
   auto output = call.run(records);
   if (!output)
     return tl::unexpected<error>{output.error()};
-  assert(output->changes.empty() || output->changes.size() == used.size());
+  assert(output->changes.empty() || output->changes.size() == records.size());
   for (std::size_t index = 0; index < output->changes.size(); ++index) {
     auto& [state, sent] = output->changes[index];
     auto& change = used[index]->change;
@@ -54,6 +57,13 @@ expected<std::string> transaction_batch::run(transaction_call& call) {
     const auto mark = crash_mark_of(change.row.state);
     change.row.state = encode_record(header, state->bytes);
     set_crash_mark(change.row.state, mark);
+  }
+  if (const auto& request = call.queued) {
+    auto& queue = used.back()->change;
+    queue.consumed.insert(request->id);
+    // The receipt needs no copy of the response.
+    queue.sent.push_back(
+        {request->sender, 0, response_to(request->payload, std::exchange(output->response, {}))});
   }
   auto& root = root_of(*used.front());
   for (auto* member : used)
@@ -77,6 +87,9 @@ std::vector<commit_group> transaction_batch::take_groups(std::size_t shards,
     write.tag = tag_after(write.expected_tag, random.bits());
     write.shard = shard_of(write.key, shards);
     write.wake_at = wake_times_of(write.state).stored();
+    if (is_call_queue(write.key))
+      for (auto& response : member.change.sent)
+        response.shard = shard_of(response.receiver.key, shards);
     groups[*group].push_back(std::move(member.change));
   }
   return groups;

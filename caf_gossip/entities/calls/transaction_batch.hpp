@@ -7,9 +7,11 @@
 
 #include <cstddef>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
@@ -43,11 +45,21 @@ public:
   [[nodiscard]] virtual expected<transaction_output>
   run(std::span<const std::optional<entity_record>> records) = 0;
 
+  /// For a durable request, once `participants` is complete. The transaction's group then consumes
+  /// the request and inserts its response, so it commits once even after its receipt has expired.
+  /// The queue becomes the last participant, but needs no loan, and `run` does not see it.
+  void respond_in_group(row_id queue, inbox_message request) {
+    participants.push_back(std::move(queue));
+    queued = std::make_unique<inbox_message>(std::move(request));
+  }
+  [[nodiscard]] std::size_t entity_count() const { return participants.size() - (queued ? 1 : 0); }
+
   keyed_call key;
   /// Distinct, and not empty. The first one has the receipt.
   std::vector<row_id> participants;
   /// The least `request_age_max` of its entity types.
   std::optional<duration> age_max;
+  std::unique_ptr<const inbox_message> queued;
 };
 
 class transaction_batch {

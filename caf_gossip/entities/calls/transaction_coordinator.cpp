@@ -5,6 +5,7 @@
 #include <iterator>
 #include <variant>
 
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
@@ -60,15 +61,21 @@ auto commit_failure(const write_result& result) {
 
 // -- calls ----------------------------------------------------------------------------------------
 
+expected<void> transaction_coordinator::check_size(const transaction_call& call) {
+  if (const auto count = call.entity_count(); count == 0 || count > participants_max)
+    return fail(errc::invalid_argument, "the call names " + std::to_string(count)
+                                            + " participants; expected 1 to "
+                                            + std::to_string(participants_max));
+  return {};
+}
+
 void transaction_coordinator::submit(std::unique_ptr<transaction_call> call, time_point now) {
   const auto reject = [&](tl::unexpected<error> reason) -> transaction_response& {
     return actions_.responses.emplace_back(
         transaction_response{std::move(call), std::move(reason)});
   };
-  if (const auto count = call->participants.size(); count == 0 || count > participants_max)
-    reject(fail(errc::invalid_argument, "the call names " + std::to_string(count)
-                                            + " participants; expected 1 to "
-                                            + std::to_string(participants_max)));
+  if (const auto valid = check_size(*call); !valid)
+    reject(tl::unexpected<error>{valid.error()});
   else if (waiting_.size() >= waiting_max)
     reject(fail(errc::limit_reached, std::to_string(waiting_max) + " transactions already wait"));
   else if (const auto* stuck = missing_loan(*call, now - stuck_after(grant_delay_)))
@@ -137,9 +144,9 @@ std::size_t transaction_coordinator::use_loans(transaction& entry, time_point no
     const auto [held, is_new] = loans_.try_emplace(participant, loan{++last_loan_, now});
     entry.loans.push_back(held);
     added += held->second.users++ == 0 ? 1U : 0U;
-    missing_ += is_new ? 1U : 0U;
     if (is_new)
       borrow(participant, held->second);
+    missing_ += is_new && held->second.granted_at == never ? 1U : 0U;
   }
   return added;
 }
@@ -153,7 +160,12 @@ void transaction_coordinator::leave_loans(transaction& entry) {
     }
 }
 
-void transaction_coordinator::borrow(const row_id& entity, const loan& held) {
+void transaction_coordinator::borrow(const row_id& entity, loan& held) {
+  if (is_call_queue(entity.key)) {
+    held.granted_at = held.requested_at;
+    held.factory = factory_status::committed;
+    return;
+  }
   actions_.notices[entity.type].borrowed.push_back(
       {entity.key, held.number,
        held.wants_factory ? factory_status::wanted : factory_status::unknown});
@@ -229,7 +241,8 @@ void transaction_coordinator::release_finished() {
 transaction_coordinator::loan_map::iterator
 transaction_coordinator::release(loan_map::iterator held) {
   assert(held->second.users == 0 && held->second.reservations == 0);
-  actions_.notices[held->first.type].released.push_back({held->first.key, held->second.number});
+  if (!is_call_queue(held->first.key))
+    actions_.notices[held->first.type].released.push_back({held->first.key, held->second.number});
   return loans_.erase(held);
 }
 
@@ -267,7 +280,7 @@ void transaction_coordinator::renew_and_expire(time_point now) {
     for (const auto& participant : entry->call->participants)
       unwanted.erase(participant);
   for (auto next = loans_.begin(); next != loans_.end();) {
-    const auto& [entity, held] = *next;
+    auto& [entity, held] = *next;
     const bool is_needless =
         waiting_.empty() || is_held_too_long(held, now) || unwanted.contains(entity);
     if (held.users == 0 && held.reservations == 0 && is_needless) {
@@ -452,6 +465,8 @@ void transaction_coordinator::begin_commit(time_point now) {
     for (const auto& change : groups[group]) {
       auto& held = loans_.at({change.type, change.row.key});
       held.row = stored_state{change.row.state, change.row.tag};
+      if (is_call_queue(change.row.key)) // No request waits for it, and its owner sends the hints.
+        continue;
       ++held.commits;
       for (const auto& message : change.sent)
         sent_[group].emplace_back(change.type, message.receiver);

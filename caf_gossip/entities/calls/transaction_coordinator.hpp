@@ -86,6 +86,8 @@ public:
   transaction_coordinator(std::size_t shards, std::uint64_t seed)
       : shards_(shards), random_(seed), last_loan_(random_.bits()) {}
 
+  /// Errors: invalid_argument, for too few or too many participants.
+  [[nodiscard]] static expected<void> check_size(const transaction_call& call);
   void submit(std::unique_ptr<transaction_call> call, time_point now);
   void granted(const std::string& type, const std::vector<loan_ref>& loans, time_point now);
   /// A `round_reply` runs the functions.
@@ -146,7 +148,8 @@ private:
   /// Returns the number of new loans.
   std::size_t use_loans(transaction& entry, time_point now);
   void leave_loans(transaction& entry);
-  void borrow(const row_id& entity, const loan& held);
+  /// The row of a call queue is granted at once.
+  void borrow(const row_id& entity, loan& held);
   /// The transaction has a missing loan. Moves it to the end of `list` if that gives it more time.
   void note_blocked(transaction_list& list, transaction_list::iterator target, time_point now);
   static void end_reservation(transaction& entry);

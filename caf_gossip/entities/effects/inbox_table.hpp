@@ -144,6 +144,7 @@ public:
   [[nodiscard]] bool has_suspect(const std::string& key) const;
   [[nodiscard]] bool is_backlogged() const { return queued_.size() >= limits_.backlog; }
   [[nodiscard]] std::size_t size() const { return inboxes_.size(); }
+  [[nodiscard]] delivery_report& report() { return context_.report; }
   [[nodiscard]] const delivery_report& report() const { return context_.report; }
   [[nodiscard]] time_point next_deadline() const;
 

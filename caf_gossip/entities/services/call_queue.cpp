@@ -134,6 +134,7 @@ void call_queue::fail(inbox_id call, const std::string& text, bool is_crash, tim
 
 void call_queue::complete(inbox_id call) {
   ++report_.completed;
+  ++context_.deliveries.delivered;
   schedule_.erase(call);
 }
 
@@ -169,8 +170,8 @@ void call_queue::park(inbox_id call, const std::string& reason) {
                       message_failure{std::max(known.attempts, 1U), reason, history.packed()}});
   context_.actions.emplace_back(
       entity_action::warn{"call " + std::to_string(call.position) + " is parked: " + reason
-                          + "; fix the cause and run gossipctl calls retry, or refuse the call"});
-  ++report_.parked;
+                          + "; fix the cause and retry the call with gossipctl, or refuse it"});
+  ++context_.deliveries.parked;
   schedule_.erase(call);
 }
 

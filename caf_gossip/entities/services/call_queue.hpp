@@ -19,6 +19,7 @@
 
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/call_attempt.hpp"
+#include "caf_gossip/entities/effects/delivery_report.hpp"
 #include "caf_gossip/entities/effects/inbox_evidence.hpp"
 #include "caf_gossip/entities/effects/mark_queue.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
@@ -38,6 +39,8 @@ struct queue_context {
   const entity_config& config;
   entity_actions& actions;
   inbox_evidence& evidence;
+  /// Calls count as delivered and parked messages too.
+  delivery_report& deliveries;
   mark_queue marks{};
   /// Of committed responses.
   std::vector<row_id> receivers{};

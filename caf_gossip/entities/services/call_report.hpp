@@ -1,7 +1,6 @@
 /// The open calls of one service or transaction on one host.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 
@@ -11,12 +10,12 @@ struct call_report {
   /// Of the queue.
   std::string key;
   /// Without the parked calls.
-  std::size_t open = 0;
+  std::uint64_t open = 0;
   /// Calls that have had an attempt without a response.
-  std::size_t failing = 0;
+  std::uint64_t failing = 0;
   /// Taken slots, and those of them whose function has not returned since its timeout.
-  std::size_t running = 0;
-  std::size_t overdue = 0;
+  std::uint64_t running = 0;
+  std::uint64_t overdue = 0;
   /// Of the first open call, as in `inbox_message`.
   std::int64_t oldest_position = 0;
   std::int64_t oldest_sent_at = 0;
@@ -26,7 +25,6 @@ struct call_report {
 
   std::uint64_t completed = 0;
   std::uint64_t failed_attempts = 0;
-  std::uint64_t parked = 0;
   /// How often `calls_max` has left calls in the store.
   std::uint64_t overflows = 0;
 };

@@ -22,8 +22,8 @@ class call_table {
 public:
   /// All references must outlive this object.
   call_table(const entity_config& config, entity_actions& actions, inbox_evidence& evidence,
-             random_source& random)
-      : context_{config, actions, evidence}, random_(random) {}
+             delivery_report& deliveries, random_source& random)
+      : context_{config, actions, evidence, deliveries}, random_(random) {}
   call_table(const call_table&) = delete;
   call_table& operator=(const call_table&) = delete;
 

@@ -1,0 +1,16 @@
+/// Describes the requests that an entity waits for, and the callers that wait for the entity.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "actors/messages/inbox_messages.hpp"
+#include "caf_gossip/entities/open_calls.hpp"
+
+namespace caf_gossip::detail {
+
+/// Lists up to `open_calls::described_max` of each.
+[[nodiscard]] entity_waits
+describe_waits(const open_calls& calls, const std::function<std::string(const row_id&)>& print_id);
+
+} // namespace caf_gossip::detail

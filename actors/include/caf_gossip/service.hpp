@@ -1,0 +1,182 @@
+/// Calls to an outside system, which entities make with `request_durable`. Docs: services.md.
+#pragma once
+
+#include <chrono>
+#include <concepts>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <variant>
+
+#include <caf/actor.hpp>
+#include <caf/actor_cast.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/message.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/durable_requests.hpp"
+#include "caf_gossip/refused.hpp"
+#include "caf_gossip/transaction_support.hpp"
+
+namespace caf_gossip {
+
+struct service_options {
+  /// The database of the calling entities.
+  std::shared_ptr<entity_store> store{};
+  /// Attempts at a time, in the whole cluster; 1 to 1024. A failover can exceed it.
+  std::size_t concurrency = 8;
+  /// An attempt without a response is retried after this time. Its late response still counts.
+  std::chrono::milliseconds timeout{std::chrono::seconds{30}};
+  /// The pause between the attempts of one call doubles from 1 s up to this.
+  std::chrono::milliseconds retry_max{std::chrono::minutes{5}};
+};
+
+/// The typed handle of a service. `Values` do not include the idempotency key.
+template <class Result, class... Values>
+using service_handle = detail::call_handle<Result, Values...>;
+
+/// What the function of a service returns: a `Result`, a final `refused`, or an error to retry.
+template <class Result = void>
+class service_result {
+public:
+  service_result() {
+    static_assert(std::is_void_v<Result>, "a service_result needs a value, `refused` or an error");
+  }
+  template <std::convertible_to<Result> Value = Result>
+  service_result(Value value)
+      : message_(caf::make_message(static_cast<Result>(std::move(value)))) {}
+  service_result(refused refusal) : message_(caf::make_message(std::move(refusal))) {}
+  service_result(const caf::error& failure) : message_(caf::make_message(failure)) {}
+  service_result(const tl::unexpected<error>& failure) : service_result(to_caf(failure.value())) {}
+
+  /// What an actor would respond with.
+  [[nodiscard]] const caf::message& message() const { return message_; }
+
+private:
+  caf::message message_ = caf::make_message();
+};
+
+namespace detail {
+
+/// Gets the key and the values. Returns nothing if they do not match its parameters, and may throw.
+using service_function = std::function<std::optional<caf::message>(caf::message&)>;
+using service_code = std::variant<caf::strong_actor_ptr, service_function>;
+
+expected<caf::strong_actor_ptr> find_service(caf::actor_system& sys, const std::string& name,
+                                             actor_interface interface);
+expected<caf::strong_actor_ptr> add_service(caf::actor_system& sys, const std::string& name,
+                                            actor_interface interface, service_code code,
+                                            const service_options& options);
+
+template <class Result>
+struct service_response : transaction_result<Result> {};
+
+template <class Result>
+struct service_response<service_result<Result>> {
+  using value = Result;
+  static caf::message of(const auto& call) { return call().message(); }
+};
+
+template <class... Outcomes>
+struct service_response<std::variant<Outcomes...>> : transaction_result<std::variant<Outcomes...>> {
+  static constexpr bool hides_refusal = (std::is_same_v<Outcomes, refused> || ...);
+};
+
+template <class Result>
+struct service_response<tl::expected<Result, refused>> {
+  static constexpr bool hides_refusal = true;
+};
+
+/// Both give one error for a wrong use, and none that follow from it.
+template <class Handle, class Function>
+service_code erase_service_function(const Function&) {
+  static_assert(std::is_void_v<Function>, "the first parameter of a service's function is the "
+                                          "idempotency key, a const std::string&");
+  return {};
+}
+
+template <class Handle, class Result, class Key, class... Values>
+requires std::is_convertible_v<const std::string&, Key>
+    service_code erase_service_function(const std::function<Result(Key, Values...)>& function) {
+  using response = service_response<Result>;
+  if constexpr (is_instance_of<Result, caf::result> || requires {
+                  requires response::hides_refusal;
+                }) {
+    static_assert(std::is_void_v<Result>, "a service's function returns void, a value, an "
+                                          "`expected`, or a service_result if it can refuse");
+    return {};
+  } else {
+    using own_handle = service_handle<typename response::value, std::remove_cvref_t<Values>...>;
+    static_assert(std::is_same_v<Handle, caf::actor> || std::is_same_v<Handle, own_handle>,
+                  "the handle of a service is caf::actor, or the service_handle of its function's "
+                  "result and parameters, without the key");
+    const auto run = [function]<std::size_t... Indexes>(caf::message & call,
+                                                        std::index_sequence<Indexes...>) {
+      return function(
+          call.get_as<std::string>(0),
+          static_cast<Values&&>(call.get_mutable_as<std::remove_cvref_t<Values>>(Indexes + 1))...);
+    };
+    if (!function)
+      return {};
+    return service_function{[run](caf::message& call) -> std::optional<caf::message> {
+      if (!call.match_elements<std::string, std::remove_cvref_t<Values>...>())
+        return std::nullopt;
+      return response::of([&] { return run(call, std::index_sequence_for<Values...>{}); });
+    }};
+  }
+}
+
+template <class Handle, class Provider>
+service_code erase_service(const Provider& provider) {
+  if constexpr (requires { typename Provider::signatures; }) {
+    if constexpr (!std::is_same_v<Handle, caf::actor> && !std::is_same_v<Provider, caf::actor>)
+      static_assert(
+          caf::detail::tl_subset_of<typename entities_handle<std::string, Handle>::signatures,
+                                    typename Provider::signatures>::value,
+          "the actor of a service takes each message of the service's handle, with the "
+          "idempotency key in front as a std::string");
+    return caf::actor_cast<caf::strong_actor_ptr>(provider);
+  } else if constexpr (requires { std::function{provider}; }) {
+    return erase_service_function<Handle>(std::function{provider});
+  } else {
+    static_assert(std::is_void_v<Provider>,
+                  "a service needs an actor handle, or a function without `auto` parameters");
+    return {};
+  }
+}
+
+} // namespace detail
+
+/// Returns the handle of a service that other members host, or that this node hosts later. It is
+/// only for `request_durable`. Errors: not_started, disabled, invalid_argument, wrong_interface.
+template <class Handle = caf::actor>
+[[nodiscard]] expected<Handle> service(const cluster& node, const std::string& name) {
+  auto& sys = detail::system_access::of(node);
+  return detail::find_service(sys, name, interface_of<Handle>(sys)).map([](const auto& handle) {
+    return caf::actor_cast<Handle>(handle);
+  });
+}
+
+/// Hosts a service, and returns its handle. One of its hosts at a time makes all calls.
+///
+/// `provider` is an actor or a function, and gets an idempotency key and the values of a call. A
+/// function may block, and runs on up to `concurrency` threads at once. Only `refused` refuses a
+/// call: errors, exceptions and timeouts are retried without a limit, with the same key.
+///
+/// Errors: those above, and already_started.
+template <class Handle = caf::actor, class Provider>
+[[nodiscard]] expected<Handle> service(const cluster& node, const std::string& name,
+                                       const Provider& provider,
+                                       const service_options& options = {}) {
+  auto& sys = detail::system_access::of(node);
+  return detail::add_service(sys, name, interface_of<Handle>(sys),
+                             detail::erase_service<Handle>(provider), options)
+      .map([](const auto& handle) { return caf::actor_cast<Handle>(handle); });
+}
+
+} // namespace caf_gossip
