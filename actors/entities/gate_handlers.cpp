@@ -80,6 +80,11 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
         if (const auto region = region_of(header))
           region->receive(header.from, notice, gate->context());
       },
+      [=](header_ref header, detail::entity_notice& notice, const std::string& statuses) {
+        if (const auto region = region_of(header);
+            region && decode_factory_statuses(statuses, notice))
+          region->receive(header.from, notice, gate->context());
+      },
       [=](header_ref header, caf::flush_atom) {
         if (const auto region = region_of(header))
           region->execute(gate->context());
@@ -97,6 +102,7 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](const share_request& x) {
         return to_result(detail::execute_share_request(gate->system(), x));
       },
+      [=](const calls_request& x) { return execute_at_gate<calls_response>(gate, x); },
       [=](const inbox_notice& x) { return execute_at_gate<inbox_response>(gate, x); },
       [=](const inbox_request& x) { return delegate_inspection(gate, x.store_of, x); },
       [=](const json_request& x) { return delegate_inspection(gate, x.type, x); },

@@ -29,11 +29,29 @@ struct keyed_response {
   std::string response;
 };
 
+/// Follows the `keyed_request` of a durable request to a transaction; needs `inbox_revision`. The
+/// `keyed_response` is empty after the commit, and otherwise a refusal that the queue has to send.
+struct call_origin {
+  /// The identity of the caller's store.
+  std::string database;
+  std::string caller_type;
+  std::string caller_key;
+  /// The `inbox_id` of the request, and its payload without the values.
+  std::int64_t position = 0;
+  std::uint64_t sender_tag = 0;
+  std::string payload;
+};
+
+CAF_GOSSIP_FIELDS(call_origin, database, caller_type, caller_key, position, sender_tag, payload)
 CAF_GOSSIP_FIELDS(keyed_request, id, expires_at, needs_lookup, message)
 CAF_GOSSIP_FIELDS(keyed_response, response)
 
 namespace detail {
-CAF_GOSSIP_FIELDS(loan_ref, key, number)
+/// `encode_factory_statuses` has the other fields.
+template <class Inspector>
+auto inspect(Inspector& f, loan_ref& loan) {
+  return inspect_fields(f, "loan_ref", "key, number", loan.key, loan.number);
+}
 CAF_GOSSIP_FIELDS(entity_notice, hinted, released, borrowed, granted, relayed_for)
 } // namespace detail
 

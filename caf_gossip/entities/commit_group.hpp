@@ -126,6 +126,9 @@ struct entity_change {
   std::map<std::string, std::optional<std::string>> items{};
   /// About how many items `clears_items` erases, so that a store can allow the time for that.
   std::size_t cleared_items = 0;
+  /// New expiries for some of the `updated_receipts`, by id. A store that ignores them never
+  /// deletes the receipts of reply tokens.
+  std::map<std::string, std::int64_t> receipt_expiries{};
 
   /// How many receipts, messages and items the store has to write or delete.
   [[nodiscard]] std::size_t effect_count() const {
@@ -177,6 +180,9 @@ struct inbox_query {
   std::size_t rows_max = 256;
   /// Replaces the limits of the call. Not even the first message may exceed these.
   std::optional<inbox_limits> limits{};
+  /// Replaces `after`: the store must leave out exactly the messages before this position. The
+  /// page's `next` then has no meaning.
+  std::optional<std::int64_t> from_position{};
 };
 
 struct inbox_page {
@@ -196,6 +202,8 @@ struct inbox_size {
   /// Without the parked messages.
   std::size_t waiting = 0;
   std::size_t parked = 0;
+  /// The parked reports of interrupted work. A store may leave it at 0.
+  std::size_t interrupted = 0;
 
   friend bool operator==(const inbox_size&, const inbox_size&) = default;
 };

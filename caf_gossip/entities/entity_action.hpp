@@ -126,6 +126,8 @@ struct replay {
 struct suspend {
   std::string key;
   activation_index index = 0;
+  /// Otherwise an activation that has no actor yet may terminate instead.
+  bool starts = false;
 };
 
 /// Pass a record to `entity_turn::adopt`, and finish the turn.
@@ -146,6 +148,15 @@ struct notify {
 struct hint {
   std::string type;
   std::vector<std::string> keys;
+};
+
+/// Make one attempt of a call to a service or a transaction, and pass its outcome to `finish_call`.
+/// Only a blocking attempt must have an outcome.
+struct start_call {
+  /// The key of its queue.
+  std::string queue;
+  std::shared_ptr<const inbox_message> request;
+  std::uint64_t attempt = 0;
 };
 
 /// The activation is to terminate. A later action may ask for a faster mode.
@@ -220,6 +231,8 @@ struct warn {
   std::optional<std::string> key{};
   /// The store has refused a write of `key`.
   bool is_refusal = false;
+  /// The payload of a `work_report` of `key`, or empty.
+  std::string report{};
 };
 
 /// This side of a partition has to stop, or may run again.
@@ -227,10 +240,10 @@ struct report_side {
   bool may_run = false;
 };
 
-using any =
-    std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate, abandon,
-                 release_shard, reap, respond, offer, write_finally, poll, unfence, report_loss,
-                 warn, report_side, deliver_durable, replay, suspend, resume, notify, hint>;
+using any = std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate,
+                         abandon, release_shard, reap, respond, offer, write_finally, poll, unfence,
+                         report_loss, warn, report_side, deliver_durable, replay, suspend, resume,
+                         notify, hint, start_call>;
 
 } // namespace entity_action
 

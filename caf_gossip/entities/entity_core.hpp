@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -98,7 +99,10 @@ public:
   /// activation that does not react is abandoned after three quarters.
   void begin_leave(duration limit, time_point now) {
     host_.table().hurry_at(now + limit / 2, now + limit / 4 * 3);
+    host_.work().begin_leave();
   }
+  /// Counts the work that this leave has cut off, or is about to.
+  [[nodiscard]] std::size_t unfinished_work() { return host_.work().unfinished(); }
   /// The time for the leave is over. Returns how many states are neither handed over nor saved.
   /// Without a successor, the store gets them for a last attempt.
   [[nodiscard]] std::size_t finish_leave();
@@ -169,6 +173,11 @@ public:
   /// Before `reaped`: a successor would do no better, so a durable message has failed.
   void failed_to_start(const std::string& key, const error& reason, time_point now) {
     host_.inboxes().failed_to_start(key, reason, now);
+    host_.loans().failed_to_start(key, detail::factory_status::failed, reason.text);
+  }
+  /// Before `terminated`: the factory has quit, or has returned no behavior.
+  void factory_declined(const std::string& key) {
+    host_.loans().failed_to_start(key, detail::factory_status::declined, {});
   }
   [[nodiscard]] const detail::inbox_backlog& backlog() const { return host_.inboxes().backlog(); }
   [[nodiscard]] const detail::delivery_report& delivery() const { return host_.inboxes().report(); }
@@ -181,9 +190,16 @@ public:
   /// An operator has changed the entity's messages in the store.
   void reread_inbox(const std::string& key, time_point now);
   /// No durable message of the entity starts before `until`, or before `reread_inbox` with its key.
-  /// Returns `inbox_table::in_progress`, or 0 if the shard does not run here.
-  [[nodiscard]] std::optional<std::int64_t> hold_inbox(const std::string& key, time_point until,
-                                                       time_point now);
+  /// Returns `inbox_table::in_progress`, or 0 if the shard does not run here. A call queue holds
+  /// only the `calls` with these positions.
+  [[nodiscard]] std::optional<std::int64_t> hold_inbox(const std::string& key,
+                                                       std::span<const std::int64_t> calls,
+                                                       time_point until, time_point now);
+  void finish_call(const entity_action::start_call& call, detail::attempt_outcome outcome,
+                   time_point now);
+  [[nodiscard]] std::vector<detail::call_report> calls() const {
+    return host_.inboxes().calls().reports();
+  }
   /// Sends each part of the notice to the owner of its entity.
   void notify_owners(detail::entity_notice notice, time_point now);
   void receive(const member_ref& from, const detail::entity_notice& notice, time_point now);

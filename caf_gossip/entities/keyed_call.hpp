@@ -12,6 +12,10 @@
 
 namespace caf_gossip::detail {
 
+/// The first byte of an id.
+inline constexpr char chosen_key_prefix = 'k';
+inline constexpr char generated_key_prefix = 'g';
+
 struct keyed_call {
   /// Unique for one entity.
   std::string id;
@@ -25,7 +29,15 @@ struct keyed_call {
   bool has_upgrades = false;
   /// Of the same request, as other releases encode it.
   std::vector<std::uint64_t> equivalent_hashes{};
+  /// Equal requests can have different bytes, so `request_hash` comes from
+  /// `unordered_request_hash`.
+  bool has_hash_table = false;
+  /// The receipt is written as by 0.5.0, with this hash of the bytes, for a member that runs it.
+  std::optional<std::uint64_t> legacy_hash{};
 };
+
+/// Hashes of different `dialect` cannot be compared, so the key then decides alone.
+[[nodiscard]] std::uint64_t unordered_request_hash(std::uint64_t content, std::uint8_t dialect);
 
 /// Without a response the receipt says that the handler has returned a promise.
 [[nodiscard]] std::string encode_receipt(const keyed_call& call,
@@ -34,6 +46,9 @@ struct keyed_call {
 /// Returns the stored response. No retry can change an error: invalid_argument for the receipt of
 /// another request, and invalid_state for a receipt that has no response or cannot be compared.
 [[nodiscard]] expected<std::string> read_receipt(const keyed_call& call, std::string_view receipt);
+
+/// Is it the receipt of this request, without a response?
+[[nodiscard]] bool is_pending(const keyed_call& call, std::string_view receipt);
 
 /// The store would refuse an expired receipt. Errors: invalid_argument.
 [[nodiscard]] expected<void> check_expiry(const keyed_call& call, wake_time now);

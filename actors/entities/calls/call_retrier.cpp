@@ -1,5 +1,6 @@
 #include "actors/entities/calls/call_retrier.hpp"
 
+#include <algorithm>
 #include <random>
 
 #include <caf/sec.hpp>
@@ -10,6 +11,7 @@
 #include "actors/links/peer_connection.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 
@@ -27,17 +29,25 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
     return detail::classify_failure(from_caf(failure));
   // After a dropped promise, the receipt tells whether its turn has committed. A host that reports
   // an exit has not crashed; a restarted host does so for each actor in an outdated registry.
-  const bool has_host_survived = not_delivered(failure) || cause_of(failure) == errc::entity_failed
-                                 || from_caf(failure).text.ends_with(receiver_exit_text);
+  const bool has_host_survived =
+      not_delivered(failure) || failure_of(failure).cause != detail::failure_cause::none;
   return has_host_survived ? transient : disconnect;
+}
+
+bool has_revision(actor_directory& directory, const node_id& member, std::uint8_t revision) {
+  return std::ranges::none_of(*directory.index().find(gate_name), [&](const auto& gate) {
+    return gate->member.id == member && !gate->local && gate->revision < revision;
+  });
 }
 
 } // namespace
 
 call_retrier::call_retrier(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory)
-    : service_actor(cfg), directory_(std::move(directory)), random_(std::random_device{}()) {
+    : service_actor(cfg),
+      directory_(std::move(directory)),
+      random_(detail::timing_seed(home_system())) {
   std::random_device device;
-  for (key_prefix_ = "g"; key_prefix_.size() <= 16;)
+  for (key_prefix_ = detail::generated_key_prefix; key_prefix_.size() <= 16;)
     key_prefix_.push_back(static_cast<char>(device()));
 }
 
@@ -89,11 +99,15 @@ void call_retrier::attempt(call_map::iterator entry) {
                       compat::make_element(sender_, id, caf::make_message(true, call.request)),
                       context());
   else if (const auto coordinator = choose_coordinator(call))
-    compat::enqueue(coordinator, sender_, id, caf::make_message(call.request), context());
+    compat::enqueue(coordinator, sender_, id,
+                    call.origin ? caf::make_message(call.request, *call.origin)
+                                : caf::make_message(call.request),
+                    context());
   else
-    on_failure(entry, as_not_delivered(
-                          to_caf({errc::actor_not_found, "no member has registered the transaction "
-                                                             + in_quotes(call.target)})));
+    on_failure(entry, as_not_delivered(to_caf(
+                          {errc::actor_not_found,
+                           "no member has registered the transaction " + in_quotes(call.target)
+                               + (call.origin ? " with a release after 0.5.0" : "")})));
 }
 
 caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const {
@@ -104,7 +118,8 @@ caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const
   const auto candidates = directory_->index().find(transaction_name(call.target));
   const listed_actor* best = nullptr;
   for (const auto& listed : *candidates)
-    if (best == nullptr || rank(*listed) < rank(*best))
+    if ((best == nullptr || rank(*listed) < rank(*best))
+        && (!call.origin || has_revision(*directory_, listed->member.id, inbox_revision)))
       best = listed.get();
   if (best == nullptr)
     return nullptr;
@@ -118,8 +133,10 @@ void call_retrier::on_response(std::uint64_t request_id, const caf::message& res
     return;
   auto& call = *entry->second;
   if (response.match_elements<keyed_response>()) {
-    call.caller.respond(decode_response(system(), response.get_as<keyed_response>(0).response),
-                        context());
+    if (const auto& bytes = response.get_as<keyed_response>(0).response; call.on_outcome)
+      call.on_outcome(bytes);
+    else
+      call.caller.respond(decode_response(system(), bytes), context());
     erase(entry);
   } else if (response.match_elements<caf::error>() && call.is_in_flight
              && static_cast<std::uint8_t>(request_id) == call.attempt) {
@@ -132,26 +149,30 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
   call.is_in_flight = false;
   if (failure == caf::sec::request_receiver_down)
     call.coordinator.note_unreachable();
-  else
-    call.coordinator.note_error(from_caf(failure));
+  else if (!call.region
+           && call.coordinator.note_error(
+               from_caf(failure),
+               has_revision(*directory_, call.coordinator.chosen(), factory_revision))
+           && choose_coordinator(call) && call.coordinator.is_able())
+    return set_due(entry, clock().now());
   const auto next = call.schedule.failed(classify_attempt(failure), !not_delivered(failure),
                                          clock().now(), random_.fraction());
   if (next != never)
     return set_due(entry, next);
   if (!call.schedule.is_in_doubt())
     return give_up(entry, failure);
-  // The period hides a cause that would promise a rollback.
   const auto text =
       (call.schedule.may_crash_hosts()
            ? "it is not retried after three lost connections, because it may crash its hosts; "
            : "")
       + from_caf(failure).text;
-  give_up(entry, to_caf({errc::timeout, "the outcome is unknown: " + text
-                                            + (cause_in(text) == errc::entity_failed ? "." : "")}));
+  give_up(entry, to_caf(detail::unknown_outcome(errc::timeout, text)));
 }
 
 void call_retrier::fail_call(retried_call& call, const caf::error& failure) {
-  if (call.caller.has_requester())
+  if (call.on_outcome)
+    call.on_outcome(tl::unexpected<error>{from_caf(failure)});
+  else if (call.caller.has_requester())
     call.caller.fail(failure, !not_delivered(failure), context());
   else
     directory_->wire()->give_up(*compat::make_element(nullptr, caf::make_message_id(), {}),

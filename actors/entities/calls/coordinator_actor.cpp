@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
@@ -30,9 +31,8 @@ private:
 };
 
 coordinator_actor::coordinator_actor(caf::actor_config& cfg) : service_actor(cfg) {
-  std::random_device device;
-  core_ = std::make_unique<detail::transaction_coordinator>(
-      shard_count, std::uniform_int_distribution<std::uint64_t>{}(device));
+  core_ = std::make_unique<detail::transaction_coordinator>(shard_count,
+                                                            detail::timing_seed(home_system()));
 }
 
 void coordinator_actor::on_exit() {
@@ -53,7 +53,8 @@ coordinator_actor::make_entry(const caf::actor& coordinator,
                               std::weak_ptr<const hosted_transaction> transaction) {
   const auto receive = [=, weak = std::move(transaction)](caf::mailbox_element& element) {
     auto caller = std::make_shared<open_request>(element);
-    if (!element.content().match_elements<keyed_request>())
+    if (!element.content().match_elements<keyed_request>()
+        && !element.content().match_elements<keyed_request, call_origin>())
       return caller->fail(to_caf({errc::invalid_argument,
                                   "call a transaction through the handle from `transaction`"}),
                           false);
@@ -61,27 +62,28 @@ coordinator_actor::make_entry(const caf::actor& coordinator,
     if (!hosted)
       return caller->fail(to_caf({errc::already_stopped, "this node is terminating"}), false);
     post<coordinator_actor>(coordinator,
-                            [hosted, caller, request = element.content().get_as<keyed_request>(0)](
-                                auto& actor) { actor.submit(hosted, caller, request); });
+                            [hosted, caller, request = compat::take_content(element)](auto& actor) {
+                              actor.submit(hosted, caller, request);
+                            });
   };
   return function_actor::make(coordinator->home_system(), receive);
 }
 
 void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& transaction,
-                               std::shared_ptr<open_request> caller, const keyed_request& request) {
+                               std::shared_ptr<open_request> caller, const caf::message& request) {
   auto call = std::make_unique<transaction_request>(transaction, std::move(caller));
   // An excluded host may have another database than the owners.
   if (!std::ranges::all_of(transaction->regions, &shard_region::is_admitted))
     call->reject(
-        {errc::invalid_state,
-         with_cause(
-             errc::store_unavailable,
-             "its coordinator does not host all its entity types now; see gossipctl entities")},
+        detail::encode_failure(
+            errc::invalid_state, detail::failure_cause::store,
+            "its coordinator does not host all its entity types now; see gossipctl entities"),
         false, context());
-  else if (const auto decoded = call->decode(request))
-    core_->submit(std::move(call), clock().now());
-  else
+  else if (const auto decoded = call->decode(request.get_as<keyed_request>(0), request.size() > 1);
+           !decoded)
     call->reject(decoded.error(), false, context());
+  else if (request.size() == 1 || call->accept_origin(request.get_as<call_origin>(1), context()))
+    core_->submit(std::move(call), clock().now());
 }
 
 time_point coordinator_actor::proceed(time_point now) {
@@ -95,21 +97,44 @@ time_point coordinator_actor::proceed(time_point now) {
     types_.at(sent.first).region->drive(context(), [&](entity_core& core, time_point at) {
       core.note_sent(std::move(sent.second), at);
     });
+  for (const auto& [entity, status] : actions.uninitialized)
+    warn_uninitialized(entity, status, now);
   for (auto& outcome : actions.responses)
     complete(outcome);
   return core_->next_deadline();
 }
 
 void coordinator_actor::call_store(detail::coordinator_actions& actions) {
+  // A call queue may belong to a type that takes part in no transaction here.
+  const auto type_of = [this](const std::string& name) -> const auto& {
+    const auto found = types_.find(name);
+    return (found != types_.end() ? found : types_.begin())->second;
+  };
   if (auto& commit = actions.commit) {
-    const auto& type = types_.at(commit->groups.front().front().type);
+    const auto& type = type_of(commit->groups.front().front().type);
     type.executor->submit(type.client, detail::store_lane::commit, std::move(*commit));
   }
   if (auto& round = actions.round) {
     const auto& first = round->rows.empty() ? round->receipts.front().entity : round->rows.front();
-    const auto& type = types_.at(first.type);
+    const auto& type = type_of(first.type);
     type.executor->submit(type.client, detail::store_lane::round, std::move(*round));
   }
+}
+
+void coordinator_actor::warn_uninitialized(const row_id& entity, detail::factory_status status,
+                                           time_point now) {
+  using enum detail::factory_status;
+  auto& type = types_.at(entity.type);
+  if (now < type.next_warning)
+    return;
+  type.next_warning = now + region_reports::log_interval;
+  const std::string reason = status == declined      ? "its factory has quit"
+                             : status == unavailable ? "its owner is leaving"
+                                                     : "its owner runs caf_gossip 0.5.0";
+  type.region->reports().warn_of_loss(
+      entity.key,
+      "a transaction starts it from the default state, without the changes of its factory, because "
+          + reason);
 }
 
 void coordinator_actor::complete(detail::transaction_response& outcome) {

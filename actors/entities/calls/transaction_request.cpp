@@ -4,22 +4,29 @@
 #include <chrono>
 #include <map>
 
+#include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/reminder_codec.hpp"
-#include "actors/serialization/request_hashes.hpp"
 #include "actors/serialization/state_codec.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
+#include "caf_gossip/entities/calls/transaction_coordinator.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 #include "seam/message_signature.hpp"
 
 namespace caf_gossip {
 
 namespace {
+
+/// Such a receipt only saves a rerun that would conflict. The time allows for wrong clocks.
+constexpr std::chrono::hours durable_receipt_lifetime{1};
 
 class state_copy final : public detail::participant_copy {
 public:
@@ -45,37 +52,51 @@ public:
     if (record && type.may_use_last_message && record->type == state_type{}
         && region_.wire().decode(record->state))
       return fail(errc::invalid_argument, "its stored state is the result of entity_ends");
-    return type.schema->format().construct().and_then([&](std::shared_ptr<void> state) {
-      state_ = std::move(state);
-      return is_new_ || (type.may_use_last_message && record->state.empty())
-                 ? expected<void>{}
-                 : type.schema->load(state_.get(), record->type, record->state);
-    });
+    return type.schema->format()
+        .construct()
+        .and_then([&](std::shared_ptr<void> state) {
+          state_ = std::move(state);
+          return !record || (type.may_use_last_message && record->state.empty())
+                     ? expected<void>{}
+                     : type.schema->load(state_.get(), record->type, record->state);
+        })
+        .and_then([&] { return type.schema->save(state_.get()); })
+        .map([&](typed_bytes saved) { loaded_ = std::move(saved); });
   }
 
   expected<detail::participant_change> save() {
     const auto& schema = *region_.type().schema;
     return save_checked_state(region_.system(), schema, state_.get()).map([&](typed_bytes saved) {
       detail::participant_change change{std::nullopt, std::move(effects_.change.sent)};
-      if (!is_new_ || !region_.defaults().is_default(schema, saved))
+      if (is_new_ ? !region_.defaults().is_default(schema, saved)
+                  : saved.type != loaded_.type || saved.bytes != loaded_.bytes)
         change.state = std::move(saved);
       return change;
     });
   }
 
   [[nodiscard]] const expected<void>& all_sent() const { return all_sent_; }
-  [[nodiscard]] tl::unexpected<error> blame(const error& failure) const {
-    return fail(errc::entity_failed, region_.reports().label(key_) + failure.text);
+  [[nodiscard]] tl::unexpected<error>
+  blame(const error& failure, detail::failure_cause cause = detail::failure_cause::none) const {
+    return detail::fail_with(errc::entity_failed, cause,
+                             region_.reports().label(key_) + failure.text);
   }
 
 private:
   shard_region& region_;
   const std::string& key_;
   std::shared_ptr<void> state_;
+  /// The stored bytes may have an earlier version, or another order of a hash table.
+  typed_bytes loaded_;
   bool is_new_ = false;
   detail::turn_effects effects_;
   expected<void> all_sent_;
 };
+
+auto unreadable_arguments(std::string text) {
+  return detail::fail_with(errc::invalid_argument, detail::failure_cause::unreadable,
+                           std::move(text));
+}
 
 } // namespace
 
@@ -83,16 +104,16 @@ caf::actor_system& transaction_request::system() const {
   return transaction_->regions.front()->system();
 }
 
-expected<void> transaction_request::decode(const keyed_request& request) {
+expected<void> transaction_request::decode(const keyed_request& request, bool is_durable) {
   auto arguments = decode_reminder_message(system(), request.message);
   if (!arguments)
-    return tl::unexpected<error>{arguments.error()};
+    return unreadable_arguments(arguments.error().text);
   arguments_ = std::move(*arguments);
   const auto ids = transaction_->definition.ids_in(arguments_);
   if (!ids)
-    return fail(errc::invalid_argument,
-                "the values " + compat::to_text(system(), compat::signature_of(arguments_))
-                    + " do not match its parameters; send an id for each participant");
+    return unreadable_arguments("the values "
+                                + compat::to_text(system(), compat::signature_of(arguments_))
+                                + " do not match its parameters; send an id for each participant");
   std::map<row_id, std::size_t> known;
   for (std::size_t parameter = 0; parameter < ids->size(); ++parameter)
     for (const auto& id : (*ids)[parameter]) {
@@ -111,10 +132,31 @@ expected<void> transaction_request::decode(const keyed_request& request) {
     if (const auto limit = region->config().request_age_max)
       age_max = std::min(*limit, age_max.value_or(*limit));
   arrival_ = transaction_->regions.front()->now();
-  key = with_equivalent_hashes(system(), request.call(), request.message);
+  key = identify_call(system(), request);
   key.id = 't' + transaction_->name + '\0' + key.id;
+  if (is_durable)
+    key.expires_at = (detail::store_time_of_day(system()) + durable_receipt_lifetime)
+                     / std::chrono::milliseconds{1};
   return detail::check_expiry(key, transaction_->regions.front()->time_of_day()
                                        / std::chrono::milliseconds{1});
+}
+
+bool transaction_request::accept_origin(const call_origin& origin, compat::execution_unit* ctx) {
+  const auto valid =
+      origin.database == transaction_->regions.front()->store().identity()
+          ? detail::transaction_coordinator::check_size(*this)
+          : fail(errc::invalid_argument, "its participants must use the database of its caller");
+  if (valid)
+    respond_in_group({origin.caller_type, detail::call_queue_key(transaction_->name)},
+                     {{origin.position, origin.sender_tag},
+                      {origin.caller_type, origin.caller_key},
+                      origin.payload});
+  else
+    caller_->respond(caf::make_message(keyed_response{detail::encode_refusal(
+                         {valid.error().code, "transaction " + in_quotes(transaction_->name) + ": "
+                                                  + valid.error().text})}),
+                     ctx);
+  return valid.has_value();
 }
 
 expected<caf::message>
@@ -133,10 +175,12 @@ transaction_request::call_function(std::vector<detail::participant_copy*>& bound
   monitor.end_turn(probe, sample, monitor.now());
   refusal_.reset();
   if (thrown)
-    return fail(errc::entity_failed, "its function has thrown: " + *thrown);
-  if (result.match_elements<caf::error>())
-    refusal_ = from_caf(result.get_as<caf::error>(0)).text;
-  return result;
+    return detail::fail_with(errc::entity_failed, detail::failure_cause::none,
+                             "its function has thrown: " + *thrown);
+  if (!result.match_elements<caf::error>())
+    return result;
+  refusal_ = from_caf(result.get_as<caf::error>(0)).text;
+  return caf::make_message(as_own_error(result.get_as<caf::error>(0)));
 }
 
 expected<detail::transaction_output>
@@ -146,7 +190,7 @@ transaction_request::run(std::span<const std::optional<entity_record>> records) 
   for (std::size_t index = 0; index < records.size(); ++index) {
     auto& copy = copies.emplace_back(*regions_[index], participants[index].key);
     if (const auto loaded = copy.load(records[index]); !loaded)
-      return copy.blame(loaded.error());
+      return copy.blame(loaded.error(), detail::failure_cause::unreadable);
   }
   std::vector<detail::participant_copy*> bound;
   bound.reserve(positions_.size());
@@ -176,8 +220,9 @@ void transaction_request::respond(expected<std::string> response, compat::execut
   if (refusal_)
     regions_.front()->monitor().count_failure(request_failure::application_error,
                                               participants.front().key, *refusal_, nullptr);
-  caller_->respond(
-      caf::make_message(keyed_response{response_or_error(system(), std::move(response))}), ctx);
+  caller_->respond(caf::make_message(keyed_response{
+                       queued ? "" : response_or_error(system(), std::move(response))}),
+                   ctx);
 }
 
 void transaction_request::reject(const error& failure, bool is_in_doubt,

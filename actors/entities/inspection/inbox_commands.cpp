@@ -13,6 +13,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
@@ -111,8 +112,10 @@ void inbox_commands::discard_held(const std::shared_ptr<message_pages>& pages,
   const auto receivers = receivers_of(pages->deferred());
   const auto kept = std::erase_if(pages->deferred(), [&](const inbox_edit& edit) {
     const auto found = obstacles.find(edit.row.key);
+    // A queue names only one of its running calls.
     return !edit.needs_parked && found != obstacles.end()
-           && (found->second.position == 0 || found->second.position == edit.row.id.position);
+           && (found->second.position == 0 || found->second.position == edit.row.id.position
+               || is_call_queue(edit.row.key));
   });
   jobs_.run(
       [&region = region_, pages, owners = waiting_owners(region_, pages->deferred()),
@@ -166,6 +169,9 @@ void inbox_commands::delete_entity(const inbox_request& request, std::string key
                                    completion finish) {
   if (!is_supported())
     return finish(no_inbox_admin());
+  if (is_call_queue(key))
+    return finish(fail(errc::invalid_argument,
+                       "this id names open calls, and no entity; run gossipctl calls refuse"));
   const auto timeout = std::max(clamp_limit(request.query.timeout), std::chrono::milliseconds{2});
   const auto task =
       std::make_shared<deletion>(deletion{std::move(key), pages_for(request), std::move(erase),
@@ -209,9 +215,8 @@ void inbox_commands::clear_inbox(const std::shared_ptr<deletion>& task) {
         const auto more =
             marked.and_then([&] { return pages->clear_inbox(key, is_deleted, kept); });
         if (!more)
-          return fail(errc::invalid_state,
-                      with_cause(errc::store_unavailable,
-                                 region.config().store_failure(more.error().text)));
+          return fail_with(errc::invalid_state, failure_cause::store,
+                           region.config().store_failure(more.error().text));
         *has_more = *more;
         return {};
       },

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/entities/inspection/entity_waits.hpp"
 #include "actors/entities/inspection/id_text.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/stored_messages.hpp"
@@ -14,7 +15,12 @@
 #include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/services/call_queue.hpp"
+#include "caf_gossip/entities/turn/durable_calls.hpp"
+#include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::detail {
 
@@ -82,6 +88,32 @@ expected<void> validate_query(const message_query& query) {
   return {};
 }
 
+/// Otherwise its caller would wait forever.
+void refuse_if_request(inbox_edit& edit, const error& reason) {
+  auto& payload = edit.row.payload;
+  const auto report = decode_work_report(payload);
+  const auto request =
+      decode_request(report && report->work.is_payload ? report->work.message : payload);
+  if (!request)
+    return;
+  // The entity itself knows whether an interrupted request still lacks its response.
+  payload =
+      report ? encode_dismissal(request->number) : response_to(payload, encode_refusal(reason));
+  edit.change = inbox_edit::action::send_back;
+}
+
+void count_edit(message_changes& changes, const inbox_edit& edit, inbox_operation operation) {
+  // By `inbox_edit::action`.
+  constexpr std::array counters{&message_changes::retried, &message_changes::discarded,
+                                &message_changes::returned, &message_changes::parked};
+  if (edit.goes_back() && operation != inbox_operation::delete_and_return)
+    ++changes.discarded;
+  else
+    ++(changes.*counters.at(static_cast<std::size_t>(edit.change)));
+  if (edit.goes_back() && is_response(edit.row.payload))
+    ++changes.refused_requests;
+}
+
 } // namespace
 
 message_pages::message_pages(caf::actor_system& sys, transactional_store& store,
@@ -98,6 +130,8 @@ expected<void> message_pages::execute() {
   if (request_.operation == inbox_operation::count_types
       && query_.cursor.starts_with(reminder_cursor))
     return count_reminders(*key);
+  if (request_.operation == inbox_operation::describe_waits && *key)
+    return list_waits(**key);
   auto rows = select(*key);
   if (!rows)
     return tl::unexpected<error>{rows.error()};
@@ -113,6 +147,7 @@ expected<void> message_pages::execute() {
       if (*key) // Ends the hold of an earlier discard, even if its message has gone since.
         changed_keys_.insert(**key);
       return change(std::move(*rows), inbox_edit::action::discard);
+    case inbox_operation::describe_waits:
     case inbox_operation::delete_and_return:
     case inbox_operation::delete_and_discard:
       break;
@@ -191,6 +226,11 @@ expected<void> message_pages::list(const std::vector<inbox_row>& rows) {
         format_entity_id(key_types_[row.sender.type], row.sender.key),
         message_type_text(durable_type_names(row.payload)), row.is_parked, is_returned(row.payload),
         row.age_ms, row.attempts, row.last_error, row.payload.size()});
+    if (row.key == call_queue_key() && is_request(row.payload))
+      message.idempotency_key = key_of_call(row.id, row.sender);
+    message.kind = durable_kind(row.payload);
+    if (const auto request = decode_request(row.payload))
+      message.context = reminder_to_json(system_, request->context).value_or("");
     if (auto content = durable_to_json(system_, row.payload); !content)
       message.content_problem = content.error().text;
     else if (content->size() > listed_bytes_max && !query_.position)
@@ -198,13 +238,25 @@ expected<void> message_pages::list(const std::vector<inbox_row>& rows) {
     else
       message.content = std::move(*content);
     bytes += message.id.size() + message.sender_id.size() + message.message_type.size()
-             + message.last_error.size() + message.content.size() + message.content_problem.size();
+             + message.last_error.size() + message.content.size() + message.content_problem.size()
+             + message.context.size();
     if (bytes > listed_bytes_max && &row != &rows.back()) {
       response_.changes.next = message_cursor({row.key, row.id.position});
       break;
     }
   }
   return {};
+}
+
+expected<void> message_pages::list_waits(const std::string& key) {
+  const auto print_id = [this](const row_id& peer) {
+    return format_entity_id(key_type_of(peer.type).value_or(""), peer.key);
+  };
+  return store_.load_rows(query_.type, std::span{&key, 1}).and_then([&](const auto& rows) {
+    return decode_record(rows.front().state).map([&](const entity_record& record) {
+      response_.waits = describe_waits(record.calls, print_id);
+    });
+  });
 }
 
 message_type_count& message_pages::count_of(const std::string& message_type) {
@@ -248,6 +300,11 @@ expected<void> message_pages::count_reminders(const std::optional<std::string>& 
 // -- changes --------------------------------------------------------------------------------------
 
 expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::action action) {
+  // A report never runs. Without a last error, an earlier release has parked it like poison.
+  if (action == inbox_edit::action::retry)
+    std::erase_if(rows, [](const inbox_row& row) {
+      return is_work_report(row.payload) && !row.last_error.empty();
+    });
   // Only a retry that names a deleted entity may create it.
   if (action == inbox_edit::action::retry && !query_.id) {
     std::set<row_id> receivers;
@@ -267,6 +324,11 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
   for (auto& row : rows) {
     const bool needs_parked = is_discard ? row.is_parked : !query_.selects_waiting;
     edits.push_back({std::move(row), action, needs_parked});
+    if (is_discard)
+      refuse_if_request(edits.back(),
+                        {errc::application_error, query_.reason.empty()
+                                                      ? "an operator has discarded the request"
+                                                      : query_.reason});
   }
   const bool is_hosted = request_.store_of == query_.type;
   if (!is_discard || !is_hosted || std::ranges::all_of(edits, &inbox_edit::needs_parked))
@@ -296,12 +358,16 @@ expected<bool> message_pages::clear_inbox(const std::string& key, bool is_delete
   std::vector<inbox_edit> edits;
   edits.reserve(page->rows.size());
   for (auto& row : page->rows) {
-    const bool goes_back = request_.operation == inbox_operation::delete_and_return
-                           && row.sender != row_id{query_.type, key} && !is_returned(row.payload);
+    const bool is_from_other = row.sender != row_id{query_.type, key};
+    const bool goes_back = request_.operation == inbox_operation::delete_and_return && is_from_other
+                           && !is_returned(row.payload) && !is_request(row.payload)
+                           && !is_response(row.payload);
     if (goes_back && !row.payload.empty())
       row.payload = as_returned(std::move(row.payload));
     edits.push_back(
         {std::move(row), goes_back ? inbox_edit::action::send_back : inbox_edit::action::discard});
+    if (is_from_other)
+      refuse_if_request(edits.back(), deleted_receiver_error());
   }
   return park_for_deleted_senders(edits).and_then([&] { return apply(edits); }).map([&] {
     return page->next.has_value();
@@ -319,11 +385,11 @@ expected<void> message_pages::mark_deleted(const std::string& key) {
 expected<void> message_pages::park_for_deleted_senders(std::vector<inbox_edit>& edits) {
   std::set<row_id> senders;
   for (const auto& edit : edits)
-    if (edit.goes_back())
+    if (edit.goes_back() && is_returned(edit.row.payload))
       senders.insert(edit.row.sender);
   return find_deleted(store_, senders).map([&](const std::set<row_id>& deleted) {
     for (auto& edit : edits)
-      if (edit.goes_back() && deleted.contains(edit.row.sender))
+      if (edit.goes_back() && is_returned(edit.row.payload) && deleted.contains(edit.row.sender))
         edit.change = inbox_edit::action::park_at_sender;
   });
 }
@@ -336,12 +402,9 @@ expected<void> message_pages::apply(const std::vector<inbox_edit>& edits) {
   return inboxes_->edit(query_.type, edits)
       .map_error(as_store_error)
       .map([&](const std::vector<bool>& is_applied) {
-        // By `inbox_edit::action`.
-        constexpr std::array counters{&message_changes::retried, &message_changes::discarded,
-                                      &message_changes::returned, &message_changes::parked};
         for (std::size_t index = 0; index < edits.size(); ++index)
           if (is_applied[index])
-            ++(response_.changes.*counters.at(static_cast<std::size_t>(edits[index].change)));
+            count_edit(response_.changes, edits[index], request_.operation);
       });
 }
 

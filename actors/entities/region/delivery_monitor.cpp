@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "actors/entities/services/call_status.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip::detail {
@@ -68,10 +70,14 @@ delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max
     sample.oldest_age = time_of_day - std::chrono::milliseconds{backlog.oldest_sent_at};
   if (core.is_delivering_to(backlog.oldest_key))
     sample.oldest = {backlog.oldest_key, backlog.parked.contains(backlog.oldest_key)};
-  if (backlog.longest > inbox_max / 10)
+  if (backlog.longest > inbox_max / 10 && !is_call_queue(backlog.longest_key))
     sample.longest = {backlog.longest_key, backlog.parked.contains(backlog.longest_key)};
   if (!backlog.parked.empty())
     sample.parked_key = backlog.parked.begin()->first;
+  sample.interrupted = backlog.total.interrupted;
+  sample.interrupted_key = backlog.interrupted_key;
+  sample.queues = queue_statuses(core, time_of_day);
+  sample.is_oldest_call = is_call_queue(backlog.oldest_key);
   return sample;
 }
 
@@ -107,7 +113,7 @@ void delivery_monitor::add_delays(const delivery_sample& sample, const entity_st
     if (delayed.count > 0 && delayed.since <= now - long_delay)
       text = (is_poison ? "parked and block their senders (" : "delayed (") + cause + ")"
              + example_text(delayed);
-    else if (is_poison && stats.parked_messages > 0)
+    else if (is_poison && stats.parked_messages > sample.interrupted)
       text = sample.parked_key ? "parked, for example to entity " + print_id_(*sample.parked_key)
                                : "parked";
     else if (reason == delay_reason::host_crashed && sample.delivery.suspects > 0)
@@ -128,7 +134,7 @@ void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_s
                "messages over more entities"
                    + listing_advice(stats.kind),
                "late"};
-  if (stats.inbox_messages > 0 && sample.oldest_age >= old_message
+  if (stats.inbox_messages > 0 && sample.oldest_age >= old_message && !sample.is_oldest_call
       && (!sample.oldest || cause_of(*sample.oldest, sample.delivery, findings) == nullptr))
     late.what = "a durable message "
                 + (sample.oldest ? "to entity " + print_id_(sample.oldest->key) + " " : "")
@@ -141,6 +147,9 @@ void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_s
   }
   if (!late.what.empty())
     findings.push_back(std::move(late));
+  for (const auto& queue : sample.queues)
+    if (auto found = queue_finding(queue))
+      findings.push_back(std::move(*found));
 }
 
 std::vector<finding> delivery_monitor::update(const delivery_sample& sample, entity_stats& stats,
@@ -168,6 +177,13 @@ std::vector<finding> delivery_monitor::update(const delivery_sample& sample, ent
                         "meanwhile messages can be late, and their counts are outdated",
                         "scan"});
   add_delays(sample, stats, now, findings);
+  if (sample.interrupted_key)
+    findings.push_back({"interrupted work is reported, for example of entity "
+                            + print_id_(*sample.interrupted_key),
+                        "finish or undo the work, dismiss its report with `gossipctl messages "
+                        "discard`, and change the handler to request_durable"
+                            + listing_advice(stats.kind + " --state parked"),
+                        "interrupted"});
   // Each of these causes has its own finding.
   if (stats.scan_failing == 0 && stats.store_failing == 0 && !sample.is_paused)
     add_backlog(sample, stats, findings);

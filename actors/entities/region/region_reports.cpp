@@ -8,9 +8,13 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/inspection/id_text.hpp"
+#include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -42,7 +46,9 @@ std::string region_reports::label(const std::string& key) const {
 
 std::string region_reports::printed_id(const std::string& key) const {
   std::string id;
-  if (type_.print_key == nullptr || thrown_by([&] { id = type_.print_key(key); }))
+  if (detail::is_call_queue(key))
+    id = format_entity_id({}, key);
+  else if (type_.print_key == nullptr || thrown_by([&] { id = type_.print_key(key); }))
     id = "?";
   return printable(id);
 }
@@ -109,6 +115,16 @@ void region_reports::report_missed(const std::string& key, std::size_t count,
   warn_of_loss(key,
                text + (count == 0 ? "" : " (" + std::to_string(total) + " so far for this type)"));
   compat::tell(manager, caf::timespan{(now + log_interval).time_since_epoch()}, caf::update_atom{});
+}
+
+void region_reports::report_interrupted(const std::string& key, std::string text,
+                                        const std::string& payload) const {
+  const char* separator = "; its message type is ";
+  for (const auto& name : durable_type_names(payload).value_or(std::vector<std::string>{}))
+    text.append(std::exchange(separator, ",")).append(printable(name));
+  text += "; use request_durable for work that must finish";
+  warn_of_loss(key, text + ", and see `gossipctl messages list " + name_ + "`");
+  detail::report_test_defect(system_, label(key) + text);
 }
 
 void region_reports::note_serialized(std::size_t bytes) {

@@ -20,13 +20,14 @@
 #include "actors/ending.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
+#include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/services/service_provider.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
-#include "actors/serialization/request_hashes.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
@@ -39,7 +40,6 @@
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/message_signature.hpp"
@@ -57,7 +57,8 @@ constexpr std::chrono::milliseconds stats_delay{500};
 thread_local std::size_t executing_regions = 0;
 
 entity_config entity_config_for(const config& node, const std::string& name,
-                                const entity_options& options, bool is_host) {
+                                const entity_options& options, const entity_kind_type& type) {
+  const bool is_host = type.make != nullptr;
   constexpr std::size_t overhead = shard_placement::batch_bytes + (std::size_t{64} << 10U);
   entity_config result{.idle = clamp_limit(options.idle),
                        .wait = clamp_limit(options.wait),
@@ -78,6 +79,8 @@ entity_config entity_config_for(const config& node, const std::string& name,
                        .blocks_behind_poison = options.on_poison == poison_policy::block_sender};
   if (options.request_age_max.count() > 0)
     result.request_age_max = clamp_limit(options.request_age_max);
+  if (type.provider)
+    result.service = type.provider->settings;
   if (is_host)
     result.shard_bytes_max = node.actors_message_bytes_max - overhead;
   if (!is_host || !options.store)
@@ -104,9 +107,8 @@ entity_kind_type move_factory_to(decltype(entity_kind_type::make)& factory, enti
   return type;
 }
 
-std::uint64_t random_origin() {
-  std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>{1}(device);
+std::uint64_t random_origin(const caf::actor_system& sys) {
+  return std::max<std::uint64_t>(detail::timing_seed(sys), 1);
 }
 
 caf::mailbox_element_ptr for_region(entity_message message) {
@@ -119,8 +121,7 @@ std::unique_ptr<entity_payload> make_envelope(caf::actor_system& sys,
   if (const auto& content = element->content();
       content.size() == 2 && content.match_element<keyed_request>(1)) {
     const auto& request = content.get_as<keyed_request>(1);
-    call = std::make_shared<detail::keyed_call>(
-        with_equivalent_hashes(sys, request.call(), request.message));
+    call = std::make_shared<detail::keyed_call>(identify_call(sys, request));
   }
   auto envelope = std::make_unique<entity_envelope>(std::move(element), may_be_seen);
   envelope->call = std::move(call);
@@ -154,7 +155,7 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       module_(*entity_services::of(sys)),
       name_(std::move(name)),
       type_(move_factory_to(factory_, std::move(type))),
-      config_(entity_config_for(*module_.status(), name_, options, type_.make != nullptr)),
+      config_(entity_config_for(*module_.status(), name_, options, type_)),
       has_virtual_clock_(is_deterministic(sys)),
       subscriptions_(sys, *this),
       reports_(sys, name_, type_, config_),
@@ -163,7 +164,7 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       are_wakeups_paused_(module_.status()->wakeups_paused),
       core_(std::make_unique<entity_core>(config_,
                                           policy_of(*module_.status(), options.needs_majority),
-                                          random_origin(), std::move(host_wakeups))) {
+                                          random_origin(sys), std::move(host_wakeups))) {
   core_->set_wakeups_paused(are_wakeups_paused_ || !storage_.may_wake());
 }
 
@@ -223,8 +224,13 @@ void shard_region::close() {
   guard.unlock();
   if (const auto buffered = core ? core->buffered_one_way() : 0; buffered > 0)
     wire().losses().add(name_ + ": still buffered when this program terminated", buffered);
+  if (const auto running = type_.provider ? type_.provider->close() : 0; running > 0)
+    reports_.warn(std::to_string(running)
+                  + " calls of its function have not returned; their results no longer count, and "
+                    "the next host repeats the calls");
   reports_.set_manager({});
   subscriptions_.close();
+  waiters_.release(std::nullopt);
   for (const auto& entity : entities)
     if (entity.actor)
       compat::send_exit(entity.actor, caf::exit_reason::kill);
@@ -606,10 +612,8 @@ void shard_region::run(entity_action::recall& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::reject& action, const action_context&) {
-  monitor_.count_failure(action.reason.text.starts_with(detail::parked_text)
-                             ? request_failure::parked
-                             : failure_kind_of(action.reason),
-                         action.message.header.key, action.reason.text, nullptr);
+  monitor_.count_failure(failure_kind_of(action.reason), action.message.header.key,
+                         action.reason.text, nullptr);
   wire().give_up(*for_region(std::move(action.message)),
                  to_caf({action.reason.code, name_ + ": " + action.reason.text}));
 }
@@ -674,6 +678,7 @@ void shard_region::run(entity_action::abandon& action, const action_context& con
 void shard_region::run(entity_action::release_shard& action, const action_context&) {
   subscriptions_.release(action.shard, action.is_revoked);
   reports_.release(action.shard);
+  waiters_.release(action.shard);
 }
 
 void shard_region::run(entity_action::reap& action, const action_context&) {
@@ -722,6 +727,8 @@ void shard_region::run(entity_action::report_loss& action, const action_context&
 }
 
 void shard_region::run(entity_action::warn& action, const action_context&) {
+  if (!action.report.empty())
+    return reports_.report_interrupted(*action.key, action.text, action.report);
   if (action.is_refusal)
     return monitor_.report_refusal(*action.key, action.text);
   reports_.warn(action.key ? reports_.label(*action.key) + action.text : action.text);

@@ -141,8 +141,14 @@ void shard_host::commit(const std::string& key, turn_result& result, time_point 
     table_.record_state(shard, source, replaced != nullptr ? std::move(replaced->bytes) : "", now);
   else if (!result.outputs.empty() && config_.waits_for_replicas() && !config_.stale_reads)
     placement_.probe_replicas(shard);
-  if (result.effects && !source.is_fenced)
+  if (has_record && replaced == nullptr)
+    loans_.forget_factory(key);
+  if (result.open_work && !source.is_fenced)
+    work_.set_open(key, *result.open_work);
+  if (result.effects && !source.is_fenced) {
+    send_reports(shard, key, *result.effects);
     storage_.add_effects(shard, key, std::move(result.effects));
+  }
   if (result.has_durable_message && !source.is_fenced)
     inboxes_.handled(source, result, now);
   for (auto& output : result.outputs)
@@ -154,6 +160,20 @@ void shard_host::commit(const std::string& key, turn_result& result, time_point 
   table_.unblock(shard, key);
   loans_.advance_loan(key, now);
   deliver_buffered(shard, now);
+}
+
+void shard_host::send_reports(shard_id shard, const std::string& key, turn_effects& effects) {
+  for (auto& report : std::exchange(effects.interrupted, {})) {
+    if (const auto& receiver = report.work.receiver) {
+      effects.send(
+          {*receiver, shard_of(receiver->key, config_.shards), std::move(report.work.message)});
+      continue;
+    }
+    const auto payload = encode_work_report(report);
+    effects.send({{config_.type, key}, shard, payload});
+    actions_.emplace_back(
+        entity_action::warn{.text = report.text(), .key = key, .report = payload});
+  }
 }
 
 void shard_host::respond(shard_id shard, const activation& source, turn_output& output,
@@ -192,8 +212,10 @@ void shard_host::apply(storage_progress progress, time_point now) {
     table_.state_erased(key);
   wakeups_.apply(progress, now);
   inboxes_.apply(progress, now);
-  for (const auto& key : progress.fenced)
+  for (const auto& key : progress.fenced) {
     table_.fence(key, now);
+    loans_.forget_factory(key);
+  }
   for (auto& [key, record] : progress.reloaded)
     loans_.resume_after_loan(key, std::move(record), now);
   for (auto& item : progress.loaded) {
@@ -211,8 +233,8 @@ void shard_host::apply(storage_progress progress, time_point now) {
     buffer_.take_if(shard, [&](entity_message& message) {
       const bool is_affected = message.header.key == key;
       if (is_affected)
-        buffer_.reject(std::move(message), {state.error().code, with_cause(errc::store_unavailable,
-                                                                           state.error().text)});
+        buffer_.reject(std::move(message), encode_failure(state.error().code, failure_cause::store,
+                                                          state.error().text));
       return is_affected;
     });
     remove(table_.find(key), now);
@@ -259,6 +281,7 @@ void shard_host::remove(activation_ref target, time_point now) {
   const auto shard = shard_of(key, config_.shards);
   wakeups_.deactivating(shard, *target, now);
   inboxes_.deactivating(*target, now);
+  work_.deactivated(key);
   table_.erase(target, now);
   wakeups_.deactivated(shard, key, now);
   loans_.advance_loan(key, now);
@@ -323,6 +346,11 @@ void shard_host::try_handoff(shard_id shard, time_point now) {
     return table_.abandon_if_late(shard, draining_since, now);
   if (gate_.holds(shard))
     return;
+  if (inboxes_.calls().delays_handoff(shard) && !placement_.is_revoked(shard)
+      && now < std::min(table_.hurry_time(), draining_since + config_.handoff_timeout)) {
+    next_expiry_ = std::min(next_expiry_, now);
+    return;
+  }
   if (config_.has_store()
       && !storage_.prepare_handoff(shard, draining_since, table_.hurry_time() != never, now)) {
     for (const duration grace : {duration{storage_queue::handoff_grace}, config_.wait / 2})

@@ -33,6 +33,8 @@ entity_turn::entity_turn(const entity_config& config, std::string record,
     return;
   header_ = decode_record(committed_.bytes).value_or(entity_record{});
   recorded_type_ = header_.type;
+  if (!header_.unfinished.empty())
+    (void)work();
 }
 
 // -- the draft ------------------------------------------------------------------------------------
@@ -49,6 +51,11 @@ void entity_turn::start(const std::optional<typed_bytes>& reproducible) {
 record_header& entity_turn::edit_header() {
   draft_.has_new_header = true;
   return header_;
+}
+
+detail::open_calls& entity_turn::edit_calls() {
+  draft_.has_new_calls = true;
+  return header_.calls;
 }
 
 void entity_turn::set_subscribed(const std::string& topic, bool is_subscribed) {
@@ -92,6 +99,7 @@ void entity_turn::prepare_record(const serialized_state& state) {
   draft_.has_state = state->has_value();
   if (draft_.has_state) {
     draft_.record = encode(**state);
+    draft_.has_new_calls = false;
   } else if (draft_.has_new_header && needs_state()) {
     const auto previous = decode_record(committed_.bytes).value_or(entity_record{});
     draft_.record = encode({previous.type, std::string{previous.state}});
@@ -164,6 +172,7 @@ turn_result entity_turn::finish() {
     commit_deletion(result);
   else if (is_live())
     commit(result);
+  commit_work(result);
   if (result.next == after_turn::terminate && is_live())
     status_ = status::stopped;
   result.has_durable_message = draft_.has_durable_message;
@@ -211,6 +220,10 @@ void entity_turn::commit(turn_result& result) {
     items_->commit();
   if (!keeps_state())
     committed_.is_current = draft_.has_state;
+  if (draft_.has_new_calls) {
+    const auto prepared = decode_record(draft_.record ? *draft_.record : committed_.bytes);
+    draft_.record = encode_record(header_, prepared ? prepared->state : "");
+  }
   if (draft_.record && *draft_.record != committed_.bytes) {
     committed_.is_deferred = may_defer_record();
     committed_.bytes = std::move(*draft_.record);
@@ -242,6 +255,8 @@ void entity_turn::commit_deletion(turn_result& result) {
 
 void entity_turn::roll_back(turn_result& result) {
   result.failure = std::move(*draft_.failure);
+  result.effects = std::move(draft_.refusal);
+  result.is_refused = result.effects != nullptr;
   fail_outputs(outputs_, {errc::entity_failed, result.failure->text});
   header_ = decode_record(committed_.bytes).value_or(entity_record{});
   if (items_)
@@ -301,6 +316,8 @@ turn_result entity_turn::close(const error& reason, std::unique_ptr<entity_paylo
     result.delay = detail::delay_reason::receiver_unavailable;
   }
   result.record = take_unrecorded();
+  commit_work(result);
+  result.open_work.reset();
   closed end;
   if (marker)
     outputs_.push_back({std::move(marker)});

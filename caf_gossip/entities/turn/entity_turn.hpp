@@ -9,6 +9,7 @@
 /// * A turn has one result, in which state, reminders, subscriptions and effects change together.
 /// * An output is in the result of the turn that produced it, or in a later one.
 /// * A failed turn changes nothing, and all its outputs are errors.
+/// * Even a failed turn reports interrupted work, and removes its marks.
 /// * Only `turn_end::quit` deletes. Every later output waits until the deletion is durable, and no
 ///   later turn writes a record.
 /// * No result after that of `close` needs the core.
@@ -31,6 +32,7 @@
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn/item_table.hpp"
 #include "caf_gossip/entities/turn/turn_result.hpp"
+#include "caf_gossip/entities/turn/unfinished_work.hpp"
 
 namespace caf_gossip {
 
@@ -68,6 +70,8 @@ public:
 
   [[nodiscard]] const record_header& header() const { return header_; }
   [[nodiscard]] record_header& edit_header();
+  /// Also after `prepare`.
+  [[nodiscard]] detail::open_calls& edit_calls();
   void set_subscribed(const std::string& topic, bool is_subscribed);
   /// The turn has handled a wakeup. `finish` completes the outcome from the record.
   void note_wakeup(wakeup_outcome outcome) {
@@ -87,9 +91,17 @@ public:
   /// No value erases the item. After an error of these two, call `fail`.
   [[nodiscard]] expected<void> set_item(const std::string& name, std::optional<std::string> value);
   [[nodiscard]] expected<void> send(outbox_message message);
+  /// Without the limit of `send`.
+  [[nodiscard]] detail::turn_effects& effects();
+
+  /// Also after `prepare`. It needs a store with effects.
+  [[nodiscard]] detail::unfinished_work& work();
+  [[nodiscard]] bool has_open_work() const { return work_ && work_->marks.has_open(); }
 
   /// The turn will be rolled back. The first reason counts.
   void fail(error reason);
+  /// The same, but the result consumes and refuses a request, unless the turn has failed before.
+  void fail_and_refuse(error reason, inbox_id request, outbox_message refusal);
   [[nodiscard]] const error* failure() const { return draft_.failure.get(); }
   /// Withdraws the call of `fail`.
   std::unique_ptr<error> take_failure() { return std::move(draft_.failure); }
@@ -102,6 +114,9 @@ public:
   }
   /// The prepared turn has returned without a change, an effect or a failure.
   [[nodiscard]] bool changes_nothing() const;
+  [[nodiscard]] bool is_deleting() const {
+    return is_live() && !draft_.failure && draft_.end == turn_end::quit;
+  }
   /// The prepared state is the reproducible one of a new entity.
   void omit_default_record();
   /// The size of the prepared record, if its shard might no longer fit into a message.
@@ -163,12 +178,16 @@ private:
     bool has_run_factory = false;
     bool has_new_header = false;
     bool has_new_topics = false;
+    /// `record` lacks them.
+    bool has_new_calls = false;
     bool has_state = false;
     bool is_read_only = false;
     bool has_durable_message = false;
     detail::delay_reason delay = detail::delay_reason::handler_failed;
     bool is_loan = false;
     std::unique_ptr<detail::turn_effects> effects{};
+    /// What the turn commits if it fails.
+    std::unique_ptr<detail::turn_effects> refusal{};
     std::optional<std::string> record{};
     std::optional<std::size_t> size_to_check{};
     std::unique_ptr<error> failure{};
@@ -182,9 +201,10 @@ private:
   [[nodiscard]] bool keeps_state() const;
   /// Has the turn only moved a periodic reminder of a large stored record to its next time?
   [[nodiscard]] bool may_defer_record() const;
-  [[nodiscard]] detail::turn_effects& effects();
   /// Adds the receipts of the outputs, and the record that effects need.
   void complete_effects(turn_result& result);
+  void commit_work(turn_result& result);
+  void record_marks(std::string marks, turn_result& result);
   void commit(turn_result& result);
   void commit_deletion(turn_result& result);
   void roll_back(turn_result& result);
@@ -205,6 +225,12 @@ private:
     bool is_deferred = false;
   } committed_;
   std::unique_ptr<detail::item_table> items_;
+  struct work_state {
+    detail::unfinished_work marks;
+    /// The committed bytes from before the first mark, if the entity had no record then.
+    std::optional<std::string> absent_as{};
+  };
+  std::unique_ptr<work_state> work_;
   std::optional<state_type> recorded_type_;
 
   std::variant<running, idle, closed> phase_{running{}};

@@ -1,0 +1,184 @@
+#include "caf_gossip/entities/turn/durable_calls.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+#include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/entities/receipt_hold.hpp"
+#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/shard.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+outbox_message reply_message(waiting_caller caller, const std::string& response) {
+  const auto shard = shard_of(caller.entity.key, shard_count);
+  return {std::move(caller.entity), shard,
+          encode_reply({caller.request, std::move(caller.context), response})};
+}
+
+expected<call_number> add_checked_token(entity_turn& turn, waiting_caller caller,
+                                        std::uint64_t seed) {
+  if (!turn.header().calls.has_room_for(caller))
+    return fail(errc::limit_reached, "an entity has at most "
+                                         + std::to_string(open_calls::tokens_max)
+                                         + " open reply tokens and promises, whose contexts have "
+                                         + std::to_string(open_calls::token_bytes_max) + " bytes");
+  return turn.edit_calls().add_token(std::move(caller), seed);
+}
+
+template <class Predicate>
+std::vector<call_number> refuse_tokens(entity_turn& turn, const error& reason, wake_time now,
+                                       const Predicate& is_selected) {
+  std::vector<call_number> tokens;
+  for (const auto& [token, caller] : turn.header().calls.tokens)
+    if (is_selected(caller))
+      tokens.push_back(token);
+  const auto refusal = encode_refusal(reason);
+  for (const auto token : tokens)
+    reply_to_token(turn, token, refusal, now);
+  return tokens;
+}
+
+} // namespace
+
+expected<call_number> send_request(entity_turn& turn, outgoing_request request,
+                                   std::uint64_t seed) {
+  if (request.context.size() > request_context_bytes_max)
+    return fail(errc::limit_reached, "its context has " + std::to_string(request.context.size())
+                                         + " bytes; the limit is "
+                                         + std::to_string(request_context_bytes_max));
+  const auto number = turn.edit_calls().add_request(
+      {0, request.receiver, std::move(request.label), request.now}, seed);
+  const auto shard = shard_of(request.receiver.key, shard_count);
+  return turn
+      .send({std::move(request.receiver), shard,
+             encode_request({number, request.context, request.values})})
+      .map([number] { return number; });
+}
+
+bool needs_no_handler(const record_header& header, std::string_view payload) {
+  const auto reply = decode_reply(payload);
+  return reply ? !header.calls.awaits(reply->number) : decode_dismissal(payload).has_value();
+}
+
+void consume_without_handler(entity_turn& turn, const inbox_message& message) {
+  turn.consume(message.id, delay_reason::no_response);
+  const auto dismissed = decode_dismissal(message.payload);
+  if (turn.failure() != nullptr)
+    return;
+  if (!dismissed)
+    return turn.work().report(work_mark::of(message),
+                              "it is the response to a request of a deleted entity");
+  if (*dismissed == 0 && turn.work().has_open())
+    return turn.fail({errc::entity_failed, "a dismissal waits for the entity's open promises"});
+  refuse_tokens(turn,
+                {errc::invalid_state, "an operator has discarded the receiver's interrupted work"},
+                0, [&](const waiting_caller& caller) {
+                  return caller.kind == caller_kind::promised
+                         && (*dismissed == 0 || caller.request == *dismissed);
+                });
+}
+
+// -- tokens ---------------------------------------------------------------------------------------
+
+expected<call_number> open_token(entity_turn& turn, const keyed_call* call, wake_time now,
+                                 std::uint64_t seed) {
+  waiting_caller caller{call != nullptr ? caller_kind::keyed : caller_kind::ordinary, now};
+  if (call != nullptr) {
+    caller.receipt_id = call->id;
+    caller.receipt_prefix = encode_receipt(*call, "");
+    caller.expires_at = call->expires_at;
+    turn.effects().update_receipt(call->id,
+                                  {encode_receipt(*call, std::nullopt), held_until_released});
+  }
+  return add_checked_token(turn, std::move(caller), seed);
+}
+
+void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
+                    wake_time now) {
+  auto caller = turn.edit_calls().remove_token(token);
+  if (caller.kind == caller_kind::keyed) {
+    // The key's lifetime starts again, unless a message holds the receipt.
+    const bool is_held = caller.expires_at >= receipt_hold::first;
+    const auto waited = is_held ? 0 : std::max<wake_time>(now - caller.since, 0);
+    turn.effects().update_receipt(caller.receipt_id,
+                                  {caller.receipt_prefix + response, caller.expires_at + waited});
+  } else if (caller.kind != caller_kind::ordinary) {
+    turn.effects().send(reply_message(std::move(caller), response));
+  }
+}
+
+error second_response_error() {
+  return {errc::invalid_state, "the request already has a response or a reply token"};
+}
+
+error deleted_receiver_error() {
+  return {errc::actor_not_found, "the receiver was deleted before it responded"};
+}
+
+std::vector<call_number> refuse_tokens_if_deleted(entity_turn& turn, wake_time now) {
+  if (!turn.is_deleting())
+    return {};
+  return refuse_tokens(turn, deleted_receiver_error(), now,
+                       [](const waiting_caller&) { return true; });
+}
+
+// -- inbox messages -------------------------------------------------------------------------------
+
+call_handling::call_handling(const inbox_message& message, turn_number first_turn)
+    : message_(message.id), first_turn_(first_turn) {
+  if (const auto request = decode_request(message.payload))
+    caller_ = {caller_kind::durable, 0, message.sender, request->number,
+               std::string{request->context}};
+  else if (const auto reply = decode_reply(message.payload))
+    request_ = reply->number;
+}
+
+waiting_caller call_handling::take_caller() {
+  assert(is_open());
+  return *std::exchange(caller_, std::nullopt);
+}
+
+void call_handling::respond(entity_turn& turn, const std::string& response) {
+  if (is_open())
+    turn.effects().send(reply_message(take_caller(), response));
+  else if (turn.header().calls.tokens.contains(promise_))
+    reply_to_token(turn, promise_, response, 0);
+}
+
+expected<call_number> call_handling::defer(entity_turn& turn, wake_time now, std::uint64_t seed) {
+  if (!is_open())
+    return tl::unexpected<error>{second_response_error()};
+  auto caller = take_caller();
+  caller.since = now;
+  return add_checked_token(turn, std::move(caller), seed);
+}
+
+std::optional<error> call_handling::take_loss() {
+  return promise_ != 0 ? std::exchange(loss_, std::nullopt) : std::nullopt;
+}
+
+void call_handling::conclude(entity_turn& turn, wake_time now) {
+  if (turn.failure() != nullptr)
+    return;
+  if (turn.header().calls.awaits(request_))
+    turn.edit_calls().remove_request(std::exchange(request_, 0));
+  if (!is_open())
+    return;
+  // `quit()` drops the promises in continuations, and the deletion refuses them.
+  const bool is_dropped_by_quit = loss_ && loss_->code == errc::entity_failed && turn.is_deleting();
+  if (loss_ && turn.number() == first_turn_ && !is_dropped_by_quit)
+    return turn.fail_and_refuse(*loss_, message_,
+                                reply_message(take_caller(), encode_refusal(*loss_)));
+  const auto seed = hash_bytes(&caller_->request, sizeof(call_number));
+  caller_->kind = caller_kind::promised;
+  if (const auto token = defer(turn, now, seed))
+    promise_ = *token;
+  else
+    turn.fail(token.error());
+}
+
+} // namespace caf_gossip::detail
