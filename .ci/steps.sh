@@ -138,6 +138,7 @@ step_durability() {
   export CAF_GOSSIP_TIMING=1
   tests/durability/durability_test.py build/release/tests/durability/durability_node --all
   tests/durability/transaction_test.py build/release/tests/durability/durability_node --rate 40
+  tests/durability/saga_test.py build/release/tests/durability/durability_node --rate 20
 }
 
 # The ledgers on the three servers of packaging/patroni, while their primary fails.

@@ -18,10 +18,13 @@ caf_gossip_test(durability.faults integration "${CMAKE_CURRENT_SOURCE_DIR}/durab
 caf_gossip_test(durability.ledger_history unit "${CMAKE_CURRENT_SOURCE_DIR}/ledger_history_test.py")
 caf_gossip_test(durability.transactions integration "${CMAKE_CURRENT_SOURCE_DIR}/transaction_test.py"
                 "$<TARGET_FILE:durability_node>" short --rate 20 ${options})
+caf_gossip_test(durability.saga_history unit "${CMAKE_CURRENT_SOURCE_DIR}/saga_history_test.py")
+caf_gossip_test(durability.sagas integration "${CMAKE_CURRENT_SOURCE_DIR}/saga_test.py"
+                "$<TARGET_FILE:durability_node>" short --rate 5 ${options})
 # Six hosts, because unoptimized hosts are slow. scripts/nightly runs all checks in both layouts.
 caf_gossip_test(durability.zones integration "${CMAKE_CURRENT_SOURCE_DIR}/zones_test.py"
                 "$<TARGET_FILE:durability_node>" --layout regions --check kill --rate 20)
 # The periodic work of seven sanitized nodes takes more than their share of the CPUs beside other tests.
 if(CAF_GOSSIP_SANITIZE)
-  set_tests_properties(durability.faults durability.transactions PROPERTIES RUN_SERIAL ON)
+  set_tests_properties(durability.faults durability.transactions durability.sagas PROPERTIES RUN_SERIAL ON)
 endif()

@@ -106,6 +106,7 @@ class Cluster(contextlib.ExitStack):
         self.security = security
         self.bootstrap = Bootstrap()
         self.options = {}  # further options for the nodes that start from now on
+        self.program_options = {}  # the same by program, because an older one may not know them
         self.timed_types = []  # see alarms.py
         self.on_ledger_result = None  # see ledgers.py
         self.firings = {}  # by (type, key): when the reminder has fired, and how many seconds late
@@ -160,6 +161,7 @@ class Cluster(contextlib.ExitStack):
             "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
             **security_options(self.security, self.directory, f"n{index}", self.network.address(index)),
             **self.options,
+            **self.program_options.get(self.programs[index], {}),
         }
         if self.on_ledger_result:
             options["ledgers"] = json.dumps(self.types)

@@ -7,6 +7,7 @@
 ///
 /// The types "*-alarms" and "*-remembered" have other entities, which take the same requests.
 /// A line "ledger ID STORE IDEMPOTENCY_KEY OPERATION" goes to the entities of ledger.hpp.
+/// A line "trip ID STORE NUMBER FATE" books a trip of saga.hpp.
 ///
 /// scripts/check_released compiles this file against the releases 7245f65 and adfde30 too.
 #include <unistd.h>
@@ -43,6 +44,7 @@
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
 #include "tests/durability/ledger.hpp"
+#include "tests/durability/saga.hpp"
 
 #ifdef CAF_GOSSIP_WITH_POSTGRES
 #  include "caf_gossip/postgres_store.hpp"
@@ -79,6 +81,8 @@ struct settings : caf::actor_system_config {
         .add(ledgers, "ledgers", "those of the types whose store also has ledgers")
         .add(is_patient, "patient", "no entity is passivated and no lease expires during a test")
         .add(retry_seconds, "retry-seconds", "retry_for of the keyed calls to ledgers")
+        .add(provider, "provider",
+             "path of the payment provider's socket; adds trips to the ledgers")
         .add(sqlite, "sqlite", "path of the SQLite file")
         .add(postgres, "postgres", "PostgreSQL connection string");
     caf_gossip::test::add_type<alarm_rings, ledger::id, std::vector<ledger::id>>(*this);
@@ -88,6 +92,7 @@ struct settings : caf::actor_system_config {
 
   std::vector<std::string> types;
   std::vector<std::string> ledgers;
+  std::string provider;
   std::string sqlite;
   std::string postgres;
   bool is_patient = false;
@@ -181,12 +186,32 @@ void request_ledger(caf::event_based_actor* self, const ledgers_by_store& ledger
   ledger::call(ledgers.at(store), key, operation, send);
 }
 
+void request_trip(caf::event_based_actor* self, const ledgers_by_store& ledgers,
+                  const std::string& line) {
+  std::string id;
+  std::string store;
+  std::int32_t number = 0;
+  std::string fate;
+  std::istringstream{line.substr(line.find(' '))} >> id >> store >> number >> fate;
+  const auto fields = R"("attempt":)" + id;
+  const auto& all = ledgers.at(store);
+  compat::request(self, ledger::with_key(all.trips, "book", all.retry_for),
+                  all.retry_for + retry_margin, number, fate)
+      .then(
+          [fields](const std::string& response) {
+            print("ok", fields + R"(,"response":)" + json_string(response));
+          },
+          failure_printer(self, fields));
+}
+
 /// Sends each input line as one request, and never retries.
 caf::behavior make_requester(caf::event_based_actor* self, const regions& types,
                              const ledgers_by_store& ledgers) {
   return {[self, types, ledgers](const std::string& line) {
     if (line.starts_with("ledger "))
       return request_ledger(self, ledgers, line);
+    if (line.starts_with("trip "))
+      return request_trip(self, ledgers, line);
     std::string id;
     std::string type;
     std::int32_t key = 0;
@@ -362,6 +387,8 @@ int run(settings& cfg) {
     options.store = stores[type];
     ledgers[type].retry_for = cfg.retry_seconds * 1s;
     ledger::add_types(node, type, options, ledgers[type]);
+    if (!cfg.provider.empty())
+      ledgers[type].trips = saga::add_trips(node, type, options, ledgers[type], cfg.provider);
   }
   if (const auto started = node.start(); !started)
     throw std::runtime_error{started.error().text};

@@ -89,6 +89,8 @@ struct operation {
 struct handles {
   std::array<caf::actor, 2> types;
   caf::actor transaction;
+  /// See saga.hpp.
+  caf::actor trips;
   std::chrono::seconds retry_for{0};
 };
 

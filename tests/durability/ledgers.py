@@ -176,8 +176,8 @@ class LedgerScenario(Scenario):
 
         workload.repeat([workload.add(store, CHOSEN, AUDIT) for store in self.plan.types], limit_load)
 
-    def inbox_size(self, store):
-        query = "SELECT count(*) FROM caf_gossip_inbox"
+    def inbox_size(self, store, condition="true"):
+        query = f"SELECT count(*) FROM caf_gossip_inbox WHERE {condition}"
         if store == "postgres":
             return int(self.cluster.databases[-1].query(query))
         with contextlib.closing(sqlite3.connect(self.cluster.directory / "entities.db", timeout=PATIENCE)) as file:

@@ -15,6 +15,7 @@ from flood import FLOODED_KEY, FloodScenario  # noqa: E402
 from ledger_history import Step  # noqa: E402
 from ledgers import LISTS, LedgerScenario  # noqa: E402
 from runner import compare_programs  # noqa: E402
+from saga_test import rollback_plan  # noqa: E402
 from scenario import Plan  # noqa: E402
 
 LONG_INBOX = 300  # messages; more than a host reads at once, and more than 0.5.0 marks after an adoption
@@ -93,6 +94,7 @@ def make_plans(old, new, rate):
     yield ledgers("overload-upgrade", functools.partial(roll_under_overload, program=new), [old] * 5, FloodScenario)
     yield ledgers("backlog-crash-upgrade", functools.partial(crash_with_backlog, program=new), [old] * 5)
     yield ledgers("backlog-crash-rollback", functools.partial(crash_with_backlog, program=old), [new] * 5)
+    yield rollback_plan(old, new, rate)
 
 
 if __name__ == "__main__":

@@ -143,25 +143,26 @@ SELECTION = ("kill-coordinator", "poison", "kill-two", "kill-all", "freeze-3", "
              "database-failover")
 
 
-def main():
-    parser = argument_parser(__doc__)
+def run_scenarios(description, prefix, scenario, faults, selection):
+    """The main function of a test on ledgers. Returns the exit code."""
+    parser = argument_parser(description)
     parser.add_argument("program", type=os.path.abspath, help="the path of durability_node")
-    parser.add_argument("scenarios", nargs="*", metavar="SCENARIO", help=", ".join(SCENARIOS))
+    parser.add_argument("scenarios", nargs="*", metavar="SCENARIO", help=", ".join(faults))
     parser.add_argument("--all", action="store_true", help="every scenario")
     parser.add_argument("--in-partition", choices=STRATEGIES, default="everybody",
                         help="default: everybody, which gives each side of a partition a coordinator")
     parser.add_argument("--without-postgres", action="store_true", help="for a build without libpq")
     arguments = parser.parse_intermixed_args()
-    if unknown := set(arguments.scenarios) - set(SCENARIOS):
-        parser.error(f"unknown scenario {', '.join(sorted(unknown))}; expected one of {', '.join(SCENARIOS)}")
+    if unknown := set(arguments.scenarios) - set(faults):
+        parser.error(f"unknown scenario {', '.join(sorted(unknown))}; expected one of {', '.join(faults)}")
     require_virtual_hosts()
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # `poison` aborts hosts
     stores = ["sqlite", "postgres"] if can_use_postgres(not arguments.without_postgres) else ["sqlite"]
-    plans = [Plan(f"ledgers-{name}", SCENARIOS[name], arguments.in_partition, stores,
-                  [arguments.program] * len(HOSTS + CLIENTS), arguments.rate, scenario=LedgerScenario,
-                  with_standby=SCENARIOS[name] is database_failover, bootstrap=BOOTSTRAPS.get(name, Bootstrap()))
-             for name in (SCENARIOS if arguments.all else arguments.scenarios or SELECTION)
-             if "postgres" in stores or SCENARIOS[name] not in DATABASE_FAULTS]
+    plans = [Plan(f"{prefix}-{name}", faults[name], arguments.in_partition, stores,
+                  [arguments.program] * len(HOSTS + CLIENTS), arguments.rate, scenario=scenario,
+                  with_standby=faults[name] is database_failover, bootstrap=BOOTSTRAPS.get(name, Bootstrap()))
+             for name in (faults if arguments.all else arguments.scenarios or selection)
+             if "postgres" in stores or faults[name] not in DATABASE_FAULTS]
     begin, passed = time.monotonic(), 0
     for result in run_all(plans, arguments.jobs):
         report(result, result.is_clean())
@@ -171,4 +172,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(run_scenarios(__doc__, "ledgers", LedgerScenario, SCENARIOS, SELECTION))
