@@ -63,7 +63,7 @@ void strict_mode::try_passivate(entity_body& entity, bool is_cluster_idle) {
       || !machine.passivation().has_taken_input() || entity.waits_for_answers()
       || compat::has_streams(self) || has_direct_message(self))
     return;
-  if (!is_cluster_idle && machine.turn().work().has_open()) {
+  if (!is_cluster_idle && machine.turn().has_open_work()) {
     postponed_.emplace_back(self.ctrl());
     return;
   }

@@ -13,9 +13,11 @@
 
 #include "caf_gossip/reminders.hpp"
 #include "seam/sending.hpp"
+#include "tests/actors/test_kit/failure_text.hpp"
 
 using namespace caf_gossip;
 using namespace std::chrono_literals;
+using test::check_throws;
 
 namespace {
 
@@ -89,16 +91,6 @@ struct bank {
 struct small_bank : bank {
   small_bank() : bank({}, true, {.hosts = 1}) {}
 };
-
-void check_throws(const std::string& part, const std::function<void()>& call) {
-  std::string text = "nothing";
-  try {
-    call();
-  } catch (const test_failure& failure) {
-    text = failure.what();
-  }
-  BOOST_TEST(text.find(part) != std::string::npos, "expected '" << part << "', got " << text);
-}
 
 } // namespace
 
