@@ -99,7 +99,7 @@ expected<void> actor_directory::require_open(const caf::strong_actor_ptr& actor)
 // -- publishing -----------------------------------------------------------------------------------
 
 expected<void> actor_directory::publish(const std::string& name, const caf::strong_actor_ptr& actor,
-                                        const actor_interface& interface) {
+                                        const actor_interface& interface, std::uint8_t revision) {
   if (auto enabled = require_enabled(); !enabled)
     return enabled;
   if (auto valid = check_actor_name(name); !valid)
@@ -114,7 +114,7 @@ expected<void> actor_directory::publish(const std::string& name, const caf::stro
                                                   : "belongs to another actor system"));
   if (auto open = require_open(actor); !open)
     return open;
-  if (auto published = local_->publish(name, actor, interface); !published)
+  if (auto published = local_->publish(name, actor, interface, revision); !published)
     return published;
   auto open = require_open(actor);
   if (!open)
@@ -225,7 +225,8 @@ void actor_directory::on_node_started(const member_ref& self) {
   };
   for (const auto& parked : local_->on_node_started(self, report_failure))
     if (const auto actor = parked.actor.lock(); actor && !has_ended(*actor->get()))
-      if (const auto published = publish(parked.name, actor, parked.interface); !published)
+      if (const auto published = publish(parked.name, actor, parked.interface, parked.revision);
+          !published)
         report_failure(parked.name, published.error());
 }
 

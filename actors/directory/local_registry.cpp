@@ -40,11 +40,10 @@ local_registry::local_registry(const config& cfg, std::shared_ptr<name_index> in
       self_{cfg.node_id, 0, {}} {}
 
 expected<void> local_registry::publish(const std::string& name, const caf::strong_actor_ptr& actor,
-                                       const actor_interface& interface) {
+                                       const actor_interface& interface, std::uint8_t revision) {
   assert(wire_ && post_ && actor);
   published_actor entry{name, wire_->exposed().give(actor), interface};
-  if (name == gate_name)
-    entry.reason = remoting_revision;
+  entry.reason = name == gate_name ? remoting_revision : revision;
   std::unique_lock guard{mutex_};
   const auto [known, is_new] = keys_.try_emplace({actor->id(), name});
   if (!is_new)
@@ -59,7 +58,7 @@ expected<void> local_registry::publish(const std::string& name, const caf::stron
     free_keys_.push_back(key);
     return written;
   }
-  const auto listed = make_listed(name, self_, entry.id, interface, actor, nullptr);
+  const auto listed = make_listed(name, self_, entry.id, interface, actor, nullptr, revision);
   assert(!published_.contains(key));
   count_added(entry);
   published_.emplace(key, publication{std::move(entry), listed});
@@ -285,7 +284,8 @@ void local_registry::park() {
     if (is_own_name(known.entry.name)
         || !actor->get()->getf(caf::abstract_actor::is_registered_flag))
       continue;
-    parked_.push_back({known.entry.name, caf::weak_actor_ptr{actor.get()}, known.entry.interface});
+    parked_.push_back({known.entry.name, caf::weak_actor_ptr{actor.get()}, known.entry.interface,
+                       known.listed->revision});
     names.emplace_back(known.entry.name, actor->id());
   }
   for (const auto& [id, last] : withdrawn_)

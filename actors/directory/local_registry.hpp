@@ -46,6 +46,7 @@ public:
     std::string name;
     caf::weak_actor_ptr actor;
     actor_interface interface;
+    std::uint8_t revision = 0;
   };
 
   /// Without `wire`, `publish` must not be called.
@@ -68,7 +69,7 @@ public:
   /// Publishes a local actor until it terminates. Errors: limit_reached, authority_conflict;
   /// nothing has changed then.
   expected<void> publish(const std::string& name, const caf::strong_actor_ptr& actor,
-                         const actor_interface& interface);
+                         const actor_interface& interface, std::uint8_t revision = 0);
   /// Errors: actor_not_found.
   expected<void> withdraw(std::string_view name, const caf::strong_actor_ptr& actor);
   /// Drops a name and the handles that peers have of its actor, without notifying them.

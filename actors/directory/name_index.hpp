@@ -42,7 +42,7 @@ struct listed_actor {
   std::shared_ptr<peer_connection> link;
   /// The same on all nodes.
   std::uint64_t hash = 0;
-  /// Only for the `caf.gate` of another node: its `remoting_revision`.
+  /// For the `caf.gate` of another node its `remoting_revision`; for a transaction its generation.
   std::uint8_t revision = 0;
 
   [[nodiscard]] caf::strong_actor_ptr handle() const {

@@ -67,6 +67,13 @@ state_schema::step::step(const state_conversion& declared)
       source(*declared.source),
       target(*declared.target) {}
 
+std::uint64_t state_schema::generation() const {
+  detail::field_pass pass{version_, version_};
+  if (const auto state = format_.construct().value_or(nullptr))
+    (void)format_.save(state.get(), &pass);
+  return std::uint64_t{std::max(version_, pass.highest_omitted)} * 2 - (downgrade_ ? 1 : 0);
+}
+
 void state_schema::release_conversions() const {
   for (const auto& upgrade : upgrades_)
     upgrade.convert_owner.reset();

@@ -45,6 +45,8 @@ public:
   fitting_versions(std::uint32_t assumed,
                    const std::function<bool(const state_format&, detail::field_pass&)>& load) const;
   [[nodiscard]] const state_format& format() const { return format_; }
+  /// Rises with the version, with an added field of the default state, and when the downgrade goes.
+  [[nodiscard]] std::uint64_t generation() const;
   /// Drops the program's functions, each when its running calls have returned. Later conversions
   /// fail. Call it once.
   void release_conversions() const;

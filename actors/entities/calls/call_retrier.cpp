@@ -113,7 +113,7 @@ void call_retrier::attempt(call_map::iterator entry) {
 caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const {
   const auto rank = [&](const listed_actor& listed) {
     const bool is_leaving = listed.local ? directory_->is_leaving() : listed.link->is_draining();
-    return call.coordinator.rank(listed.member.id, is_leaving);
+    return call.coordinator.rank(listed.member.id, is_leaving, listed.revision);
   };
   const auto candidates = directory_->index().find(transaction_name(call.target));
   const listed_actor* best = nullptr;

@@ -46,8 +46,8 @@ expected<void> call_services::add(caf::actor_system& sys,
   transactions_[name] = transaction;
   const auto entry = coordinator_actor::make_entry(coordinator, transaction);
   guard.unlock();
-  auto published =
-      module.directory()->publish(transaction_name(name), entry, transaction->definition.interface);
+  auto published = module.directory()->publish(
+      transaction_name(name), entry, transaction->definition.interface, transaction->generation());
   guard.lock();
   if (!published)
     transactions_.erase(name);

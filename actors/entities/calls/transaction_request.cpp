@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <set>
 
 #include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/links/remoting.hpp"
+#include "actors/serialization/added_fields.hpp"
+#include "actors/serialization/message_schemas.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/state_codec.hpp"
 #include "actors/serialization/state_schema.hpp"
@@ -99,6 +102,13 @@ auto unreadable_arguments(std::string text) {
 }
 
 } // namespace
+
+std::uint8_t hosted_transaction::generation() const {
+  auto sum = std::uint64_t{highest_field_version()} + message_schemas::instance().generation();
+  for (const auto& region : std::set(regions.begin(), regions.end()))
+    sum += region->type().schema->generation();
+  return static_cast<std::uint8_t>(std::min<std::uint64_t>(sum, UINT8_MAX));
+}
 
 caf::actor_system& transaction_request::system() const {
   return transaction_->regions.front()->system();

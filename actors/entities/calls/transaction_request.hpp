@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
@@ -25,6 +26,9 @@ struct hosted_transaction {
   detail::transaction_definition definition;
   /// One for each of the definition's types.
   std::vector<std::shared_ptr<shard_region>> regions;
+
+  /// Rises when a release changes the format of a state or a message.
+  [[nodiscard]] std::uint8_t generation() const;
 };
 
 class transaction_request final : public detail::transaction_call {

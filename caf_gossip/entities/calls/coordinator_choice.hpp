@@ -11,13 +11,15 @@
 
 namespace caf_gossip::detail {
 
-/// All callers prefer the same member, so that its commits conflict with no others. A member that
-/// cannot read the call is *unable*, and comes last.
+/// All callers prefer the same member, so that its commits conflict with no others. That member has
+/// the lowest *generation* of the program's formats, so every host can read what it writes. A
+/// member that cannot read the call is *unable*; the search then continues from the other end.
 class coordinator_choice {
 public:
   /// The member with the lowest rank is the best. The result refers to `member`.
-  [[nodiscard]] auto rank(const node_id& member, bool is_leaving) const {
+  [[nodiscard]] auto rank(const node_id& member, bool is_leaving, int generation = 0) const {
     return std::tuple{unable_.contains(member), is_leaving, failures_.count(member),
+                      unable_.empty() ? generation : -generation,
                       ordered_id{&member, !unable_.empty()}};
   }
 

@@ -39,6 +39,14 @@ BOOST_AUTO_TEST_CASE(an_unreadable_call_visits_each_member_once_and_a_leaving_me
   BOOST_TEST(asked_members({errc::limit_reached, "overloaded"}, false) == "a");
 }
 
+BOOST_AUTO_TEST_CASE(the_oldest_release_is_asked_first_and_then_the_newest) {
+  detail::coordinator_choice choice;
+  BOOST_TEST((choice.rank("b", false, 1) < choice.rank("a", false, 2)));
+  choice.choose("b");
+  choice.note_error({errc::entity_failed, "too new [unreadable]"});
+  BOOST_TEST((choice.rank("a", false, 2) < choice.rank("c", false, 1)));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
