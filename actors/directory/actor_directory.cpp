@@ -225,8 +225,7 @@ void actor_directory::on_node_started(const member_ref& self) {
   };
   for (const auto& parked : local_->on_node_started(self, report_failure))
     if (const auto actor = parked.actor.lock(); actor && !has_ended(*actor->get()))
-      if (const auto published = publish(parked.name, actor, parked.interface, parked.revision);
-          !published)
+      if (const auto published = publish(parked.name, actor, parked.interface); !published)
         report_failure(parked.name, published.error());
 }
 

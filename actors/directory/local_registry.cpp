@@ -284,8 +284,7 @@ void local_registry::park() {
     if (is_own_name(known.entry.name)
         || !actor->get()->getf(caf::abstract_actor::is_registered_flag))
       continue;
-    parked_.push_back({known.entry.name, caf::weak_actor_ptr{actor.get()}, known.entry.interface,
-                       known.listed->revision});
+    parked_.push_back({known.entry.name, caf::weak_actor_ptr{actor.get()}, known.entry.interface});
     names.emplace_back(known.entry.name, actor->id());
   }
   for (const auto& [id, last] : withdrawn_)

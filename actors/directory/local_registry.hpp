@@ -46,7 +46,6 @@ public:
     std::string name;
     caf::weak_actor_ptr actor;
     actor_interface interface;
-    std::uint8_t revision = 0;
   };
 
   /// Without `wire`, `publish` must not be called.

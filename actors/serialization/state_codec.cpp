@@ -128,6 +128,22 @@ expected<void> load_entity_state(entity_body& body, const entity_kind_type& type
   return type.schema->load(body.state_address(), record.type, record.state);
 }
 
+std::string in_saved_version(const state_schema& schema, const std::string& record,
+                             state_type current) {
+  auto stored = decode_record(record);
+  if (record.empty() || !stored || stored->type.version == current.version)
+    return record;
+  const auto state = schema.format().construct().value_or(nullptr);
+  if (!state || !schema.load(state.get(), stored->type, stored->state))
+    return record;
+  return schema.save(state.get())
+      .map([&](const typed_bytes& saved) {
+        stored->type = saved.type;
+        return encode_record(*stored, saved.bytes);
+      })
+      .value_or(record);
+}
+
 bool has_entity_state(entity_body& body, const entity_kind_type& type, const typed_bytes& state) {
   const auto present = save_entity_state(body, type);
   if (!present || present->type.version != state.type.version

@@ -30,6 +30,10 @@ class state_schema;
 [[nodiscard]] expected<void> load_entity_state(entity_body& body, const entity_kind_type& type,
                                                const entity_record& record);
 
+/// Returns the record as this release would save it, unless it has the version of `current`.
+[[nodiscard]] std::string in_saved_version(const state_schema& schema, const std::string& record,
+                                           state_type current);
+
 /// Does the actor's state equal `state`? It may miss that for unordered containers.
 [[nodiscard]] bool has_entity_state(entity_body& body, const entity_kind_type& type,
                                     const typed_bytes& state);

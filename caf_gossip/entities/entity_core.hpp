@@ -175,6 +175,10 @@ public:
     host_.inboxes().failed_to_start(key, reason, now);
     host_.loans().failed_to_start(key, detail::factory_status::failed, reason.text);
   }
+  /// The entity must have an activation.
+  [[nodiscard]] activation_index index_of(const std::string& key) {
+    return host_.table().find(key)->index;
+  }
   /// Before `terminated`: the factory has quit, or has returned no behavior.
   void factory_declined(const std::string& key) {
     host_.loans().failed_to_start(key, detail::factory_status::declined, {});

@@ -134,8 +134,12 @@ protected:
 private:
   friend class sender_table;
   friend bool pop_stage(caf::mailbox_element& request, const caf::strong_actor_ptr& stage);
-  friend void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
-                               execution_unit* ctx);
+  friend [[nodiscard]] inline bool is_action(const caf::mailbox_element& element) {
+    return element.payload.match_elements<caf::action>();
+  }
+
+  void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
+                        execution_unit* ctx);
   friend void poll_stages(const caf::actor_system& sys);
 
   /// CAF's own flags are in the lower bits.

@@ -7,33 +7,11 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/serialization/state_codec.hpp"
-#include "actors/serialization/state_schema.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "seam/actors.hpp"
 
 namespace caf_gossip {
-
-namespace {
-
-/// A refused transaction leaves a row in its earlier version, which the actor has upgraded.
-std::string in_saved_version(const state_schema& schema, const std::string& record,
-                             state_type current) {
-  auto stored = decode_record(record);
-  if (record.empty() || !stored || stored->type.version == current.version)
-    return record;
-  const auto state = schema.format().construct().value_or(nullptr);
-  if (!state || !schema.load(state.get(), stored->type, stored->state))
-    return record;
-  return schema.save(state.get())
-      .map([&](const typed_bytes& saved) {
-        stored->type = saved.type;
-        return encode_record(*stored, saved.bytes);
-      })
-      .value_or(record);
-}
-
-} // namespace
 
 void entity_activation::note_transaction(entity_body& body, caf::message_id request) {
   if (!is_in_handler())
@@ -48,6 +26,7 @@ void entity_activation::suspend(entity_body& body) {
   std::unique_lock guard{mutex_};
   if (!machine_.may_lend(actor_control::has_called_quit(self)))
     return;
+  machine_.passivation().note_delivery();
   auto result = turn().begin_loan();
   region_->decide([&](entity_core& core, time_point now) {
     if (result.needs_core)
@@ -68,11 +47,15 @@ void entity_activation::resume(entity_body& body, const std::optional<std::strin
     const bool is_adopted = turn().adopt(bytes);
     guard.unlock();
     const auto stored = decode_record(bytes).value_or(entity_record{});
+    const typed_bytes state{stored.type, std::string{stored.state}};
+    const bool has_changed = !record->empty() && !has_entity_state(body, region_->type(), state);
     if (!is_adopted
-        || (!record->empty()
-            && !reset_entity_state(body, region_->type(),
-                                   {stored.type, std::string{stored.state}})))
+        || (has_changed
+            && (!load_entity_state(body, region_->type(), stored)
+                || !has_entity_state(body, region_->type(), state))))
       return terminate_lent(body);
+    if (has_changed)
+      renewal_.note_change(body.as_actor());
   }
   machine_.end_loan(record.has_value());
   commit(nullptr, body.as_actor().context());
@@ -88,6 +71,22 @@ void entity_activation::terminate_lent(entity_body& body) {
   terminate(body.as_actor(), {});
   const std::lock_guard guard{mutex_};
   turn().abandon();
+}
+
+bool entity_activation::restart(caf::scheduled_actor& self) {
+  if (!renewal_.is_restarting() || machine_.is_abandoned() || !turn().recorded_type())
+    return false;
+  const auto successor =
+      std::make_shared<entity_activation>(region_, key_, turn().committed(), nullptr);
+  return region_->replace(successor, self.context(), [&](const caf::strong_actor_ptr& actor) {
+    mailbox_.clear();
+    successor->machine_.succeed(machine_);
+    successor->awaits_worker_ = awaits_worker_.load();
+    renewal_.hand_over(successor->renewal_, actor);
+    renewal_.pass_mailbox(self, *successor, actor);
+    for (auto& message : take_unread().messages)
+      successor->deliver(actor, std::move(message), self.context());
+  });
 }
 
 } // namespace caf_gossip

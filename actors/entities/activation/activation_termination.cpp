@@ -199,6 +199,9 @@ void entity_activation::ended(entity_body& body, const caf::error& reason) {
            && !machine_.is_forgotten())
     region_->reports().report_missed(
         key_, 0, "it has terminated before its first message, and keeps its state: " + text);
+  if (turn().number() == 1 && turn().failure() == nullptr && !renewal_.is_in_factory())
+    drive(self.context(), [this](entity_core& core, time_point) { core.factory_declined(key_); });
+  renewal_.clear();
   senders_.clear();
   close(&self, text, self.context());
 }
@@ -246,9 +249,11 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
       {errc::entity_failed, reason},
       expects_responses ? std::make_unique<held_response>(shared_from_this(), nullptr) : nullptr);
   submit(guard, result, ctx);
+  region_->monitor().remove(probe_);
+  if (self != nullptr && restart(*self))
+    return;
   auto unread = self != nullptr ? drain_mailbox(*self) : std::vector<entity_message>{};
   mailbox_.clear();
-  region_->monitor().remove(probe_);
   if (machine_.is_abandoned()) { // It no longer changes, because the turn is closed.
     std::erase_if(unread, [](const auto& message) {
       return static_cast<const entity_envelope&>(*message.payload).is_released();

@@ -101,6 +101,7 @@ expected<void> entity_activation::restore(entity_body& body) {
                    : region_->defaults().is_reproducible(*type.schema, *state)))
       reproducible = std::move(*state);
   turn().start(reproducible);
+  renewal_.begin_factory(body.as_actor());
   return {};
 }
 
@@ -144,6 +145,8 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   using verdict = detail::input_verdict;
   auto result = caf::invoke_message_result::skipped;
   note_worker(self.context());
+  if (const auto outcome = renewal_.needs_check() ? renew(body, element) : std::nullopt)
+    return *outcome;
   auto input = classify(self, element);
   const bool is_lent = machine_.is_lent();
   switch (machine_.admit(input, input.facts)) {
@@ -198,6 +201,31 @@ entity_activation::classify(caf::scheduled_actor& self, caf::mailbox_element& el
     input.facts.awaits_transaction = std::ranges::any_of(
         transactions_, [&](caf::message_id id) { return actor_control::awaits(self, id); });
   return input;
+}
+
+std::optional<caf::invoke_message_result> entity_activation::renew(entity_body& body,
+                                                                   caf::mailbox_element& element) {
+  using enum actor_renewal::verdict;
+  const auto kind = input_kind_of(element, entity_envelope::in(element));
+  const auto verdict = renewal_.check(body, element, kind, open_requests_);
+  if (verdict == restart)
+    stop(body, true);
+  if (verdict == run)
+    return std::nullopt;
+  if (verdict != rerun_factory)
+    return verdict == drop ? caf::invoke_message_result::consumed
+                           : caf::invoke_message_result::skipped;
+  const invocation call{actor_control::checkpoint_of(body.as_actor())};
+  begin_turn();
+  auto* const outer = std::exchange(running_activation, this);
+  renewal_.rerun_factory(body, open_requests_);
+  running_activation = outer;
+  turn().prepare(turn_end::returned, [&] { return serialize(body); });
+  finish_turn(body, call);
+  if (turn().is_live())
+    return renew(body, element);
+  resume_passivation(body, true);
+  return caf::invoke_message_result::skipped;
 }
 
 void entity_activation::resume_passivation(entity_body& body, bool has_skipped) {

@@ -24,6 +24,7 @@
 #include <caf/message.hpp>
 
 #include "actors/entities/activation/actor_control.hpp"
+#include "actors/entities/activation/actor_renewal.hpp"
 #include "actors/entities/activation/mailbox_meter.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/messages/activation_signals.hpp"
@@ -71,7 +72,9 @@ public:
   [[nodiscard]] caf::strong_actor_ptr durability_barrier(caf::actor_system& sys) override;
   [[nodiscard]] caf::strong_actor_ptr type_handle() const override;
   expected<void> set_subscribed(const std::string& topic, bool is_subscribed) override;
-  /// From any thread.
+  void behavior_made(entity_body& body) override { renewal_.end_factory(body.as_actor()); }
+  /// Both from any thread.
+  void redirect(caf::mailbox_element_ptr& element) override { renewal_.redirect(element); }
   void missed(const caf::mailbox_element& element) override;
 
   [[nodiscard]] shard_region& region() const { return *region_; }
@@ -84,7 +87,7 @@ public:
   [[nodiscard]] detail::activation_machine& machine() { return machine_; }
   [[nodiscard]] entity_turn& turn() { return machine_.turn(); }
   [[nodiscard]] bool is_in_factory() const {
-    return machine_.turn().number() == 1 && !is_in_handler();
+    return (machine_.turn().number() == 1 && !is_in_handler()) || renewal_.is_in_factory();
   }
   void request_passivation() { machine_.passivation().request(); }
   void note_read_only() {
@@ -248,6 +251,10 @@ private:
   void suspend(entity_body& body);
   void resume(entity_body& body, const std::optional<std::string>& record);
   void terminate_lent(entity_body& body);
+  /// Returns nothing if the input goes on to the machine.
+  std::optional<caf::invoke_message_result> renew(entity_body& body, caf::mailbox_element& element);
+  /// After `close`. Returns false unless a successor has taken over, unseen by the core.
+  bool restart(caf::scheduled_actor& self);
 
   // activation_termination.cpp
   [[nodiscard]] static error abandonment_error();
@@ -280,6 +287,7 @@ private:
   bool has_warned_ = false;
   /// The calls of transactions that the actor may be awaiting.
   std::vector<caf::message_id> transactions_;
+  actor_renewal renewal_{*this};
   compat::sender_table senders_;
   /// The predecessor's last message, until it is read. Urgent messages wait for that.
   const caf::mailbox_element* first_message_ = nullptr;

@@ -645,6 +645,30 @@ const shard_region::hosted_entity& shard_region::start(activation_index index,
   return entity;
 }
 
+bool shard_region::replace(const std::shared_ptr<entity_activation>& successor,
+                           compat::execution_unit* ctx,
+                           const std::function<void(const caf::strong_actor_ptr&)>& hand_over) {
+  assert(executing_regions == 0);
+  std::unique_lock guard{mutex_};
+  await_executor(guard);
+  if (!core_)
+    return false;
+  executor_.is_running = true;
+  auto& entity = entities_[core_->index_of(successor->key())];
+  guard.unlock();
+  ++executing_regions;
+  const bool is_spawned = !thrown_by([&] { entity.actor = type_.make(system_, successor); });
+  if (is_spawned) {
+    entity.activation = successor;
+    hand_over(entity.actor);
+  }
+  --executing_regions;
+  guard.lock();
+  executor_.is_running = false;
+  execute(guard, ctx);
+  return is_spawned;
+}
+
 void shard_region::run(entity_action::deliver& action, const action_context& context) {
   if (auto& unstarted = entities_[action.index]; !unstarted.is_started) {
     unstarted.is_started = true;

@@ -108,6 +108,11 @@ public:
     execute(guard, ctx);
   }
 
+  /// Spawns an actor for `successor`, and puts it in the place of its entity's activation. The
+  /// executor pauses for `hand_over`. Returns false if there is no such actor.
+  bool replace(const std::shared_ptr<entity_activation>& successor, compat::execution_unit* ctx,
+               const std::function<void(const caf::strong_actor_ptr&)>& hand_over);
+
   /// A message has come to the proxy.
   void receive(caf::mailbox_element_ptr element, compat::execution_unit* ctx);
   void receive(const member_ref& from, const detail::entity_notice& notice,

@@ -58,6 +58,8 @@ public:
   /// See `entity_home`.
   [[nodiscard]] virtual caf::strong_actor_ptr durability_barrier() { return nullptr; }
   [[nodiscard]] virtual entity_home* home() { return nullptr; }
+  /// Calls the factory on the present state, and returns its behavior.
+  [[nodiscard]] virtual caf::behavior run_factory() { return {}; }
 };
 
 /// What an entity needs of its node.
@@ -81,6 +83,10 @@ public:
   }
   /// A message has come for an activation that has terminated.
   virtual void missed(const caf::mailbox_element&) {}
+  /// A message has come for an actor that has quit. Takes the message if the actor has a successor.
+  virtual void redirect(caf::mailbox_element_ptr&) {}
+  /// The factory has returned, without an exception.
+  virtual void behavior_made(entity_body&) {}
 };
 
 #if CAF_GOSSIP_CAF_1
@@ -118,6 +124,8 @@ public:
   }
 
   bool enqueue(caf::mailbox_element_ptr element, caf::scheduler* ctx) override {
+    if (this->getf(caf::abstract_actor::is_shutting_down_flag) && try_redirect(element))
+      return true;
     if (this->getf(caf::abstract_actor::is_terminated_flag))
       on_missed(*element);
     return Actor::enqueue(std::move(element), ctx);
@@ -135,6 +143,7 @@ protected:
   virtual void on_missed(const caf::mailbox_element& element) = 0;
   virtual void on_ended(const caf::error& reason) = 0;
   virtual void on_cleaned_up() {}
+  virtual bool try_redirect(caf::mailbox_element_ptr&) { return false; }
 
   /// What the entity's flows do in reaction belongs to the same turn.
   caf::invoke_message_result call_handler_for(caf::mailbox_element& element) {
@@ -217,6 +226,8 @@ public:
 
   using Actor::enqueue;
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* ctx) override {
+    if (this->getf(caf::abstract_actor::is_shutting_down_flag) && try_redirect(element))
+      return;
     if (this->getf(caf::abstract_actor::is_cleaned_up_flag))
       on_missed(*element);
     Actor::enqueue(std::move(element), ctx);
@@ -234,6 +245,7 @@ protected:
   virtual void on_missed(const caf::mailbox_element& element) = 0;
   virtual void on_ended(const caf::error& reason) = 0;
   virtual void on_cleaned_up() {}
+  virtual bool try_redirect(caf::mailbox_element_ptr&) { return false; }
 
   caf::invoke_message_result call_handler_for(caf::mailbox_element& element) {
     return Actor::consume(element);
@@ -300,7 +312,7 @@ protected:
       return home_->restore(*this);
     });
     if (ready)
-      return (*make_)(this, key_); // NOLINT(bugprone-unchecked-optional-access): not cleaned up yet
+      return call_factory();
     this->quit(to_caf(ready.error()));
 #if CAF_GOSSIP_CAF_1
     return {caf::unsafe_behavior_init, caf::behavior {}}; // The state's own would run otherwise.
@@ -310,6 +322,19 @@ protected:
   }
 
 private:
+  typename Actor::behavior_type call_factory() {
+    // NOLINTNEXTLINE(bugprone-unchecked-optional-access): not cleaned up yet
+    typename Actor::behavior_type made = (*make_)(this, key_);
+    home_->behavior_made(*this);
+    return made;
+  }
+  caf::behavior run_factory() override {
+    return call_factory().unbox();
+  }
+  bool try_redirect(caf::mailbox_element_ptr& element) override {
+    home_->redirect(element);
+    return !element;
+  }
   caf::scheduled_actor& as_actor() override {
     return *this;
   }

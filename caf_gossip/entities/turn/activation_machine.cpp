@@ -341,6 +341,14 @@ void activation_machine::end_loan(bool is_reloaded) {
   turn_.prepare(turn_end::skipped, [] { return serialized_state{}; });
 }
 
+void activation_machine::succeed(activation_machine& predecessor) {
+  assert(phase_ == machine_phase::starting && predecessor.phase() == machine_phase::closed);
+  requests_ = predecessor.requests_.load();
+  permit_ = predecessor.permit_;
+  reactivation_ = std::move(predecessor.reactivation_);
+  turn_.take_items(predecessor.turn_);
+}
+
 void activation_machine::stop() {
   enter(machine_phase::stopping);
 }

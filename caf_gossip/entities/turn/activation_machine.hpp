@@ -185,6 +185,8 @@ public:
   void lend();
   /// Also if the core has not. Prepares the loan's turn, so `finish` follows.
   void end_loan(bool is_reloaded);
+  /// Before the first turn: continues a closed activation whose end the core has not seen.
+  void succeed(activation_machine& predecessor);
   /// Before the last turn. An unconsumed message stays in its inbox.
   void stop();
   [[nodiscard]] turn_result close(const error& reason, std::unique_ptr<entity_payload> marker);

@@ -88,6 +88,8 @@ public:
   void consume(inbox_id message, detail::delay_reason delay = detail::delay_reason::handler_failed);
   /// Returns nullptr if the entity has items that were not loaded.
   [[nodiscard]] const detail::item_table* items();
+  /// Before the first turn, from a closed turn of the same entity.
+  void take_items(entity_turn& predecessor) { items_ = std::move(predecessor.items_); }
   /// No value erases the item. After an error of these two, call `fail`.
   [[nodiscard]] expected<void> set_item(const std::string& name, std::optional<std::string> value);
   [[nodiscard]] expected<void> send(outbox_message message);

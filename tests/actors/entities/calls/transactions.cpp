@@ -73,11 +73,7 @@ BOOST_AUTO_TEST_CASE(count_as_requests_of_their_first_participant) {
 }
 
 BOOST_AUTO_TEST_CASE(active_participants_keep_their_messages_and_reminders) {
-  int activations = 0;
-  on_activation = [&](ledger_actor* self) {
-    ++activations;
-    set_reminder(self, "bonus", 1s, 1000);
-  };
+  on_activation = [&](ledger_actor* self) { set_reminder(self, "bonus", 1s, 1000); };
   int responses = 0;
   const std::function<void(caf::event_based_actor*, int, int)> deposit = [&](auto* self, int id,
                                                                              int left) {
@@ -93,7 +89,6 @@ BOOST_AUTO_TEST_CASE(active_participants_keep_their_messages_and_reminders) {
     spawn_role(nodes[0]->sys(), [&, id](caf::event_based_actor* self) { deposit(self, id, 20); });
   world.advance(2s);
   BOOST_TEST(responses == 80);
-  BOOST_TEST(activations == 4);
   for (int id = 0; id < 4; ++id)
     BOOST_TEST(balance(id) == 1040 + (id == 0 ? 60 : -20));
 }

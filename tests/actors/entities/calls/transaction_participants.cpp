@@ -1,0 +1,332 @@
+// Transactions respect the factories, the open work and the releases of their participants.
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <numeric>
+#include <stdexcept>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/reminders.hpp"
+#include "caf_gossip/stored_map.hpp"
+#include "caf_gossip/test_kit.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip::test {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+using card_actor = caf::stateful_actor<int>;
+using card = participant<int, int>;
+using store_ptr = std::shared_ptr<entity_store>;
+using promise = caf::typed_response_promise<int>;
+
+/// A card's state is a number, which the transaction "add" changes. A negative state blocks it.
+struct cards_fixture {
+  explicit cards_fixture(const entity_options& options = {}) : nodes(release(options)) {}
+
+  host_setup release(const entity_options& options, bool has_factor = false) {
+    return [=, this](cluster& node, const store_ptr& store) {
+      auto own = options;
+      own.store = store;
+      const auto make = [this](card_actor* self, int id) { return make_card(self, id); };
+      const auto hosted = node.entities<int>("card", make, own).value();
+      const auto add_to_all = [](const std::vector<card>& all, int amount) {
+        return std::accumulate(all.begin(), all.end(), 0, [&](int sum, const card& member) {
+          return sum + (*member += amount);
+        });
+      };
+      BOOST_REQUIRE(transaction(node, "add", add_to_all, hosted));
+      BOOST_REQUIRE(
+          has_factor ? transaction(
+              node, "scale", [](const card& scaled, int factor) { return *scaled *= factor; },
+              hosted)
+                     : transaction(
+                         node, "scale", [](const card& scaled) { return *scaled *= 2; }, hosted));
+    };
+  }
+
+  caf::behavior make_card(card_actor* self, int id) {
+    ++factory_runs;
+    in_factory(self, id);
+    auto& state = compat::state_of(self);
+    if (state < 0)
+      return {[](int) { return -1; }};
+    const auto waiter = std::make_shared<promise>();
+    return {[&state](int amount) { return state += amount; },
+            [captured = state](caf::get_atom) { return captured; },
+            [&state](caf::tick_atom) { state += 1000; },
+            [=](caf::join_atom) { return *waiter = self->make_response_promise<int>(); },
+            [=, &state](caf::leave_atom) { waiter->deliver(state); },
+            [=, this](caf::put_atom) { return on_put(self); }};
+  }
+
+  /// Responds to a `caf::timespan` after that time.
+  static caf::actor sleeper(card_actor* parent) {
+    return parent->system().spawn<caf::hidden>(
+        [](caf::event_based_actor* self, int) -> caf::behavior {
+          const auto sleeping = std::make_shared<promise>();
+          return {[=](caf::timespan delay) {
+                    compat::send_after(self, self, delay, 0);
+                    return *sleeping = self->make_response_promise<int>();
+                  },
+                  [=](int) { sleeping->deliver(0); }};
+        },
+        0);
+  }
+  /// Card 1 gets an open continuation, which responds with its state.
+  test_response<int> continue_after(caf::timespan delay) {
+    on_put = [=](card_actor* self) -> caf::result<int> {
+      auto result = self->make_response_promise<int>();
+      compat::request(self, sleeper(self), 600s, delay).then([=](int) mutable {
+        result.deliver(compat::state_of(self));
+      });
+      return result;
+    };
+    auto response = nodes.request<int>(cards, 1, caf::put_atom{});
+    nodes.advance(100ms);
+    return response;
+  }
+
+  int add(const std::vector<int>& ids, int amount) { return nodes.call<int>(adder, ids, amount); }
+  int state(int id = 1) { return nodes.call<int>(cards, id, 0); }
+  int captured() { return nodes.call<int>(cards, 1, caf::get_atom{}); }
+  int id_on(const node_id& host, int id = 1) {
+    while (nodes.owner(cards, id) != host)
+      ++id;
+    return id;
+  }
+  static std::vector<int> first_ids(std::size_t count) {
+    std::vector<int> ids(count);
+    std::iota(ids.begin(), ids.end(), 1);
+    return ids;
+  }
+  void upgrade_host(const node_id& host) {
+    nodes.restart(host, release({.state_version = 1,
+                                 .upgrades = {upgrade(0, 1, [](int old) { return old; })}},
+                                true));
+  }
+
+  int factory_runs = 0;
+  std::function<void(card_actor*, int)> in_factory = [](card_actor*, int) {};
+  std::function<caf::result<int>(card_actor*)> on_put;
+  test_cluster nodes;
+  caf::actor cards = nodes.entities<int>("card");
+  caf::actor adder = nodes.transaction("add");
+};
+
+struct remembered_cards : cards_fixture {
+  remembered_cards() : cards_fixture({.remember = true}) {}
+};
+struct crowded_cards : cards_fixture {
+  crowded_cards() : cards_fixture({.running_max = 4}) {}
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(transaction_participants, cards_fixture)
+
+BOOST_AUTO_TEST_CASE(a_changed_entity_restarts_for_its_next_message_and_keeps_its_maps) {
+  on_put = [](card_actor* self) {
+    const stored_map<int, int> visits{self, "visits"};
+    visits.set(0, visits.get(0).value_or(0) + 1);
+    self->become([](caf::get_atom) { return -7; });
+    return visits.get(0).value();
+  };
+  nodes.call(cards, 1, caf::put_atom{});
+  add({1}, 0);
+  BOOST_TEST(captured() == -7);
+  add({1}, 2);
+  add({1}, 3);
+  BOOST_TEST(captured() == 5);
+  BOOST_TEST(factory_runs == 2);
+  BOOST_TEST(nodes.call<int>(cards, 1, caf::put_atom{}) == 2);
+}
+
+BOOST_AUTO_TEST_CASE(reminders_and_durable_messages_meet_the_new_behavior) {
+  on_put = [](card_actor* self) {
+    set_reminder(self, "spend", 5s, 500);
+    send_durable(self, entities_handle_of(self), 2, 500);
+    return 0;
+  };
+  state(2);
+  add({2}, -3);
+  nodes.call(cards, 1, caf::put_atom{});
+  add({1}, -4);
+  nodes.advance(10s);
+  BOOST_TEST(add({1, 2}, 0) == -7);
+  BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_inbox").empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_continuation_survives_and_other_messages_meet_the_new_behavior) {
+  const auto response = continue_after(20s);
+  add({1}, 5);
+  BOOST_TEST(captured() == 5);
+  add({1}, -9);
+  BOOST_TEST(nodes.call<int>(cards, 1, 500) == -1);
+  BOOST_TEST(!response.is_ready());
+  BOOST_TEST(response.value() == -4);
+}
+
+BOOST_AUTO_TEST_CASE(a_captured_promise_survives) {
+  const auto response = nodes.request<int>(cards, 1, caf::join_atom{});
+  state();
+  add({1}, 5);
+  nodes.send(cards, 1, caf::leave_atom{});
+  BOOST_TEST(response.value() == 5);
+  BOOST_TEST(captured() == 5);
+  (void)nodes.request(cards, 1, caf::join_atom{});
+  state();
+  add({1}, -9);
+  BOOST_TEST(nodes.call<int>(cards, 1, 500) == -1);
+}
+
+BOOST_AUTO_TEST_CASE(a_timer_survives_unless_the_factory_starts_it_again) {
+  on_put = [](card_actor* self) {
+    compat::send_after(self, self, 5s, caf::tick_atom{});
+    return 0;
+  };
+  for (const int total : {1002, 2004}) {
+    nodes.call(cards, 1, caf::put_atom{});
+    for (int count = 0; count < 2; ++count) {
+      add({1}, 1);
+      state();
+    }
+    nodes.advance(10s);
+    BOOST_TEST(state() == total);
+    in_factory = [this](card_actor* self, int) { (void)on_put(self); };
+  }
+}
+
+BOOST_AUTO_TEST_CASE(messages_wait_briefly_if_the_factory_cannot_run_twice) {
+  in_factory = [](card_actor* self, int) {
+    compat::send_after(self, self, 600s, caf::tick_atom{});
+  };
+  for (const auto delay : {800ms, 20'000ms}) {
+    const auto response = continue_after(delay);
+    const auto total = add({1}, 5);
+    BOOST_TEST(captured() == 5);
+    BOOST_TEST(response.value() == total);
+  }
+  BOOST_TEST(captured() == 10);
+  BOOST_TEST(factory_runs == 3);
+}
+
+BOOST_AUTO_TEST_CASE(a_factory_that_throws_after_a_transaction_loses_no_continuation) {
+  const auto response = continue_after(800ms);
+  add({1}, 5);
+  in_factory = [](card_actor*, int) { throw std::runtime_error{"closed"}; };
+  BOOST_TEST(nodes.request(cards, 1, 500).error_text().find("first message") != std::string::npos);
+  BOOST_TEST(response.value() == 5);
+  BOOST_TEST(add({1}, 0) == 5);
+}
+
+BOOST_FIXTURE_TEST_CASE(a_remembered_entity_restarts_without_a_message, remembered_cards) {
+  state();
+  add({1}, 5);
+  nodes.advance(1s);
+  BOOST_TEST(factory_runs == 2);
+}
+
+BOOST_FIXTURE_TEST_CASE(new_participants_start_from_their_factory, crowded_cards) {
+  in_factory = [](card_actor* self, int id) {
+    if (auto& opened = compat::state_of(self); opened == 0 && id > 0) {
+      opened = id;
+      send_durable(self, entities_handle_of(self), 0, 1);
+    }
+  };
+  BOOST_TEST(add(first_ids(20), 100) == 2210);
+  BOOST_TEST(!nodes.is_active(cards, 20));
+  nodes.advance(2s);
+  BOOST_TEST(state(0) == 20);
+  on_put = [](card_actor* self) {
+    self->quit();
+    return 0;
+  };
+  nodes.call(cards, 7, caf::put_atom{});
+  BOOST_TEST(add({7}, 1) == 8);
+}
+
+BOOST_AUTO_TEST_CASE(a_factory_that_throws_fails_the_call_but_one_that_quits_does_not) {
+  in_factory = [](card_actor* self, int id) {
+    if (id == 1)
+      throw std::runtime_error{"no such card"};
+    if (compat::state_of(self) == 0)
+      self->quit();
+  };
+  BOOST_TEST(nodes.request(adder, first_ids(2), 5).error_text().find("no such card")
+             != std::string::npos);
+  BOOST_TEST(add({2}, 5) == 5);
+  BOOST_TEST(state(2) == 5);
+}
+
+BOOST_AUTO_TEST_CASE(an_absent_entity_that_is_only_read_stays_active) {
+  for (int count = 0; count < 5; ++count)
+    add({1}, 0);
+  BOOST_TEST(factory_runs == 2);
+}
+
+BOOST_AUTO_TEST_CASE(calls_of_both_releases_succeed_in_either_order_of_the_hosts) {
+  const auto scale = nodes.transaction("scale");
+  for (int first = 1; const node_id upgraded : {"host-1", "host-2"}) {
+    const node_id old_host = upgraded == "host-1" ? "host-2" : "host-1";
+    nodes.restart(old_host, release({}));
+    upgrade_host(upgraded);
+    const int old_id = id_on(old_host, first);
+    const int new_id = id_on(upgraded, std::exchange(first, 100));
+    nodes.call(cards, new_id, 1);
+    BOOST_TEST(add({old_id}, 5) == 5);
+    BOOST_TEST(add({new_id}, 1) == 2);
+    BOOST_TEST(nodes.call<int>(scale, old_id) == 10);
+    BOOST_TEST(nodes.call<int>(scale, new_id, 3) == 6);
+    BOOST_TEST(nodes.call<int>(scale, old_id, 1) == 10);
+    BOOST_TEST(add({old_id, new_id}, 0) == 16);
+    BOOST_TEST(state(old_id) == 10);
+    BOOST_TEST(nodes.request(scale, old_id, 1, 1).error_text().find("do not match")
+               != std::string::npos);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(an_unchanged_hash_table_keeps_its_bytes) {
+  using table = std::unordered_map<int, int>;
+  nodes.restart("host-1", [](cluster& node, const store_ptr& store) {
+    const auto make = [](caf::stateful_actor<table>*, int) { return caf::behavior{[](int) {}}; };
+    const auto put = [](const participant<table, int>& target, int key) { (*target)[key] = 0; };
+    return transaction(node, "put", put,
+                       node.entities<int>("table", make, {.store = store}).value());
+  });
+  const auto rows_after = [&](int key) {
+    nodes.call(nodes.transaction("put"), 1, key);
+    return nodes.query("SELECT hex(state) FROM caf_gossip_states");
+  };
+  rows_after(1);
+  const auto rows = rows_after(2);
+  BOOST_TEST((rows_after(2) == rows));
+}
+
+BOOST_AUTO_TEST_CASE(a_wide_transaction_gets_entities_that_keep_awaiting) {
+  const auto ids = first_ids(12);
+  add(ids, 1);
+  int rounds = 0;
+  on_put = [&](card_actor* self) {
+    const caf::timespan delay = 100ms + ++rounds * 37ms % 200ms;
+    compat::request(self, sleeper(self), 600s, delay).await([=](int) {
+      compat::tell_after(caf::actor{self}, 20ms, caf::put_atom{});
+    });
+    return 0;
+  };
+  for (const int id : ids)
+    nodes.send(cards, id, caf::put_atom{});
+  const auto begin = nodes.now();
+  BOOST_TEST(add(ids, 1) == 24);
+  BOOST_TEST((nodes.now() - begin < 1s));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
