@@ -5,11 +5,13 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include <caf_gossip/cluster.hpp>
 
 #ifndef MISSING_INCLUDE
+#  include <caf_gossip/durable_requests.hpp>
 #  include <caf_gossip/entities.hpp>
 #  include <caf_gossip/read_only.hpp>
 #  include <caf_gossip/stored_map.hpp>
@@ -55,6 +57,17 @@ counter::behavior_type make_typed(counter::stateful_pointer<int> self, const std
     caf_gossip::send_durable(self, counters, "anna", amount);
     return pass_on(self, caf_gossip::once(counters, "key"), std::string{}, amount);
   }};
+}
+
+caf::result<void> reply_in_all_forms(caf::scheduled_actor* self) {
+  caf_gossip::request_durable(self, counter{}, std::tuple{"text", 1}, 1);
+  caf_gossip::reply_token<int, std::string> pair;
+  (void)pair.defer(self);
+  pair.reply(self, 1, "text");
+  caf_gossip::reply_token<> token;
+  token.reply(self);
+  token.reply(self, caf_gossip::refused{"text"});
+  return token.defer(self);
 }
 
 void host(caf_gossip::cluster& node) {
@@ -107,6 +120,21 @@ void host(caf_gossip::cluster& node) {
   (void)caf_gossip::read_only(self, [](int&, int) {});     // error: a read-only handler takes
   (void)caf_gossip::read_only(self, capturing);            // error: captures nothing
   (void)caf_gossip::stored_map<int, forgetful>(self, "a"); // error: of a stored_map
+}
+
+void ask(caf::event_based_actor* self, const counter& target) {
+  using caf_gossip::request_durable;
+  using caf_gossip::compat::signature_for;
+  using optimist = caf::typed_actor<signature_for<void, bool, int>>;
+  using pessimist = caf::typed_actor<signature_for<void, bool, caf_gossip::refused>>;
+  const std::tuple tag{true};
+  (void)request_durable(1, target, tag, 1);                    // error: `self` of an entity
+  (void)request_durable(self, target, true, 1);                // error: is the context
+  (void)request_durable(self, target, std::tuple{}, 1);        // error: is the context
+  (void)request_durable(self, target, tag, 0.5);               // error: request_durable takes
+  (void)request_durable(optimist::pointer{}, target, tag, 1);  // error: by caf_gossip::refused
+  (void)request_durable(pessimist::pointer{}, target, tag, 1); // error: by the response
+  (void)caf_gossip::reply_token<int>{}.reply(self, "text");    // error: reply takes
 }
 
 #  endif

@@ -282,6 +282,15 @@ BOOST_AUTO_TEST_CASE(splits_a_large_batch_but_never_a_group) {
   BOOST_TEST(mentions(commit_once(*probe.store, {oversized}).reason, "the limit is 268435456"));
 }
 
+BOOST_AUTO_TEST_CASE(an_update_can_change_the_expiry_of_a_receipt) {
+  probe.apply(probe.change_with_effects("a"));
+  auto update = probe.change("a");
+  update.updated_receipts = {{"state", "response"}};
+  update.receipt_expiries = {{"state", 1234}};
+  probe.apply(update);
+  BOOST_CHECK((probe.receipt("a", "state") == stored_receipt{"response", 1234}));
+}
+
 BOOST_AUTO_TEST_CASE(plans_from_tiny_tables_read_few_rows_of_large_ones) {
   const auto use_each_statement = [&](const std::string& name) {
     probe.apply(probe.change_with_effects("small", name));

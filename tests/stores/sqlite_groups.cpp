@@ -123,6 +123,15 @@ BOOST_AUTO_TEST_CASE(a_malformed_group_is_refused_with_its_reason) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(an_update_can_change_the_expiry_of_a_receipt) {
+  probe.apply(probe.change_with_effects("a"));
+  auto update = probe.change("a");
+  update.updated_receipts = {{"state", "response"}};
+  update.receipt_expiries = {{"state", 1234}};
+  probe.apply(update);
+  BOOST_CHECK((probe.receipt("a", "state") == stored_receipt{"response", 1234}));
+}
+
 BOOST_AUTO_TEST_CASE(counts_the_receipts_that_it_deletes) {
   for (const auto* key : {"a", "b", "c"})
     probe.apply(probe.change_with_effects(key));

@@ -28,6 +28,7 @@
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
+#include "tests/actors/entities/older_host.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
@@ -168,19 +169,6 @@ struct wallet_cluster {
   void expect_one_finding(const std::string& part) {
     const auto text = findings();
     BOOST_TEST((std::ranges::count(text, '\n') == 1 && mentions(text, part)), part << ": " << text);
-  }
-
-  void pose_as_older(const node_id& host) {
-    const auto key = map_entry_key(actors_key, "1");
-    const auto gate =
-        to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, compact_revision});
-    const auto state = entity_services::of(nodes.system(host))->state();
-    state->with(
-        [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.remove_entry(key, now)); });
-    nodes.advance(1s);
-    state->with(
-        [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.set_entry(key, *gate, now)); });
-    nodes.advance(5s);
   }
 
   bool is_broken = true;
@@ -360,7 +348,7 @@ BOOST_AUTO_TEST_CASE(a_deletion_on_an_earlier_release_leaves_the_inbox) {
 BOOST_AUTO_TEST_CASE(an_owner_of_an_earlier_release_keeps_its_waiting_messages) {
   for (int id = 1; id <= 8; ++id)
     pay(9, id);
-  pose_as_older("host-1");
+  pose_as_older(nodes, "host-1");
   const auto refusal = error_text(console.discard_messages({"wallet", {}, {}, true, true}));
   BOOST_TEST(mentions(refusal, "0.5.0 or earlier"), refusal);
   BOOST_TEST(mentions(refusal, "kept " + std::to_string(list().size())), refusal);
@@ -581,9 +569,9 @@ BOOST_AUTO_TEST_CASE(one_host_reports_the_messages_of_a_type_without_a_host) {
 
 BOOST_AUTO_TEST_CASE(one_upgraded_host_suffices) {
   pay(9, 1);
-  pose_as_older("host-1");
+  pose_as_older(nodes, "host-1");
   BOOST_TEST(list().size() == 1U);
-  pose_as_older("host-2");
+  pose_as_older(nodes, "host-2");
   BOOST_TEST(mentions(error_text(console.list_messages({"wallet"})), "0.5.0 or earlier"));
   BOOST_TEST(error_text(console.delete_entity<int>("wallet", 9)) == "");
 }

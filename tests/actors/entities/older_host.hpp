@@ -1,0 +1,30 @@
+/// Lets a host of the test kit announce the revision of 0.5.0 until its restart.
+#pragma once
+
+#include <chrono>
+
+#include <boost/test/unit_test.hpp>
+
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/links/remoting.hpp"
+#include "actors/state/shared_gossiper.hpp"
+#include "caf_gossip/state/store/key.hpp"
+#include "caf_gossip/test_kit.hpp"
+
+namespace caf_gossip::test {
+
+inline void pose_as_older(test_cluster& nodes, const node_id& host) {
+  using namespace std::chrono_literals;
+  const auto key = map_entry_key(actors_key, "1");
+  const auto gate =
+      to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, compact_revision});
+  const auto state = entity_services::of(nodes.system(host))->state();
+  state->with([&](gossiper& core, time_point now) { BOOST_REQUIRE(core.remove_entry(key, now)); });
+  nodes.advance(1s);
+  state->with(
+      [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.set_entry(key, *gate, now)); });
+  nodes.advance(5s);
+}
+
+} // namespace caf_gossip::test
