@@ -1,7 +1,7 @@
 # Each directory is a project of its own. This file builds them as a part of caf_gossip.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 
-set(directories bank device_twins least_loaded sessions shop without_caf worker_pool)
+set(directories bank device_twins least_loaded sessions shop trip without_caf worker_pool)
 if(TARGET caf_gossip_postgres)
   list(APPEND directories counter_service)
 endif()

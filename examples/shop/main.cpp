@@ -11,6 +11,7 @@
 #  include <caf_gossip/postgres_store.hpp>
 #endif
 
+#include "fake_provider.hpp"
 #include "http_server.hpp"
 
 using namespace std::chrono_literals;
@@ -47,7 +48,7 @@ std::int64_t number(const json& body, const std::string& name) {
   throw std::invalid_argument{name + " must be an integer from 1 to 1000000000"};
 }
 
-void route(const service& app, const web::request& request, const web::responder& respond) try {
+void route(const handles& app, const web::request& request, const web::responder& respond) try {
   static const std::regex path{R"((/\w{1,16}/)([\w-]{1,64})(/payment)?)"};
   const std::string target{request.target()};
   std::smatch parts;
@@ -113,7 +114,7 @@ int caf_main(caf::actor_system& sys, const config& cfg) {
   auto node = caf_gossip::cluster::of(sys);
   const auto app = shop::host(
       node, {.store = or_throw(cfg.open_store()), .request_age_max = 30s, .store_json = true},
-      cfg.reservation_seconds * 1s);
+      cfg.reservation_seconds * 1s, shop::fake_provider);
   or_throw(node.start());
   or_throw(node.await_joined(60s));
   std::cout << "ready at " << to_string(node.self().address) << '\n';

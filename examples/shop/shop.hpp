@@ -1,21 +1,25 @@
-/// The shop's entities and its checkout. Prices are in cents.
+/// The shop's entities, its checkout and its payments. Prices are in cents.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
 
+#include <caf_gossip/durable_requests.hpp>
 #include <caf_gossip/entities.hpp>
 #include <caf_gossip/portable.hpp>
 #include <caf_gossip/reminders.hpp>
+#include <caf_gossip/service.hpp>
 #include <caf_gossip/transaction.hpp>
 
 namespace shop {
 
-using caf_gossip::errc, caf_gossip::fail, caf_gossip::to_caf;
+using caf_gossip::added_in, caf_gossip::errc, caf_gossip::fail, caf_gossip::refused;
 using caf_gossip::compat::fields, caf_gossip::compat::signature, caf_gossip::compat::state_of;
+using caf_gossip::compat::signature_for, caf_gossip::to_caf;
 using quantities = std::map<std::string, std::int64_t>; // by product id
 
 // clang-format off
@@ -28,6 +32,12 @@ auto inspect(auto& f, stock& x) { return fields(f, x, "available", x.available, 
 auto inspect(auto& f, order& x) {
   return fields(f, x, "status", x.status, "user", x.user, "items", x.items, "total", x.total);
 }
+/// Responses contain only the `order`. With `added_in`, orders from before these fields still load.
+struct order_state : order { std::string receipt_id; caf_gossip::reply_token<order> payer; };
+auto inspect(auto& f, order_state& x) {
+  return fields(f, x, "status", x.status, "user", x.user, "items", x.items, "total", x.total,
+                added_in<1>("receipt_id", x.receipt_id, ""), added_in<1>("payer", x.payer, {}));
+}
 
 // Messages
 struct add_item { std::string product; std::int64_t count = 0; };
@@ -37,9 +47,14 @@ struct show {};
 struct placed {};
 struct pay {};
 struct expire {};
+struct charge { std::string order_id; std::int64_t cents = 0; };
+struct charged {};
+struct receipt { std::string id; };
 auto inspect(auto& f, add_item& x) { return fields(f, x, "product", x.product, "count", x.count); }
 auto inspect(auto& f, restock& x) { return fields(f, x, "count", x.count, "price", x.price); }
 auto inspect(auto& f, release& x) { return fields(f, x, "count", x.count); }
+auto inspect(auto& f, charge& x) { return fields(f, x, "order_id", x.order_id, "cents", x.cents); }
+auto inspect(auto& f, receipt& x) { return fields(f, x, "id", x.id); }
 // clang-format on
 
 } // namespace shop
@@ -55,6 +70,9 @@ CAF_ADD_TYPE_ID(shop, (shop::show))
 CAF_ADD_TYPE_ID(shop, (shop::placed))
 CAF_ADD_TYPE_ID(shop, (shop::pay))
 CAF_ADD_TYPE_ID(shop, (shop::expire))
+CAF_ADD_TYPE_ID(shop, (shop::charge))
+CAF_ADD_TYPE_ID(shop, (shop::charged))
+CAF_ADD_TYPE_ID(shop, (shop::receipt))
 CAF_ADD_TYPE_ID(shop, (std::vector<std::string>))
 CAF_END_TYPE_ID_BLOCK(shop)
 
@@ -63,13 +81,19 @@ namespace shop {
 using cart_actor = caf::typed_actor<signature<add_item, cart>, signature<show, cart>>;
 using stock_actor =
     caf::typed_actor<signature<restock, stock>, signature<release>, signature<show, stock>>;
-using order_actor = caf::typed_actor<signature<placed>, signature<pay, order>, signature<expire>,
-                                     signature<show, order>>;
+using order_actor =
+    caf::typed_actor<signature<placed>, signature<pay, order>,
+                     signature_for<void, charged, receipt>, signature_for<void, charged, refused>,
+                     signature<expire>, signature<show, order>>;
 using stock_handle = caf_gossip::entities_handle<std::string, stock_actor>;
 using order_handle = caf_gossip::entities_handle<std::string, order_actor>;
 /// Takes the ids of an order, a user, and the products to buy from that user's cart.
 using checkout_handle =
     caf_gossip::transaction_handle<order, std::string, std::string, std::vector<std::string>>;
+using payment_handle = caf_gossip::service_handle<receipt, charge>;
+using payment_result = caf_gossip::service_result<receipt>;
+/// It may block, runs on several threads, and can get a key more than once.
+using payment_provider = std::function<payment_result(const std::string& key, const charge&)>;
 template <class State>
 using participant = caf_gossip::participant<State, std::string>;
 
@@ -100,25 +124,43 @@ inline stock_actor::behavior_type make_stock(stock_actor::stateful_pointer<stock
           [&state](show) { return state; }};
 }
 
-/// An order is "reserved", and then "paid" or "expired". Its status is empty before the checkout.
-inline auto order_factory(const stock_handle& stocks, std::chrono::seconds reservation) {
-  return [=](order_actor::stateful_pointer<order> self, const std::string& id) {
+/// An order is "reserved", then "paying" and "paid", or else "expired". A declined payment makes it
+/// "reserved" again. Its status is empty before the checkout.
+inline auto order_factory(const stock_handle& stocks, const payment_handle& payments,
+                          std::chrono::seconds reservation) {
+  return [=](order_actor::stateful_pointer<order_state> self, const std::string& id) {
     auto& state = state_of(self);
     const auto current = [&state, id](show) -> caf::result<order> {
       if (state.status.empty())
         return to_caf({errc::state_not_found, "there is no order " + id});
-      return state;
+      return order{state};
     };
     return order_actor::behavior_type{
         [=](placed) { caf_gossip::set_reminder(self, "reservation", reservation, expire{}); },
         [=, &state](pay) -> caf::result<order> {
           if (state.status == "expired")
             return to_caf({errc::application_error, "the reservation has expired"});
-          if (state.status == "reserved")
-            state.status = "paid";
-          return current(show{});
+          if (state.status == "paying")
+            return to_caf({errc::application_error, "another payment is in progress"});
+          if (state.status != "reserved")
+            return current(show{});
+          state.status = "paying"; // One commit holds this change, the request and the token.
+          caf_gossip::request_durable(self, payments, std::tuple{charged{}},
+                                      charge{id, state.total});
+          return state.payer.defer(self);
+        },
+        [=, &state](charged, const receipt& payment) {
+          state.status = "paid";
+          state.receipt_id = payment.id;
+          state.payer.reply(self, order{state});
+        },
+        [=, &state](charged, const refused& reason) {
+          state.status = "reserved";
+          state.payer.reply(self, reason);
         },
         [=, &state](expire) {
+          if (state.status == "paying") // The card may be charged already, so keep the products.
+            caf_gossip::set_reminder(self, "reservation", reservation, expire{});
           if (state.status != "reserved")
             return;
           state.status = "expired"; // One commit holds this change and the messages.
@@ -131,13 +173,14 @@ inline auto order_factory(const stock_handle& stocks, std::chrono::seconds reser
 
 /// Moves products from a cart and the stock into a new order. An error discards all changes.
 inline auto checkout_function(const order_handle& orders) {
-  return [=](const participant<order>& created, const participant<cart>& buyer,
+  return [=](const participant<order_state>& created, const participant<cart>& buyer,
              const std::vector<participant<stock>>& products) -> caf_gossip::expected<order> {
     if (!created->status.empty())
       return fail(errc::application_error, "order " + created.id() + " already exists");
     if (products.empty())
       return fail(errc::invalid_argument, "an order needs at least one product");
-    *created = {.status = "reserved", .user = buyer.id(), .items = {}, .total = 0};
+    created->status = "reserved";
+    created->user = buyer.id();
     for (const auto& product : products) {
       const auto line = buyer->items.extract(product.id());
       if (line.empty())
@@ -149,11 +192,11 @@ inline auto checkout_function(const order_handle& orders) {
       created->total += line.mapped() * product->price;
     }
     caf_gossip::send_durable(created, orders, created.id(), placed{});
-    return *created;
+    return order{*created};
   };
 }
 
-struct service {
+struct handles {
   caf_gossip::entities_handle<std::string, cart_actor> carts;
   stock_handle stocks;
   order_handle orders;
@@ -161,13 +204,16 @@ struct service {
 };
 
 /// Makes this node a host of the shop.
-inline service host(caf_gossip::cluster node, caf_gossip::entity_options options,
-                    std::chrono::seconds reservation) {
+inline handles host(caf_gossip::cluster node, caf_gossip::entity_options options,
+                    std::chrono::seconds reservation, const payment_provider& provider) {
   options.on_poison = caf_gossip::poison_policy::block_sender;
   const auto carts = node.entities<std::string>("cart", make_cart, options).value();
   const auto stocks = node.entities<std::string>("stock", make_stock, options).value();
-  const auto orders =
-      node.entities<std::string>("order", order_factory(stocks, reservation), options).value();
+  const auto payments =
+      caf_gossip::service<payment_handle>(node, "payment", provider, {.store = options.store})
+          .value();
+  const auto make_order = order_factory(stocks, payments, reservation);
+  const auto orders = node.entities<std::string>("order", make_order, options).value();
   const auto checkout = caf_gossip::transaction<checkout_handle>(
       node, "checkout", checkout_function(orders), orders, carts, stocks);
   return {carts, stocks, orders, checkout.value()};

@@ -1,6 +1,8 @@
-/// The shop's entities on two hosts in one thread, with a manual clock.
+/// The shop's entities on two hosts in one thread, with a manual clock, in strict mode.
 #define BOOST_TEST_MODULE shop
 #include "shop.hpp"
+
+#include <cstdlib>
 
 #include <boost/test/included/unit_test.hpp>
 #include <caf_gossip/test_kit.hpp>
@@ -9,24 +11,47 @@ using namespace std::chrono_literals;
 using namespace shop;
 using caf_gossip::once;
 
-void start_host(caf_gossip::cluster& node, const std::shared_ptr<caf_gossip::entity_store>& store) {
-  host(node, {.store = store}, 30min);
+/// The payment provider, which outlives all hosts.
+struct mock_provider {
+  std::map<std::string, std::int64_t> charges; // by idempotency key
+  bool declines = false, loses_responses = false;
+
+  payment_result operator()(const std::string& key, const charge& request) {
+    if (!declines)
+      charges.emplace(key, request.cents);
+    if (loses_responses)
+      return fail(errc::timeout, "no response");
+    if (declines)
+      return refused{"declined"};
+    return receipt{key};
+  }
+};
+
+caf_gossip::host_setup shop_with(mock_provider& provider) {
+  return [&](caf_gossip::cluster& node, const std::shared_ptr<caf_gossip::entity_store>& store) {
+    host(node, {.store = store}, 30min, std::ref(provider));
+  };
 }
 
+const caf_gossip::test_options strict{
+    .configure = caf_gossip::compat::add_id_block<caf::id_block::shop>, .strict = true};
+
 /// Five books are in stock, and two are in Anna's cart.
-struct fixture {
-  caf_gossip::test_cluster kit{
-      start_host, {.configure = caf_gossip::compat::add_id_block<caf::id_block::shop>}};
-  service app{kit.entities<std::string, cart_actor>("cart"),
+handles open_shop(caf_gossip::test_cluster& kit) {
+  handles app{kit.entities<std::string, cart_actor>("cart"),
               kit.entities<std::string, stock_actor>("stock"),
               kit.entities<std::string, order_actor>("order"),
               kit.transaction<checkout_handle>("checkout")};
-  std::vector<std::string> products{"book"};
+  kit.call(app.stocks, "book", restock{5, 1200});
+  kit.call(app.carts, "anna", add_item{"book", 2});
+  return app;
+}
 
-  fixture() {
-    kit.call(app.stocks, "book", restock{5, 1200});
-    kit.call(app.carts, "anna", add_item{"book", 2});
-  }
+struct fixture {
+  mock_provider provider;
+  caf_gossip::test_cluster kit{shop_with(provider), strict};
+  handles app = open_shop(kit);
+  std::vector<std::string> products{"book"};
 
   std::int64_t books() { return kit.call(app.stocks, "book", show{}).available; }
 };
@@ -48,6 +73,55 @@ BOOST_FIXTURE_TEST_CASE(a_paid_order_keeps_its_products, fixture) {
   kit.advance(31min);
   BOOST_TEST(kit.call(app.orders, "1", show{}).status == "paid");
   BOOST_TEST(books() == 3);
+}
+
+BOOST_FIXTURE_TEST_CASE(a_declined_order_can_be_paid_again_but_not_twice, fixture) {
+  kit.call(app.checkout, "1", "anna", products);
+  provider.declines = true;
+  BOOST_TEST(kit.request(app.orders, "1", pay{}).error_text() == "declined");
+  provider.declines = false;
+  for (int i = 0; i < 2; ++i)
+    BOOST_TEST(kit.call(app.orders, "1", pay{}).status == "paid");
+  BOOST_TEST(provider.charges.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(an_order_does_not_expire_while_its_payment_is_unknown) {
+  for (const bool declines : {false, true}) {
+    fixture test;
+    const auto pay_with = [&](const std::string& key) {
+      return test.kit.request(once(test.app.orders, key), "1", pay{});
+    };
+    test.kit.call(test.app.checkout, "1", "anna", test.products);
+    test.provider = {.charges = {}, .declines = declines, .loses_responses = true};
+    BOOST_TEST(pay_with("key").error_code() == errc::timeout);
+    BOOST_TEST(pay_with("other key").error_text() == "another payment is in progress");
+    test.kit.advance(40min);
+    BOOST_TEST(test.books() == 3);
+    test.provider.loses_responses = false;
+    test.kit.advance(30min);
+    BOOST_TEST(pay_with("key").error_text() == (declines ? "declined" : ""));
+    BOOST_TEST(test.books() == (declines ? 5 : 3));
+    BOOST_TEST(test.provider.charges.size() == (declines ? 0U : 1U));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_purchase_is_charged_once_whenever_a_host_crashes) {
+  using caf_gossip::require_equal;
+  mock_provider provider;
+  const auto purchase = [&](caf_gossip::test_cluster& kit) {
+    provider = {};
+    const auto app = open_shop(kit);
+    kit.begin_faults();
+    kit.call(app.checkout, "1", "anna", std::vector<std::string>{"book"});
+    require_equal("the status", kit.call(once(app.orders), "1", pay{}).status, "paid");
+    kit.end_faults(31min);
+    require_equal("the number of charges", provider.charges.size(), 1);
+    require_equal("the amount", provider.charges.begin()->second, 2400);
+    require_equal("the stock", kit.call(app.stocks, "book", show{}).available, 3);
+  };
+  const std::size_t stride = std::getenv("CAF_GOSSIP_ALL_ROUNDS") != nullptr ? 1 : 7;
+  BOOST_TEST(crash_after_each_step(shop_with(provider), purchase, strict, {.stride = stride}).runs
+             > 0U);
 }
 
 BOOST_FIXTURE_TEST_CASE(a_refused_checkout_changes_nothing, fixture) {

@@ -135,6 +135,11 @@ def sell_out(survivor, victim):
     await_stock(survivor, "lamp", 0)
 
 
+def payments(cluster):
+    """The words of each entry in the books of the fake provider."""
+    return [entry.read_text().split() for entry in pathlib.Path(cluster.directory).glob("payments/*")]
+
+
 def shop(cluster):
     cluster.command.append("--http-port=0")
     # The lowest node id coordinates the transactions, so both kills hit a coordinator.
@@ -151,6 +156,7 @@ def shop(cluster):
     show("amount paid", show_post(second, "/orders/1/payment", None, "91c4", "200 paid").get("total"), 2400)
     await_stock(second, "book", 3)
     sell_out(survivor, second)
+    show("amount that the payment provider has charged", sum(int(cents) for _, cents in payments(cluster)), 29400)
 
     print("Ben reserves the last 3 books for 2 s. That expires, although the only node is killed and restarted.")
     survivor.leave()
@@ -166,6 +172,56 @@ def shop(cluster):
     check(show_post(node, "/orders/2/payment", None, "d2b8", "409 refused"), {"error": "the reservation has expired"})
 
 
+def await_status(node, trip_id, expected):
+    deadline = time.monotonic() + TIMEOUT
+    while (status := node.execute(f"status {trip_id}")) != expected and time.monotonic() < deadline:
+        time.sleep(0.1)
+    check(status, expected)
+
+
+def await_result(node, trip_id):
+    await_status(node, trip_id, "finished")
+    return node.execute(f"result {trip_id}")
+
+
+def trip(cluster):
+    node, *victims = (cluster.start() for _ in range(3))
+    for malformed in ("", "book 1", "stock flight -1 300"):
+        check(node.execute(malformed).startswith("error: expected"), True)
+    check(node.execute("stock flight 30 300"), "30 available at 300")
+    check(node.execute("stock hotel 30 200"), "30 available at 200")
+    print("20 trips start while the payment provider is down. 10 are approved, 10 cancelled, and two nodes killed.")
+    outage = pathlib.Path(cluster.directory, "payments.down")
+    outage.touch()
+    for number in range(20):
+        check(node.execute(f"book {number} flight hotel card-{number}"), "running (reserve seat)")
+    victims[0].kill()
+    await_status(node, 19, "running (charge)")
+    outage.unlink()
+    for number in range(20):
+        node.execute(f"approve {number} kim" if number % 2 else f"cancel {number}")
+    victims[1].kill()
+    results = collections.Counter(await_result(node, number) for number in range(20))
+    show("booked trips", results["booked (approved by kim)"], 10)
+    show("undone trips", results["undone (approval: cancelled)"], 10)
+
+    print("One card is declined, and one trip gets no approval, while the only node is killed and restarted.")
+    for command in ("book ben flight hotel expired", "book eve flight hotel visa", "status eve"):
+        node.kill()
+        cluster.seeds = []
+        node = cluster.start("--approval-seconds=1")
+        node.execute(command)
+    check(await_result(node, "ben"), "undone (charge: the card was declined)")
+    check(await_result(node, "eve"), "undone (approval: timed out)")
+    entries = collections.Counter(words[0] for words in payments(cluster))
+    show("charges", entries["charge"], 21)
+    show("refunds", entries["refund"], 11)
+    for item in ("flight", "hotel"):
+        show(f"free places of 30: {item}", node.execute(f"stock {item}").split()[0], "20")
+    node.process.stdin.close()
+    check(node.process.wait(TIMEOUT), 0)
+
+
 def observables(cluster):
     shutil.copy(EXAMPLES / "caf_1/observables/caf-application.conf", cluster.directory)
     first = cluster.start()
@@ -177,7 +233,7 @@ def observables(cluster):
 
 def main(program="", *options):
     scenarios = {scenario.__name__: scenario
-                 for scenario in (bank, device_twins, least_loaded, observables, sessions, shop, worker_pool)}
+                 for scenario in (bank, device_twins, least_loaded, observables, sessions, shop, trip, worker_pool)}
     name = pathlib.Path(program).name
     if name not in scenarios:
         sys.exit(f"{__doc__}\nPROGRAM is the path of one of: {', '.join(scenarios)}")

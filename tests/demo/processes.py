@@ -56,13 +56,19 @@ class Node:
                     self.is_open = bool(line)
                     self.changed.notify_all()
 
-    def expect(self, pattern):
+    def expect(self, pattern, start=0):
         """Waits for a match in the node's output, including its past output. Each line counts as progress."""
         with self.changed:
-            while not (match := re.search(pattern, self.output)):
+            while not (match := re.search(pattern, self.output[start:])):
                 if not self.is_open or not self.changed.wait(TIMEOUT):
                     raise Failure(f"expected the output {pattern!r}, got:\n{self.output}")
             return match
+
+    def execute(self, command):
+        """Enters a line, and returns the response that follows an arrow."""
+        start = len(self.output)
+        self.process.stdin.write(command + "\n")
+        return self.expect("-> (.*)\n", start)[1]
 
     def run_rounds(self, count, meanwhile=lambda: None):
         self.process.stdin.write("\n" * count)

@@ -1,0 +1,22 @@
+cmake_minimum_required(VERSION 3.25)
+project(trip LANGUAGES CXX)
+
+if(PROJECT_IS_TOP_LEVEL)
+  find_package(caf_gossip REQUIRED)
+endif()
+find_package(Boost 1.74 CONFIG REQUIRED)
+find_package(SQLite3 REQUIRED)
+
+add_executable(trip main.cpp)
+target_link_libraries(trip PRIVATE caf_gossip::actors SQLite::SQLite3)
+if(TARGET caf_gossip::postgres)
+  target_link_libraries(trip PRIVATE caf_gossip::postgres)
+  target_compile_definitions(trip PRIVATE WITH_POSTGRES)
+endif()
+
+if(TARGET caf_gossip::test_kit)
+  enable_testing()
+  add_executable(trip_test trip_test.cpp)
+  target_link_libraries(trip_test PRIVATE caf_gossip::test_kit Boost::headers)
+  add_test(NAME trip.unit_tests COMMAND trip_test)
+endif()
