@@ -104,6 +104,7 @@ struct wallet_cluster {
         return;
       }
       const auto silent = spawn_silent(self);
+      self->attach_functor([silent] { compat::send_exit(silent); });
       compat::request(self, silent, delay, 1)
           .await([](int) {},
                  [=](const caf::error&) {
