@@ -53,6 +53,11 @@ struct keyed_call {
 /// The store would refuse an expired receipt. Errors: invalid_argument.
 [[nodiscard]] expected<void> check_expiry(const keyed_call& call, wake_time now);
 
+/// Is replayed while a reply token holds the receipt. It is the only replay that a caller retries.
+[[nodiscard]] inline error response_deferred() {
+  return {errc::timeout, "the entity has deferred its response, and has not replied yet"};
+}
+
 [[nodiscard]] inline error call_in_progress() {
   return {errc::invalid_state, "an earlier request with this key has not finished"};
 }

@@ -7,6 +7,7 @@
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/services/call_starter.hpp"
+#include "actors/error.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
@@ -35,10 +36,13 @@ void shard_region::receive(const member_ref& from, const detail::entity_notice& 
 }
 
 void shard_region::run(entity_action::replay& action, const action_context& context) {
-  answer_request(
-      static_cast<entity_envelope&>(*action.request).element(), nullptr,
-      caf::make_message(keyed_response{response_or_error(system_, std::move(action.response))}),
-      context.unit);
+  const bool is_deferred =
+      !action.response && action.response.error() == detail::response_deferred();
+  answer_request(static_cast<entity_envelope&>(*action.request).element(), nullptr,
+                 is_deferred ? caf::make_message(to_caf(action.response.error()))
+                             : caf::make_message(keyed_response{
+                                 response_or_error(system_, std::move(action.response))}),
+                 context.unit);
 }
 
 void shard_region::run(entity_action::deliver_durable& action, const action_context& context) {

@@ -9,10 +9,9 @@ namespace caf_gossip::detail {
 
 namespace {
 
-/// While a reply token holds the receipt, the caller keeps retrying.
 receipt_table::verdict verdict_for_receipt(const keyed_call& call, const stored_receipt& receipt) {
   if (receipt.expires_at == held_until_released && is_pending(call, receipt.value))
-    return {receipt_table::step::reject, tl::unexpected<error>{call_in_progress()}};
+    return {receipt_table::step::replay, tl::unexpected<error>{response_deferred()}};
   return {receipt_table::step::replay, read_receipt(call, receipt.value)};
 }
 

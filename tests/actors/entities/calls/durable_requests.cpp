@@ -391,7 +391,8 @@ BOOST_FIXTURE_TEST_CASE(a_token_replies_after_a_passivation_and_a_rollback, mark
 
 BOOST_FIXTURE_TEST_CASE(a_receipt_expires_only_after_the_reply, market) {
   const auto keyed = once(sellers, "key", {.retry_for = 20s, .key_lifetime = 10min});
-  BOOST_TEST(nodes.request<int>(keyed, 1, "defer").error_code() == errc::timeout);
+  for (int call = 0; call < 2; ++call)
+    expect_text(nodes.request<int>(keyed, 1, "defer").error_text(), "the outcome is unknown");
   ask(2, "defer");
   activations = 0;
   restart();
