@@ -3,7 +3,7 @@
 
 quick_steps=(bootstrap lint decoders test format scripts layers seam links recipes declarations api-docs)
 slow_steps=(sanitize release chaos entities effects install deployment soak includes core-only purity
-            tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing starvation durability patroni
+            tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing rollout durability patroni
             reminders)
 
 jobs=$(scripts/jobs)
@@ -124,12 +124,12 @@ step_deployment() {
 
 step_timing() {
   build release timing_tests
-  run_tests release -L '^timing$' -E wide_transactions
+  run_tests release -L '^timing$'
 }
 
-step_starvation() {
-  build release durability_node
-  run_tests release -R '^timing\.wide_transactions$'
+step_rollout() {
+  build release shop shop_version_2
+  tests/demo/shop_rollout_test.py build/release/examples/{shop,shop_version_2}
 }
 
 # Faults on real processes: each fault under each split-brain strategy.

@@ -48,3 +48,16 @@ if(CAF_GOSSIP_TESTS)
     endforeach()
   endif()
 endif()
+
+# For the step `rollout` of .ci/run.
+if(CAF_GOSSIP_TESTS)
+  set(shop "${PROJECT_SOURCE_DIR}/examples/shop")
+  file(GLOB shop_sources "${shop}/*pp")
+  add_custom_command(OUTPUT version_2/main.cpp DEPENDS shop_version_2.py ${shop_sources}
+                     COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/shop_version_2.py" "${shop}" version_2)
+  add_executable(shop_version_2 EXCLUDE_FROM_ALL version_2/main.cpp)
+  target_link_libraries(shop_version_2
+                        PRIVATE caf_gossip::actors Boost::headers nlohmann_json::nlohmann_json SQLite::SQLite3)
+  # The linter would not find the generated source.
+  set_target_properties(shop_version_2 PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+endif()
