@@ -26,8 +26,8 @@ void entity_activation::handle_keyed(entity_body& body, entity_envelope& envelop
                                      invocation& call) {
   auto& self = body.as_actor();
   auto& request = envelope.element();
-  auto message =
-      decode_reminder_message(self.system(), request.content().get_as<keyed_request>(0).message);
+  const auto& values = request.content().get_as<keyed_request>(0).message;
+  auto message = decode_reminder_message(self.system(), values);
   if (!message || !envelope.is_request()) {
     call.has_no_handler_run = true;
     machine_.passivation().note_delivery();
@@ -39,11 +39,12 @@ void entity_activation::handle_keyed(entity_body& body, entity_envelope& envelop
   compat::set_stages(*element, compat::stages_of(request));
   note_decoded(*element);
   call.keyed = envelope.call;
-  machine_.begin_keyed(call.keyed);
+  call.work = machine_.begin_keyed(call.keyed, values, [&] { return serialize(body); });
   handle_message(body, *element, false, call);
   self.current_mailbox_element(&request);
   call.keyed.reset();
-  machine_.end_keyed(call.result != caf::invoke_message_result::skipped && !call.is_unhandled);
+  if (call.result == caf::invoke_message_result::skipped || call.is_unhandled)
+    machine_.cancel_keyed();
 }
 
 void entity_activation::handle_durable(entity_body& body, caf::mailbox_element& signal,
@@ -91,6 +92,13 @@ expected<void> entity_activation::check_effects_allowed() const {
 expected<void> entity_activation::send_durable(const detail::durable_send& message) {
   return machine_.send(check_effects_allowed().and_then(
       [&] { return make_outbox_message(*region_, key_, message, machine_.checks_backlog()); }));
+}
+
+detail::call_ref entity_activation::hold_call(const caf::mailbox_element& request,
+                                              detail::stored_call call) {
+  has_held_calls_ = true;
+  const bool is_own = request.mid.is_request() && request.sender.get() == actor_.get();
+  return machine_.hold_call(is_own ? actor_control::number_of(request.mid) : 0, std::move(call));
 }
 
 row_id entity_activation::original_id() const {

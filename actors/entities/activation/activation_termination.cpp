@@ -242,7 +242,6 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
                                            + " has terminated before its first message: " + reason);
   std::unique_lock guard{mutex_};
   streaming_actor_ = nullptr;
-  actor_.reset();
   enqueued_.clear();
   const bool expects_responses = open_requests_ > 0 && region_->config().tracks_changes();
   auto result = machine_.close(

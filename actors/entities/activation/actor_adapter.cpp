@@ -78,7 +78,13 @@ detail::response_facts response_facts_of(const caf::mailbox_element& response) {
   if (!response.content().match_elements<caf::error>())
     return facts;
   const auto& failure = response.content().get_as<caf::error>(0);
-  const auto code = from_caf(failure).code;
+  using outcome = detail::response_outcome;
+  const auto decoded = failure_of(failure);
+  const auto code = decoded.code;
+  if (failure)
+    facts.outcome = decoded.cause == detail::failure_cause::key_mismatch ? outcome::key_mismatch
+                    : decoded.effect == detail::call_outcome::unknown    ? outcome::unknown
+                                                                         : outcome::refused;
   if (failure == caf::sec::unexpected_message || code == errc::wrong_interface)
     facts.excuse = detail::delay_reason::unknown_message;
   else if (code != errc::application_error && code != errc::entity_failed

@@ -22,17 +22,13 @@ bool is_final_message(const std::string& payload) {
   return is_returned(payload) || detail::is_response(payload);
 }
 
-/// `is_late`: the handler has returned, so an error may come from another actor.
-detail::handler_result response_of(caf::actor_system& sys, const caf::message* content,
-                                   bool is_late) {
+detail::handler_result response_of(caf::actor_system& sys, const caf::message* content) {
   using kind = detail::result_kind;
   const auto failure = content != nullptr && content->match_elements<caf::error>()
                            ? content->get_as<caf::error>(0)
                            : caf::error{};
   if (content == nullptr || compat::is_broken_promise(failure))
     return {kind::dropped, "the receiver has dropped its promise without a response"};
-  if (failure && is_late && failure_of(failure).effect == detail::call_outcome::unknown)
-    return {kind::dropped, "its promise has got an unknown outcome: " + from_caf(failure).text};
   auto encoded = encode_outcome(sys, *content);
   if (!encoded)
     return {kind::dropped, encoded.error().text, {}, encoded.error().code};
@@ -90,8 +86,7 @@ durable_attempt::durable_attempt(caf::actor_config& cfg,
     : compat::response_stage(cfg),
       activation_(std::move(activation)),
       message_(std::move(message)),
-      work_(std::move(work)),
-      first_turn_(activation_->turn().number()) {}
+      work_(std::move(work)) {}
 
 /// Only a request has a result if its handler is void or on another node, and errors bypass stages.
 void durable_attempt::become_requester(caf::mailbox_element& request) {
@@ -108,32 +103,24 @@ void durable_attempt::become_requester(caf::mailbox_element& request) {
 }
 
 void durable_attempt::respond(const caf::message* content) {
-  const bool is_late = !activation_->is_in_handler() || activation_->turn().number() != first_turn_;
-  activation_->post([work = work_, result = response_of(home_system(), content, is_late)](
-                        auto& machine) { machine.take_result(work, result); });
+  auto result = detail::is_request(message_->payload) ? response_of(home_system(), content)
+                                                      : result_of(*message_, content);
+  result.is_unknown =
+      result.is_error() && content->match_elements<caf::error>()
+      && failure_of(content->get_as<caf::error>(0)).effect == detail::call_outcome::unknown;
+  activation_->post_result(work_, std::move(result));
 }
 
 void durable_attempt::on_response(caf::mailbox_element_ptr response, compat::execution_unit*) {
   if (has_result_.exchange(true))
     return;
   const auto content = compat::take_content(*response);
-  auto result = result_of(*message_, &content);
-  if (result.is_error())
-    refusal_ = result.text;
-  else if (result.reply.empty())
-    return;
-  activation_->post([this, stage = caf::strong_actor_ptr{ctrl()}, taken = std::move(result)](
-                        auto& machine) { machine.take_result(work_, taken); });
+  respond(&content);
 }
 
 void durable_attempt::on_destroy() {
-  if (!has_result_ && detail::is_request(message_->payload))
+  if (!has_result_)
     respond(nullptr);
-  if (refusal_ && work_->is_consumed)
-    activation_->reports().report_missed(
-        activation_->key(), 1,
-        "a durable message was refused too late to return it; refuse it before the first change: "
-            + *refusal_);
 }
 
 } // namespace caf_gossip

@@ -5,8 +5,6 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <optional>
-#include <string>
 
 #include <caf/fwd.hpp>
 #include <caf/mailbox_element.hpp>
@@ -33,16 +31,15 @@ public:
 private:
   void on_response(caf::mailbox_element_ptr response, compat::execution_unit*) override;
   void on_destroy() override;
-  /// For a durable request. `content` is null if no result will come.
+  /// For a durable request.
   void become_requester(caf::mailbox_element& request);
+  /// `content` is null if no result will come.
   void respond(const caf::message* content);
 
   const std::shared_ptr<entity_activation> activation_;
   const std::shared_ptr<const inbox_message> message_;
   const detail::work_ref work_;
-  const turn_number first_turn_;
   std::atomic<bool> has_result_ = false;
-  std::optional<std::string> refusal_;
 };
 
 } // namespace caf_gossip

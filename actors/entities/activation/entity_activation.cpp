@@ -30,6 +30,16 @@ namespace {
 
 thread_local entity_activation* running_activation = nullptr;
 
+struct running_scope {
+  explicit running_scope(entity_activation* inner)
+      : outer(std::exchange(running_activation, inner)) {}
+  running_scope(const running_scope&) = delete;
+  running_scope& operator=(const running_scope&) = delete;
+  ~running_scope() { running_activation = outer; }
+
+  entity_activation* const outer;
+};
+
 /// A one-way message to a handler that returns a value makes CAF send that value back. If the
 /// sender has no handler for it, CAF returns an error, which must not terminate the entity. For an
 /// empty error, CAF would call `quit()` without a reason, and so delete the entity.
@@ -78,7 +88,7 @@ bool entity_activation::is_in_own_code() {
 // -- the start ------------------------------------------------------------------------------------
 
 expected<void> entity_activation::restore(entity_body& body) {
-  actor_.reset(body.as_actor().ctrl()); // No other thread has a result yet.
+  actor_.reset(body.as_actor().ctrl());
   compat::set_error_handler(body.as_actor(), on_entity_error);
   actor_control::on_unmatched(body.as_actor(), [this] { return report_unhandled(); });
   region_->monitor().begin_turn(probe_, signature_, region_->now());
@@ -103,6 +113,14 @@ expected<void> entity_activation::restore(entity_body& body) {
   turn().start(reproducible);
   renewal_.begin_factory(body.as_actor());
   return {};
+}
+
+void entity_activation::enter_factory(entity_body& body, const std::function<void()>& factory) {
+  const running_scope scope{this};
+  factory();
+  // Its calls leave with the first turn, for which no other input may be admitted.
+  if (has_held_calls_ && actor_control::is_awaiting(body.as_actor()))
+    post([](detail::activation_machine&) {});
 }
 
 expected<void> entity_activation::load(entity_body& body, const entity_record& record) {
@@ -217,9 +235,7 @@ std::optional<caf::invoke_message_result> entity_activation::renew(entity_body& 
                            : caf::invoke_message_result::skipped;
   const invocation call{actor_control::checkpoint_of(body.as_actor())};
   begin_turn();
-  auto* const outer = std::exchange(running_activation, this);
-  renewal_.rerun_factory(body, open_requests_);
-  running_activation = outer;
+  enter_factory(body, [&] { renewal_.rerun_factory(body, open_requests_); });
   turn().prepare(turn_end::returned, [&] { return serialize(body); });
   finish_turn(body, call);
   if (turn().is_live())
@@ -230,6 +246,8 @@ std::optional<caf::invoke_message_result> entity_activation::renew(entity_body& 
 
 void entity_activation::resume_passivation(entity_body& body, bool has_skipped) {
   auto& self = body.as_actor();
+  if (self.alive() && machine_.has_marked_work())
+    return;
   if (machine_.passivation().take_request() && self.alive() && !refuses_passivation(body)) {
     machine_.forget();
     stop(body, true);
@@ -282,8 +300,10 @@ caf::invoke_message_result entity_activation::take_turn(entity_body& body,
     compat::retry_urgent_messages(self);
   }
   actor_adapter actor{self, *region_};
-  machine_.prepare(end_of(self, call), is_skipped, actor, [&] { return serialize(body); });
+  machine_.prepare(end_of(self, call), actor, [&] { return serialize(body); });
   finish_turn(body, call);
+  if (const auto origin = machine_.take_warning(); !origin.empty())
+    reports().note_unfinished_work(key_, origin);
   if (machine_.clean_up(actor))
     drive(self.context(), [this](auto& core, auto now) { core.durable_awaits(key_, now); });
   if (input.kind == detail::input_kind::suspend)
@@ -310,9 +330,10 @@ bool entity_activation::dispatch(entity_body& body, caf::mailbox_element& elemen
         self.quit();
       break;
     case kind::response:
-      if (machine_.continues_work(input.request))
-        machine_.begin_continuation(input.request, response_facts_of(element),
-                                    actor_adapter{self, *region_});
+      if (machine_.continues_work(input.request)
+          && !machine_.begin_continuation(input.request, response_facts_of(element),
+                                          actor_adapter{self, *region_}))
+        break;
       [[fallthrough]];
     case kind::direct:
     case kind::kill:
@@ -360,7 +381,7 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
     if (call.is_intercepted)
       call.stage = compat::push_stage<response_interceptor>(
           self.system(), element, shared_from_this(), element,
-          is_direct || !is_request ? self.ctrl() : nullptr, call.keyed);
+          is_direct || !is_request ? self.ctrl() : nullptr, call.keyed, call.work);
     senders_.present(self.system(), element, call.stage);
   }
   invocation_ = &call;
@@ -382,7 +403,7 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
   // After an exception, CAF 1.x has dropped the idle handler, or a stream has lost an item.
   const bool cannot_recover =
       element.content().match_elements<caf::timeout_msg>() || compat::is_stream_message(element);
-  auto* const outer = std::exchange(running_activation, this);
+  const running_scope scope{this};
   try {
     call.result = body.handle(element);
   } catch (...) {
@@ -400,7 +421,6 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
              && call.thrown.context().match_elements<std::string>())
       call.thrown = to_response({errc::entity_failed, text_of_context(call.thrown.context())});
   }
-  running_activation = outer;
 }
 
 turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation& call) const {
@@ -576,12 +596,16 @@ void entity_activation::settle(const std::optional<error>& failure, compat::exec
 void entity_activation::post(std::function<void(detail::activation_machine&)> update) {
   if (is_in_handler())
     return update(machine_);
-  std::unique_lock guard{mutex_};
-  const auto actor = actor_.lock();
-  guard.unlock();
-  if (actor)
+  if (const auto actor = actor_.lock())
     compat::enqueue(actor, nullptr, caf::make_message_id(),
                     caf::make_message(durable_signal{nullptr, false, std::move(update)}), nullptr);
+}
+
+void entity_activation::post_result(const detail::work_ref& work, detail::handler_result result) {
+  if (is_in_handler())
+    return machine_.take_result(work, result);
+  result.is_external = true;
+  post([work, late = std::move(result)](auto& machine) { machine.take_result(work, late); });
 }
 
 caf::error entity_activation::to_response(const error& failure) const {

@@ -60,13 +60,14 @@ public:
 
   /// Errors: invalid_state, if `self` is no entity.
   [[nodiscard]] static expected<entity_activation*> of(caf::scheduled_actor* self);
-  /// Returns the activation whose handler this thread runs; otherwise nullptr.
+  /// Returns the activation whose factory or handler this thread runs; otherwise nullptr.
   [[nodiscard]] static entity_activation* running();
 
   // -- for the actor ------------------------------------------------------------------------------
 
   [[nodiscard]] byte_buffer identity() const override { return {key_.begin(), key_.end()}; }
   expected<void> restore(entity_body& body) override;
+  void enter_factory(entity_body& body, const std::function<void()>& factory) override;
   caf::invoke_message_result consume(entity_body& body, caf::mailbox_element& element) override;
   void ended(entity_body& body, const caf::error& reason) override;
   [[nodiscard]] caf::strong_actor_ptr durability_barrier(caf::actor_system& sys) override;
@@ -102,6 +103,9 @@ public:
     return invocation_ != nullptr ? invocation_->message : nullptr;
   }
   [[nodiscard]] response_interceptor* running_interceptor() const;
+  /// See `activation_machine::hold_call`. `request` is the element that has reached the handle.
+  [[nodiscard]] detail::call_ref hold_call(const caf::mailbox_element& request,
+                                           detail::stored_call call);
   /// This request of the actor has reached the handle of a transaction. From any thread.
   void note_transaction(entity_body& body, caf::message_id request);
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
@@ -140,6 +144,8 @@ public:
   void settle(const std::optional<error>& failure, compat::execution_unit* ctx);
   /// Calls `update` in the present turn, or from another thread in a later turn, if there is one.
   void post(std::function<void(detail::activation_machine&)> update);
+  /// Posts the result of a keyed or durable handler.
+  void post_result(const detail::work_ref& work, detail::handler_result result);
   /// Counts the requests that may still get a response.
   void count_open_requests(int change) { open_requests_ += change; }
   /// Is the calling thread in a handler of this activation?
@@ -175,6 +181,7 @@ private:
     bool has_no_handler_run = false;
     bool is_unhandled = false;
     std::shared_ptr<const detail::keyed_call> keyed{};
+    detail::work_ref work{};
   };
 
   struct classified_input : detail::activation_input {
@@ -270,6 +277,8 @@ private:
 
   const std::shared_ptr<shard_region> region_;
   const std::string key_;
+  /// Set before the factory runs.
+  caf::weak_actor_ptr actor_;
   std::atomic<std::thread::id> handler_thread_{};
   std::atomic<std::thread::id> terminating_thread_{};
   std::atomic<int> open_requests_ = 0;
@@ -285,6 +294,7 @@ private:
   compat::message_signature signature_;
   invocation* invocation_ = nullptr;
   bool has_warned_ = false;
+  bool has_held_calls_ = false;
   /// The calls of transactions that the actor may be awaiting.
   std::vector<caf::message_id> transactions_;
   actor_renewal renewal_{*this};
@@ -297,8 +307,6 @@ private:
   std::mutex mutex_;
   /// Its header says which calls need the lock. It is abandoned only under the lock.
   detail::activation_machine machine_;
-  /// From the start of the actor to its end.
-  caf::weak_actor_ptr actor_;
   /// Set while stream handlers can change the state between messages. A turn is then always
   /// running, and an output asks this actor to finish the turn. Only the actor writes it.
   caf::strong_actor_ptr streaming_actor_;

@@ -90,7 +90,7 @@ expected<void> detail::send_from_entity(caf::scheduled_actor* self, const durabl
 
 expected<std::string> idempotency_key(caf::scheduled_actor* self) {
   return entity_activation::of(self).and_then([](entity_activation* activation) {
-    return activation->machine().idempotency_key(activation->original_id());
+    return activation->machine().read_idempotency_key(activation->original_id());
   });
 }
 

@@ -31,6 +31,17 @@ const caf::error* error_in(const caf::mailbox_element& element) {
   return content.match_elements<caf::error>() ? &content.get_as<caf::error>(0) : nullptr;
 }
 
+detail::handler_result keyed_result_of(const caf::error* failure) {
+  if (failure == nullptr || !*failure)
+    return {};
+  if (compat::is_broken_promise(*failure))
+    return {detail::result_kind::dropped};
+  const auto decoded = failure_of(*failure);
+  return {.kind = detail::result_kind::refusal,
+          .text = decoded.text,
+          .is_unknown = decoded.effect == detail::call_outcome::unknown};
+}
+
 void replace_content(caf::mailbox_element_ptr& response, caf::message content) {
   auto stages = compat::take_stages(*response);
   response = compat::make_element(response->sender, response->mid, std::move(content));
@@ -111,13 +122,15 @@ response_interceptor::response_interceptor(caf::actor_config& cfg,
                                            std::shared_ptr<entity_activation> activation,
                                            const caf::mailbox_element& request,
                                            caf::actor_control_block* responder,
-                                           std::shared_ptr<const detail::keyed_call> keyed)
+                                           std::shared_ptr<const detail::keyed_call> keyed,
+                                           detail::work_ref work)
     : response_stage(cfg),
       activation_(std::move(activation)),
       responder_(responder),
       id_(request.mid),
       origin_(activation_->turn().number()),
-      keyed_(std::move(keyed)) {
+      keyed_(std::move(keyed)),
+      work_(std::move(work)) {
   activation_->count_open_requests(1);
 }
 
@@ -126,7 +139,8 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
   if (!activation_->is_in_handler()) // Another thread's promise passes a stale execution unit.
     ctx = nullptr;
   if (compat::opens_stream(*response)) {
-    cancel();
+    if (cancel() && work_)
+      activation_->post_result(work_, {});
     requester()->enqueue(std::move(response), ctx);
     return;
   }
@@ -142,6 +156,7 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
       && cause_of(*failure) != errc::application_error) {
     activation_->report_withheld_result(from_caf(*failure).text);
   } else if (id_.is_request() || !response->content().empty()) {
+    auto result = keyed_result_of(work_ ? failure : nullptr);
     const bool is_dropped = failure != nullptr && compat::is_broken_promise(*failure);
     if (is_dropped)
       response = compat::make_element(requester(), id_, caf::make_message(dropped_request()));
@@ -157,6 +172,8 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
     }
     activation_->add_output({.payload = std::move(held), .receipt = std::move(receipt)}, origin_,
                             ctx, this);
+    if (is_keyed)
+      activation_->post_result(work_, std::move(result));
   }
   if (is_first)
     activation_->count_open_requests(-1);
@@ -176,7 +193,11 @@ response_interceptor::store(caf::mailbox_element_ptr& response) {
 }
 
 void response_interceptor::on_destroy() {
-  if (cancel() && id_.is_request())
+  if (!cancel())
+    return;
+  if (work_)
+    activation_->post_result(work_, {detail::result_kind::dropped});
+  if (id_.is_request())
     fail_request(requester(), id_, dropped_request());
 }
 
@@ -210,12 +231,17 @@ caf::strong_actor_ptr make_durability_barrier(caf::actor_system& sys,
                                                                   &sys, cfg, std::move(activation));
 }
 
-void after_commit(caf::actor_system& sys, entity_activation& activation, commit_callback callback) {
+void after_commit(caf::actor_system& sys, entity_activation& activation, commit_callback callback,
+                  bool is_barrier) {
   caf::actor_config cfg;
-  compat::enqueue(make_durability_barrier(sys, activation.shared_from_this()),
-                  caf::make_actor<commit_waiter, caf::strong_actor_ptr>(
-                      sys.next_actor_id(), sys.node(), &sys, cfg, std::move(callback)),
-                  caf::make_message_id(1), caf::make_message(), nullptr);
+  auto response =
+      compat::make_element(caf::make_actor<commit_waiter, caf::strong_actor_ptr>(
+                               sys.next_actor_id(), sys.node(), &sys, cfg, std::move(callback)),
+                           caf::make_message_id(1), caf::make_message());
+  activation.add_output(
+      {std::make_unique<held_response>(activation.shared_from_this(), std::move(response)),
+       is_barrier},
+      activation.turn().number(), nullptr);
 }
 
 } // namespace caf_gossip

@@ -15,6 +15,7 @@
 
 #include "actors/recycled.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/turn/message_work.hpp"
 #include "caf_gossip/entities/turn/turn_result.hpp"
 #include "seam/mailbox.hpp"
 
@@ -50,7 +51,7 @@ public:
   /// Create it in the turn that receives the request.
   response_interceptor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation,
                        const caf::mailbox_element& request, caf::actor_control_block* responder,
-                       std::shared_ptr<const detail::keyed_call> keyed);
+                       std::shared_ptr<const detail::keyed_call> keyed, detail::work_ref work);
 
   [[nodiscard]] static response_interceptor& from(const caf::strong_actor_ptr& stage) {
     return *static_cast<response_interceptor*>(stage->get());
@@ -82,6 +83,8 @@ private:
   const turn_number origin_;
   /// Null unless the request has a key and is open. The thread that closes the request takes it.
   std::shared_ptr<const detail::keyed_call> keyed_;
+  /// Null without a key.
+  const detail::work_ref work_;
   std::atomic<request_status> status_{request_status::open};
 };
 
@@ -92,7 +95,9 @@ make_durability_barrier(caf::actor_system& sys, std::shared_ptr<entity_activatio
 
 using commit_callback = std::function<void(const caf::error& failure)>;
 
-/// Calls back, on any thread, once the present turn is durable or has failed.
-void after_commit(caf::actor_system& sys, entity_activation& activation, commit_callback callback);
+/// Calls back, on any thread, once the present turn is durable or has failed. Without
+/// `is_barrier` it waits only as long as a response would.
+void after_commit(caf::actor_system& sys, entity_activation& activation, commit_callback callback,
+                  bool is_barrier = true);
 
 } // namespace caf_gossip

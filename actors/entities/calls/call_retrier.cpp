@@ -40,15 +40,29 @@ bool has_revision(actor_directory& directory, const node_id& member, std::uint8_
   });
 }
 
+detail::call_end call_end_of(const retried_call& call, const caf::error& failure) {
+  if (call.schedule.is_in_doubt())
+    return detail::call_end::unknown;
+  const auto kind = classify_attempt(failure);
+  const bool is_final =
+      kind == detail::attempt_failure::permanent || kind == detail::attempt_failure::overload;
+  return is_final ? detail::call_end::rejected : detail::call_end::given_up;
+}
+
 } // namespace
 
 call_retrier::call_retrier(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory)
     : service_actor(cfg),
       directory_(std::move(directory)),
-      random_(detail::timing_seed(home_system())) {
+      key_prefix_(random_key_prefix()),
+      random_(detail::timing_seed(home_system())) {}
+
+std::string random_key_prefix() {
   std::random_device device;
-  for (key_prefix_ = detail::generated_key_prefix; key_prefix_.size() <= 16;)
-    key_prefix_.push_back(static_cast<char>(device()));
+  std::string prefix;
+  for (prefix = detail::generated_key_prefix; prefix.size() <= 16;)
+    prefix.push_back(static_cast<char>(device()));
+  return prefix;
 }
 
 void call_retrier::on_exit() {
@@ -133,6 +147,8 @@ void call_retrier::on_response(std::uint64_t request_id, const caf::message& res
     return;
   auto& call = *entry->second;
   if (response.match_elements<keyed_response>()) {
+    if (call.on_end)
+      call.on_end(detail::call_end::responded);
     if (const auto& bytes = response.get_as<keyed_response>(0).response; call.on_outcome)
       call.on_outcome(bytes);
     else
@@ -169,7 +185,11 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
   give_up(entry, to_caf(detail::unknown_outcome(errc::timeout, text)));
 }
 
-void call_retrier::fail_call(retried_call& call, const caf::error& failure) {
+void call_retrier::fail_call(retried_call& call, caf::error failure) {
+  if (const auto end = call_end_of(call, failure);
+      call.on_end && call.on_end(end) && end != detail::call_end::unknown)
+    failure = to_caf(detail::unknown_outcome(
+        errc::timeout, "the call is stored, and will be repeated: " + from_caf(failure).text));
   if (call.on_outcome)
     call.on_outcome(tl::unexpected<error>{from_caf(failure)});
   else if (call.caller.has_requester())

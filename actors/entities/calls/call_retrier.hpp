@@ -17,6 +17,7 @@
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/entities/calls/coordinator_choice.hpp"
 #include "caf_gossip/entities/calls/retry_schedule.hpp"
+#include "caf_gossip/entities/turn/nested_call.hpp"
 
 namespace caf_gossip {
 
@@ -34,6 +35,8 @@ struct retried_call {
   std::string target;
   /// An empty id is generated.
   keyed_request request;
+  /// For a call of an entity, before its response. Returns whether the call may still take effect.
+  std::function<bool(detail::call_end)> on_end;
   /// For a call queue. The function replaces `caller`, and gets the bytes of the response.
   std::optional<call_origin> origin;
   std::function<void(const expected<std::string>&)> on_outcome;
@@ -45,6 +48,9 @@ struct retried_call {
   detail::coordinator_choice coordinator;
 };
 
+/// A counter follows it in a generated key.
+[[nodiscard]] std::string random_key_prefix();
+
 class call_retrier final : public service_actor {
 public:
   static constexpr std::size_t calls_max = 1'000'000;
@@ -54,7 +60,7 @@ public:
 
   void add(std::shared_ptr<retried_call> call);
   /// Responds with the failure, or reports it if the call is no request.
-  void fail_call(retried_call& call, const caf::error& failure);
+  void fail_call(retried_call& call, caf::error failure);
 
   void on_exit() override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.call_retrier"; }

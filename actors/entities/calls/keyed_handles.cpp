@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <set>
@@ -66,6 +67,37 @@ struct keyed_target {
   }
 };
 
+/// A handler that blocks for the response cannot finish its turn first.
+bool is_blocking_call(const caf::mailbox_element& element) {
+  return element.sender && element.mid.is_request() && !compat::has_stages(element)
+         && element.sender->get()->getf(caf::abstract_actor::is_blocking_flag);
+}
+
+std::string generate_nested_key() {
+  thread_local std::string prefix;
+  thread_local std::uint64_t count = 0;
+  if (prefix.empty())
+    prefix = random_key_prefix();
+  return prefix + std::to_string(count++);
+}
+
+void hold_nested_call(entity_activation& entity, const caf::mailbox_element& element,
+                      retried_call& call) {
+  auto& request = call.request;
+  if (request.id.empty())
+    request.id = generate_nested_key();
+  const auto held = entity.hold_call(element, {call.region ? call.region->name() : "", call.target,
+                                               request.id, request.expires_at, request.message});
+  if (!held)
+    return;
+  call.on_end = [held, caller = entity.weak_from_this()](detail::call_end outcome) {
+    const auto next = held->end(outcome);
+    if (const auto activation = next.needs_turn ? caller.lock() : nullptr)
+      activation->post([held](detail::activation_machine& machine) { machine.end_call(held); });
+    return next.is_in_doubt;
+  };
+}
+
 class keyed_handle final : public compat::mailboxless_actor {
 public:
   keyed_handle(caf::actor_config& cfg, keyed_target target)
@@ -94,6 +126,7 @@ private:
       if (auto* const caller = dynamic_cast<entity_body*>(element->sender->get()))
         if (auto* const activation = dynamic_cast<entity_activation*>(caller->home()))
           activation->note_transaction(*caller, element->mid);
+    auto* const entity = is_blocking_call(*element) ? nullptr : entity_activation::running();
     const auto call = target_.check().and_then([&] { return make_call(*element); });
     if (!call)
       return module->directory()->wire()->give_up(*element, to_caf(call.error()));
@@ -103,12 +136,10 @@ private:
         failure ? retrier.fail_call(*added, as_not_delivered(failure)) : retrier.add(added);
       });
     };
-    // A generated key is safe only if the present turn cannot run again.
-    auto* const entity = (*call)->request.id.empty() ? entity_activation::running() : nullptr;
-    if (entity != nullptr && entity->region().config().has_effects())
-      after_commit(sys, *entity, std::move(submit));
-    else
-      submit({});
+    if (entity == nullptr)
+      return submit({});
+    hold_nested_call(*entity, *element, **call);
+    after_commit(sys, *entity, std::move(submit), entity->region().config().has_effects());
   }
 
   expected<std::shared_ptr<retried_call>> make_call(caf::mailbox_element& element) const {

@@ -66,6 +66,8 @@ public:
   /// `payload` is that of the `work_report`.
   void report_interrupted(const std::string& key, std::string text,
                           const std::string& payload) const;
+  /// Warns once for the type that a crash would interrupt work. `origin` has started the work.
+  void note_unfinished_work(const std::string& key, const std::string& origin);
   /// An activation has serialized this many bytes after a message.
   void note_serialized(std::size_t bytes);
 
@@ -87,6 +89,7 @@ private:
   /// Lets activations skip the lock.
   std::atomic<bool> has_unreadable_ = false;
   std::atomic<bool> has_costly_state_ = false;
+  std::atomic<bool> has_unfinished_work_ = false;
 };
 
 } // namespace caf_gossip

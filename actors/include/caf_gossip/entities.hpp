@@ -83,6 +83,8 @@ public:
   }
   /// A message has come for an activation that has terminated.
   virtual void missed(const caf::mailbox_element&) {}
+  /// Calls `factory` as code of the entity.
+  virtual void enter_factory(entity_body&, const std::function<void()>& factory) { factory(); }
   /// A message has come for an actor that has quit. Takes the message if the actor has a successor.
   virtual void redirect(caf::mailbox_element_ptr&) {}
   /// The factory has returned, without an exception.
@@ -311,8 +313,11 @@ protected:
       key_ = std::move(key);
       return home_->restore(*this);
     });
-    if (ready)
-      return call_factory();
+    if (ready) {
+      std::optional<typename Actor::behavior_type> behavior;
+      home_->enter_factory(*this, [&] { behavior.emplace(call_factory()); });
+      return std::move(*behavior);
+    }
     this->quit(to_caf(ready.error()));
 #if CAF_GOSSIP_CAF_1
     return {caf::unsafe_behavior_init, caf::behavior {}}; // The state's own would run otherwise.

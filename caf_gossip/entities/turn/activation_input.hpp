@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "caf_gossip/entities/delay_reason.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip::detail {
@@ -57,6 +58,22 @@ struct actor_facts {
   bool has_quit = false;
   /// The state is in the predecessor's last message, which is still unread.
   bool is_restoring = false;
+};
+
+enum class response_outcome : std::uint8_t {
+  value,
+  /// Any error but the next two.
+  refused,
+  unknown,
+  /// The key of a keyed call has the receipt of a different request.
+  key_mismatch,
+};
+
+/// What a response says about its request.
+struct response_facts {
+  /// Set for an error that is not the fault of the message which the entity is handling.
+  std::optional<delay_reason> excuse{};
+  response_outcome outcome = response_outcome::value;
 };
 
 /// The facts that are too costly to collect for each message.

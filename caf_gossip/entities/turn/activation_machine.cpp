@@ -4,8 +4,7 @@
 #include <cassert>
 #include <utility>
 
-#include "caf_gossip/base/gossip/hashing.hpp"
-#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/hashed_key.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 
 namespace caf_gossip::detail {
@@ -64,16 +63,15 @@ input_verdict activation_machine::admit(const activation_input& input, const act
     case input_kind::deletion:
       return admit_message(input, facts);
     case input_kind::response:
-      if (!continues_work(input.request))
-        break;
-      if (!durable_->delivery.is_suspect)
-        return run_from_baseline();
-      return facts.awaits_other ? input_verdict::wait : run_with_permit();
+      return admit_response(input.request, facts);
     case input_kind::durable:
     case input_kind::suspect:
     case input_kind::permit:
-    case input_kind::late_result:
       return admit_durable(input.kind, facts);
+    case input_kind::late_result:
+      if (facts.is_restoring)
+        return input_verdict::wait;
+      return facts.has_quit ? input_verdict::run : run_from_baseline();
     case input_kind::suspend:
       return may_suspend(facts) ? input_verdict::run : input_verdict::wait;
     case input_kind::direct:
@@ -95,6 +93,16 @@ input_verdict activation_machine::admit_message(const activation_input& input,
                      || has(leaves_messages_unread) || facts.has_quit
                      || (facts.is_restoring && input.is_urgent);
   return waits ? input_verdict::wait : input_verdict::run;
+}
+
+input_verdict activation_machine::admit_response(request_number request, const actor_facts& facts) {
+  const auto* continued = work_ ? work_->of_request(request) : nullptr;
+  if (continued == nullptr)
+    return input_verdict::run;
+  if (facts.awaits_other)
+    return input_verdict::wait;
+  return continued == work_->unconsumed() && continued->delivery.is_suspect ? run_with_permit()
+                                                                            : run_from_baseline();
 }
 
 input_verdict activation_machine::admit_durable(input_kind kind, const actor_facts& facts) {
@@ -136,52 +144,26 @@ void activation_machine::begin(const activation_input& input, request_number las
   using enum input_kind;
   assert(phase_ != machine_phase::lent);
   last_request_ = last_request;
-  is_durable_input_ = input.kind == durable || input.kind == suspect || input.kind == permit
-                      || input.kind == late_result
-                      || (input.kind == response && continues_work(input.request));
-  turn_.begin(!is_durable_input_ && !input.has_requester);
-}
-
-void activation_machine::conclude(const actor_port& actor) {
-  auto& handling = durable_->handling;
-  if (!turn_.is_live())
-    return;
-  const bool is_own_turn = handled_message() != nullptr;
-  if (is_own_turn)
-    handling.add_requests(last_request_, actor.last_request());
-  const auto exit_reason = actor.exit_reason();
-  const bool is_waiting =
-      actor.has_continuation([&](request_number request) { return handling.has_request(request); });
-  // Another turn ends the attempt only if it has cancelled the last request.
-  if (!is_own_turn && (is_waiting || exit_reason))
-    return;
-  if (exit_reason && !exit_reason->empty() && !durable_->is_refused)
-    retry_durable("the entity has terminated: " + *exit_reason);
-  if (!handling.conclude(turn_, is_waiting && !has_barrier()))
-    return;
-  concluded_ = std::move(durable_);
-  concluded_->call.conclude(turn_, actor.time_of_day());
-  report_loss(*concluded_);
-}
-
-void activation_machine::report_loss(message_work& work) {
-  if (const auto loss = work.call.take_loss())
-    turn_.work().report(work_mark::of(*work.delivery.message), loss->text);
-}
-
-void activation_machine::respond(message_work& work, const handler_result& result) {
-  if (result.reply.empty()) {
-    work.call.lose({result.code, result.text});
-    return report_loss(work);
+  is_durable_input_ = input.kind == durable || input.kind == suspect || input.kind == permit;
+  turn_number served = 0;
+  if (work_) {
+    work_->end_factory();
+    if (const auto* continued =
+            input.kind == response ? work_->of_request(input.request) : nullptr) {
+      is_durable_input_ = continued == work_->unconsumed();
+      if (continued->key && continued->mark != mark_status::reported)
+        served = continued->first_turn;
+    }
   }
-  work.last_turn = turn_.number();
-  work.is_refused = result.is_error();
-  work.call.respond(turn_, result.reply);
+  turn_.begin(!is_durable_input_ && !input.has_requester && input.kind != late_result, served);
 }
 
 turn_result activation_machine::finish() {
+  if (work_ && turn_.is_live())
+    work_->finish();
   auto result = turn_.finish();
-  is_committed_ = !result.failure;
+  if (result.has_durable_message)
+    permit_ = turn_permit::granted;
   needs_baseline_ |= result.failure.has_value();
   if (phase_ == machine_phase::starting)
     enter(machine_phase::serving);
@@ -189,28 +171,21 @@ turn_result activation_machine::finish() {
 }
 
 bool activation_machine::clean_up(actor_port& actor) {
-  if (!concluded_)
-    return is_durable_input_ && durable_ && durable_->delivery.is_suspect && return_permit();
-  const auto work = std::move(concluded_);
-  permit_ = turn_permit::granted;
-  if (is_committed_)
-    work->is_consumed = !work->is_refused;
-  else // They would change the state beside the next attempt.
-    actor.drop_continuations(
-        [&](request_number request) { return work->handling.has_request(request); });
-  return false;
+  if (!work_)
+    return false;
+  work_->clean_up(actor);
+  const auto* waiting = work_->unconsumed();
+  return is_durable_input_ && waiting != nullptr && waiting->delivery.is_suspect && return_permit();
 }
 
 // -- inputs ---------------------------------------------------------------------------------------
 
-void activation_machine::begin_keyed(std::shared_ptr<const keyed_call> call) {
-  keyed_ = std::move(call);
-}
-
-void activation_machine::end_keyed(bool is_handled) {
-  keyed_calls_.clear();
-  if (auto call = std::move(keyed_); is_handled)
-    turn_.add_receipt(std::move(call));
+work_table& activation_machine::work() {
+  if (!work_)
+    work_ = std::make_unique<work_table>(config_, turn_);
+  if (phase_ == machine_phase::stopping)
+    work_->stop();
+  return *work_;
 }
 
 work_ref activation_machine::begin_durable(durable_delivery delivery) {
@@ -220,49 +195,26 @@ work_ref activation_machine::begin_durable(durable_delivery delivery) {
     consume_without_handler(turn_, *delivery.message);
     return nullptr;
   }
-  const auto id = delivery.message->id;
-  call_handling call{*delivery.message, turn_.number()};
-  durable_ = std::make_shared<message_work>(
-      message_work{std::move(delivery), durable_handling{id}, std::move(call), turn_.number()});
-  return durable_;
+  return work().begin_durable(std::move(delivery));
 }
 
 void activation_machine::retry_durable(const std::string& reason,
                                        std::optional<delay_reason> excuse) {
-  if (excuse)
-    durable_->handling.excuse(*excuse);
-  turn_.fail({errc::entity_failed, "a durable message failed: " + reason});
+  work_->retry_durable(reason, excuse);
 }
 
 void activation_machine::take_result(const work_ref& work, const handler_result& result) {
-  const bool is_open = work == durable_;
-  const bool has_reply = !result.reply.empty();
-  if (!turn_.is_live() || phase_ == machine_phase::lent)
-    return;
-  if (is_request(work->delivery.message->payload)
-      && (is_open ? result.kind != result_kind::unhandled : work->is_consumed))
-    return respond(*work, result);
-  if (!(is_open ? has_reply || result.is_error() : has_reply && work->is_consumed))
-    return;
-  work->last_turn = turn_.number();
-  work->is_refused = true;
-  work->is_consumed = false;
-  // A program need not handle `returned`, so no later release can be expected to end the wait.
-  if (is_open && result.kind == result_kind::unhandled)
-    retry_durable("no handler matches it",
-                  has_reply ? std::optional{delay_reason::unknown_message} : std::nullopt);
-  else if (const auto sent = reply_to(turn_, *work->delivery.message, result); !sent)
-    turn_.fail(sent.error());
+  if (work_ && turn_.is_live() && !is_lent())
+    work_->take_result(work, result);
 }
 
-void activation_machine::begin_continuation(request_number request, const response_facts& response,
+bool activation_machine::begin_continuation(request_number request, const response_facts& response,
                                             const actor_port& actor) {
-  durable_->last_turn = turn_.number();
-  durable_->handling.begin_continuation(request);
-  // A timeout can still arrive after the response.
-  if (response.excuse
-      && actor.has_continuation([&](request_number open) { return open == request; }))
-    durable_->handling.excuse(*response.excuse);
+  return work_->begin_continuation(request, response, actor);
+}
+
+void activation_machine::end_call(const call_ref& call) {
+  call->settle(turn_, false);
 }
 
 activation_machine::wakeup_step activation_machine::wake(wake_time woken_at,
@@ -296,6 +248,8 @@ activation_machine::wakeup_step activation_machine::wake(wake_time woken_at,
 
 void activation_machine::begin_reminder(const reminder_entry& fired, wake_time now) {
   advance_reminder(turn_.edit_header(), fired.name, now); // The handler may set it again.
+  if (fired.period == 0 && config_.has_effects())         // A periodic reminder fires again anyway.
+    work().begin_reminder(fired.name);
 }
 
 void activation_machine::keep_reminder(const reminder_entry& fired) {
@@ -310,7 +264,7 @@ void activation_machine::try_finish_reactivation(const actor_port& actor) {
 
 passivation_state::step activation_machine::on_passivation(passivation_mode mode,
                                                            const actor_port& actor) {
-  return passivation_.on_signal(mode, actor.waits_for_responses()
+  return passivation_.on_signal(mode, actor.waits_for_responses() || has_marked_work()
                                           || (!has(leaves_messages_unread) && actor.has_mail()));
 }
 
@@ -323,8 +277,10 @@ void activation_machine::enter(machine_phase next) {
   assert(next != phase::serving || phase_ != phase::stopping);
   assert(next != phase::stopping || phase_ != phase::lent);
   phase_ = next;
-  if (next == phase::stopping || next == phase::closed)
-    durable_.reset();
+  if (next == phase::closed)
+    work_.reset();
+  else if (next == phase::stopping && work_)
+    work_->stop();
 }
 
 bool activation_machine::may_lend(bool has_quit) const {
@@ -365,12 +321,15 @@ bool activation_machine::allows_effects() const {
 }
 
 const inbox_message* activation_machine::handled_message() const {
-  return durable_ && durable_->last_turn == turn_.number() ? durable_->delivery.message.get()
-                                                           : nullptr;
+  return work_ && work_->present() != nullptr ? work_->present()->delivery.message.get() : nullptr;
+}
+
+const keyed_call* activation_machine::handled_call() const {
+  return work_ && work_->present() != nullptr ? work_->present()->key.get() : nullptr;
 }
 
 bool activation_machine::checks_backlog() const {
-  return handled_message() == nullptr || !durable_->delivery.is_retry;
+  return handled_message() == nullptr || !work_->present()->delivery.is_retry;
 }
 
 expected<void> activation_machine::send(expected<outbox_message> message) {
@@ -379,38 +338,41 @@ expected<void> activation_machine::send(expected<outbox_message> message) {
     return sent;
   // The retry counts if another limit is the cause.
   if (handled_message() != nullptr && checks_backlog() && sent.error().code == errc::limit_reached)
-    durable_->handling.excuse(delay_reason::inbox_full);
+    work_->excuse(delay_reason::inbox_full);
   if (handled_message() != nullptr && sent.error().code == errc::wrong_protocol)
-    durable_->handling.excuse(delay_reason::unknown_message); // The upgrade of a host ends it.
+    work_->excuse(delay_reason::unknown_message); // The upgrade of a host ends it.
   turn_.fail(sent.error());
   return sent;
 }
 
 expected<call_number> activation_machine::defer(wake_time now, std::uint64_t seed) {
-  if (handled_message() != nullptr && is_request(handled_message()->payload))
-    return durable_->call.defer(turn_, now, seed);
-  return open_token(turn_, handled_call(), now, seed);
+  return work().defer(now, seed);
 }
 
-expected<std::string> activation_machine::idempotency_key(const row_id& entity) {
-  if (!keyed_ && handled_message() == nullptr)
+expected<std::string> activation_machine::idempotency_key(const row_id& entity) const {
+  if (handled_call() == nullptr && handled_message() == nullptr)
     return fail(errc::invalid_state,
                 "only the handler of a keyed request or a durable message has an idempotency key");
   auto source = entity.type + '\0' + std::to_string(entity.key.size()) + ' ' + entity.key;
-  if (keyed_) {
-    source += keyed_->id;
+  if (const auto* call = handled_call()) {
+    source += call->id;
   } else {
     const auto [position, tag] = handled_message()->id;
     source += 'm' + std::to_string(position) + ' ' + std::to_string(tag);
   }
-  std::string digits;
-  for (const char half : {'0', '1'}) {
-    source.insert(source.begin(), half);
-    const auto hash = hash_bytes(source.data(), source.size());
-    for (unsigned shift = 0; shift < 64; shift += 4)
-      digits.push_back("0123456789abcdef"[hash >> shift & 15U]);
-  }
-  return digits;
+  return hashed_key(std::move(source));
+}
+
+expected<std::string> activation_machine::read_idempotency_key(const row_id& entity) {
+  auto key = idempotency_key(entity);
+  if (key)
+    work_->note_key_read();
+  return key;
+}
+
+call_ref activation_machine::hold_call(request_number request, stored_call call) {
+  return config_.has_effects() && turn_.is_live() ? work().hold_call(request, std::move(call))
+                                                  : nullptr;
 }
 
 expected<std::optional<std::string>> activation_machine::derive_key(const row_id& entity,
@@ -418,13 +380,9 @@ expected<std::optional<std::string>> activation_machine::derive_key(const row_id
   const auto key = idempotency_key(entity);
   if (!key)
     return std::nullopt;
-  const auto number = keyed_ ? keyed_calls_[target]++ : durable_->handling.number_call(target);
-  if (!number)
-    return fail(
-        errc::invalid_state,
-        "concurrent continuations of a durable message call the same entity or transaction, "
-        "so each needs a key: once(handle, *idempotency_key(self) + suffix)");
-  return *key + std::to_string(*number);
+  return work_->number_call(target).map([&](std::optional<unsigned> number) {
+    return number ? std::optional{*key + std::to_string(*number)} : std::nullopt;
+  });
 }
 
 } // namespace caf_gossip::detail

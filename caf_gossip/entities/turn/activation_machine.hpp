@@ -10,9 +10,10 @@
 /// | deletion                | the same, or a request waits behind an `await`     | wait |
 /// | durable                 | leaving, restoring or awaiting                     | wait |
 /// | suspect                 | the same, or it has no permit                      | wait |
-/// | response                | it continues a suspect that has no permit          | wait |
+/// | response                | it continues work, and another response is awaited | wait |
+/// |                         | or that work is a suspect without its permit       | wait |
 /// | permit                  | as durable, unless it was requested                | wait |
-/// | late_result             | as durable                                         | wait |
+/// | late_result             | restoring                                          | wait |
 /// | suspend                 | restoring, streaming, or awaiting no transaction   | wait |
 /// | direct, wakeup          | never                                              | wait |
 /// | passivate               | never                                              | wait |
@@ -38,19 +39,18 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "caf_gossip/entities/turn/activation_input.hpp"
 #include "caf_gossip/entities/turn/deferred_wakeup.hpp"
-#include "caf_gossip/entities/turn/durable_calls.hpp"
-#include "caf_gossip/entities/turn/durable_handling.hpp"
 #include "caf_gossip/entities/turn/durable_reply.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 #include "caf_gossip/entities/turn/passivation_state.hpp"
+#include "caf_gossip/entities/turn/work_table.hpp"
 
 namespace caf_gossip::detail {
 
@@ -70,30 +70,6 @@ enum class input_verdict : std::uint8_t {
   request_permit,
   /// Terminate the actor without a last turn.
   stop,
-};
-
-struct durable_delivery {
-  std::shared_ptr<const inbox_message> message;
-  bool is_retry = false;
-  bool is_suspect = false;
-};
-
-/// One attempt of a durable message.
-struct message_work {
-  durable_delivery delivery;
-  durable_handling handling;
-  call_handling call;
-  turn_number last_turn = 0;
-  bool is_refused = false;
-  /// The message has left the inbox, and was not returned.
-  bool is_consumed = false;
-};
-using work_ref = std::shared_ptr<message_work>;
-
-/// What a response says about its request.
-struct response_facts {
-  /// Set for an error that is not the fault of the message which the entity is handling.
-  std::optional<delay_reason> excuse{};
 };
 
 class activation_machine {
@@ -136,37 +112,52 @@ public:
 
   [[nodiscard]] input_verdict admit(const activation_input& input, const actor_facts& facts);
   void begin(const activation_input& input, request_number last_request);
-  /// The handler is over. `is_skipped`: the input stays in the mailbox.
+  /// The handler is over.
   template <class Save>
-  void prepare(turn_end end, bool is_skipped, const actor_port& actor, const Save& save) {
+  void prepare(turn_end end, const actor_port& actor, const Save& save) {
     if (reactivation_.is_open())
       try_finish_reactivation(actor);
-    turn_.prepare(end, save);
-    if (durable_ && !is_skipped)
-      conclude(actor);
+    turn_.prepare(end, [&] {
+      needs_baseline_ = false;
+      return save();
+    });
+    if (work_ && !work_->empty() && turn_.is_live())
+      work_->prepare({last_request_, end == turn_end::thrown, has_barrier()}, actor);
   }
   /// For every turn, also for those that a shell has begun and prepared on `turn()`.
   [[nodiscard]] turn_result finish();
   /// After the core has got the result. Returns whether to call `entity_core::durable_awaits`.
   [[nodiscard]] bool clean_up(actor_port& actor);
+  /// Names the first work of this activation that a crash would interrupt, once.
+  [[nodiscard]] std::string take_warning() { return work_ ? work_->take_warning() : ""; }
 
   // -- inputs -------------------------------------------------------------------------------------
 
-  void begin_keyed(std::shared_ptr<const keyed_call> call);
-  /// `is_handled`: a handler has matched, and has not skipped the request.
-  void end_keyed(bool is_handled);
+  /// `values` are those of the request, for reports.
+  template <class Save>
+  work_ref begin_keyed(std::shared_ptr<const keyed_call> call, std::string_view values,
+                       const Save& save) {
+    if (needs_baseline_)
+      turn_.set_baseline(save());
+    return work().begin_keyed(std::move(call), values);
+  }
+  /// The actor has skipped the keyed request, or has no handler for it.
+  void cancel_keyed() { work_->cancel_keyed(); }
   /// Returns null if the turn consumes the message without a handler.
   work_ref begin_durable(durable_delivery delivery);
   /// The durable message of the present turn stays in its inbox.
   void retry_durable(const std::string& reason, std::optional<delay_reason> excuse = {});
-  /// In any turn, and at most once for each attempt.
+  /// The result of a keyed or durable handler, in any turn. Its promise is open until then.
   void take_result(const work_ref& work, const handler_result& result);
   /// Does this response need `begin_continuation`?
   [[nodiscard]] bool continues_work(request_number request) const {
-    return durable_ && durable_->handling.has_request(request);
+    return work_ && work_->of_request(request) != nullptr;
   }
-  void begin_continuation(request_number request, const response_facts& response,
-                          const actor_port& actor);
+  /// Returns false if the continuation must not run.
+  [[nodiscard]] bool begin_continuation(request_number request, const response_facts& response,
+                                        const actor_port& actor);
+  /// See `nested_call::end`.
+  void end_call(const call_ref& call);
   /// One turn fires one reminder. The core repeats the wakeup while the record stays due.
   [[nodiscard]] wakeup_step wake(wake_time woken_at, const std::vector<reminder_id>& postponed,
                                  const actor_facts& facts, const actor_port& actor,
@@ -174,6 +165,10 @@ public:
   void begin_reminder(const reminder_entry& fired, wake_time now);
   /// No handler has taken the reminder, so it stays due.
   void keep_reminder(const reminder_entry& fired);
+  /// Would a passivation interrupt committed work?
+  [[nodiscard]] bool has_marked_work() {
+    return turn_.has_open_work() && turn_.work().at_risk() > 0;
+  }
   [[nodiscard]] passivation_state::step on_passivation(passivation_mode mode,
                                                        const actor_port& actor);
 
@@ -197,7 +192,7 @@ public:
   [[nodiscard]] bool allows_effects() const;
   /// What the present turn works on; otherwise nullptr.
   [[nodiscard]] const inbox_message* handled_message() const;
-  [[nodiscard]] const keyed_call* handled_call() const { return keyed_.get(); }
+  [[nodiscard]] const keyed_call* handled_call() const;
   /// The retry of a durable message passes a full inbox, so that two inboxes cannot deadlock.
   [[nodiscard]] bool checks_backlog() const;
   /// Fails the turn with any error.
@@ -208,7 +203,12 @@ public:
   void note_barrier() { barrier_turn_ = turn_.number(); }
   [[nodiscard]] bool has_barrier() const { return barrier_turn_ == turn_.number(); }
   /// `entity` has the type's original name. Errors: invalid_state, without a key or a message.
-  [[nodiscard]] expected<std::string> idempotency_key(const row_id& entity);
+  [[nodiscard]] expected<std::string> idempotency_key(const row_id& entity) const;
+  /// The same for the entity's own code, which thereby makes its work repeatable.
+  [[nodiscard]] expected<std::string> read_idempotency_key(const row_id& entity);
+  /// The entity makes a keyed call, which must not leave before the turn is durable. `request` is 0
+  /// without a continuation. Returns null if no commit can store the call.
+  [[nodiscard]] call_ref hold_call(request_number request, stored_call call);
   /// Returns the key for the handler's next keyed call to `target`, if the handler may run again.
   /// Errors: invalid_state, if the next run could give the call another key.
   [[nodiscard]] expected<std::optional<std::string>> derive_key(const row_id& entity,
@@ -227,6 +227,8 @@ private:
   [[nodiscard]] bool has(executor_request request) const { return (requests_ & request) != 0; }
   /// Returns the previous value.
   bool set(executor_request request, bool value);
+  [[nodiscard]] work_table& work();
+  [[nodiscard]] input_verdict admit_response(request_number request, const actor_facts& facts);
   void enter(machine_phase next);
   [[nodiscard]] input_verdict admit_message(const activation_input& input,
                                             const actor_facts& facts);
@@ -235,9 +237,6 @@ private:
   [[nodiscard]] input_verdict run_from_baseline();
   [[nodiscard]] bool return_permit();
   void try_finish_reactivation(const actor_port& actor);
-  void conclude(const actor_port& actor);
-  void respond(message_work& work, const handler_result& result);
-  void report_loss(message_work& work);
 
   const entity_config& config_;
   std::atomic<unsigned> requests_ = 0;
@@ -245,7 +244,7 @@ private:
   turn_permit permit_ = turn_permit::granted;
   /// A request waits behind an awaited response, and a deletion must not overtake it.
   bool has_waiting_message_ = false;
-  /// Since the last baseline, the state was loaded or the factory has run.
+  /// Since it was last serialized, the state was loaded or the factory has run.
   bool needs_baseline_ = true;
   /// The input of the present turn concerns a durable message.
   bool is_durable_input_ = false;
@@ -254,14 +253,9 @@ private:
   turn_number barrier_turn_ = 0;
   /// The last request before the present turn.
   request_number last_request_ = 0;
-  /// The unconsumed message, and from `prepare` to `clean_up` the message whose attempt ends.
-  work_ref durable_;
-  work_ref concluded_;
-  bool is_committed_ = false;
-  std::shared_ptr<const keyed_call> keyed_;
-  /// By target, for `derive_key`.
-  std::map<std::string, unsigned> keyed_calls_;
   entity_turn turn_;
+  /// Null until the first work.
+  std::unique_ptr<work_table> work_;
 };
 
 } // namespace caf_gossip::detail

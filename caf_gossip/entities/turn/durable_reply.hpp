@@ -18,8 +18,6 @@ enum class result_kind : std::uint8_t {
   unhandled,
   /// No result will come: the promise is destroyed, or CAF has suppressed an empty result.
   dropped,
-  /// The entity's state has taken over the duty to respond.
-  deferred,
 };
 
 struct handler_result {
@@ -30,6 +28,10 @@ struct handler_result {
   /// request it is only the response or the refusal; if it is empty, `text` and `code` say why.
   std::string reply{};
   errc code = errc::entity_failed;
+  /// The error says that a request may have taken effect.
+  bool is_unknown = false;
+  /// Another actor has delivered the result.
+  bool is_external = false;
 
   [[nodiscard]] bool is_error() const {
     return kind == result_kind::refusal || kind == result_kind::unhandled;

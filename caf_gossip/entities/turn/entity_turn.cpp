@@ -136,15 +136,16 @@ std::optional<std::vector<std::string>> entity_turn::prepared_topics() const {
 
 // -- phase and outputs ----------------------------------------------------------------------------
 
-void entity_turn::begin(bool is_continuation) {
+void entity_turn::begin(bool is_continuation, turn_number served) {
   assert(!is_closed());
   const auto* present = std::get_if<running>(&phase_);
-  phase_ = running{is_continuation || (present != nullptr && present->is_continuation)};
+  phase_ = running{is_continuation || (present != nullptr && present->is_continuation), served};
 }
 
 std::optional<turn_result> entity_turn::add_output(turn_output output, turn_number origin) {
   assert(origin > 0 && origin <= number_);
-  if (origin <= failed_through_ && !output.failure)
+  if (origin <= failed_through_ && !output.failure
+      && !(is_running() && std::get<running>(phase_).served == origin))
     output.failure = {errc::entity_failed, "a turn was rolled back while the request was open"};
   outputs_.push_back(std::move(output));
   const auto* end = std::get_if<closed>(&phase_);
@@ -325,6 +326,7 @@ turn_result entity_turn::close(const error& reason, std::unique_ptr<entity_paylo
     end.outcome = std::make_unique<expected<void>>();
   release_outputs(result);
   phase_ = std::move(end);
+  receipts_.reset();
   return result;
 }
 

@@ -22,6 +22,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -58,6 +59,8 @@ enum class turn_end : std::uint8_t {
 
 class entity_turn {
 public:
+  using call_ptr = std::shared_ptr<const detail::keyed_call>;
+
   /// `config` must outlive this object. `record` is empty for a new entity.
   entity_turn(const entity_config& config, std::string record,
               std::unique_ptr<detail::item_map> items = nullptr);
@@ -83,6 +86,14 @@ public:
   /// A handler has taken a keyed request. `turn_output::receipt` completes the receipt.
   void add_receipt(std::shared_ptr<const detail::keyed_call> call) {
     effects().add_receipt(std::move(call));
+  }
+  /// Instead, the receipt commits with the response, or by `commit_receipt`.
+  void defer_receipt(const call_ptr& call);
+  /// Both ignore a receipt that is no longer deferred. The first also applies to a failed turn.
+  void commit_receipt(const call_ptr& call, wake_time expiry_min);
+  void withdraw_receipt(const call_ptr& call);
+  [[nodiscard]] bool has_deferred_receipts() const {
+    return receipts_ && !receipts_->deferred.empty();
   }
   /// `delay` applies if the turn fails.
   void consume(inbox_id message, detail::delay_reason delay = detail::delay_reason::handler_failed);
@@ -116,6 +127,9 @@ public:
   }
   /// The prepared turn has returned without a change, an effect or a failure.
   [[nodiscard]] bool changes_nothing() const;
+  /// Before a handler, with the present state. The second call is `changes_nothing` since then.
+  void set_baseline(const serialized_state& state);
+  [[nodiscard]] bool keeps_baseline() const;
   [[nodiscard]] bool is_deleting() const {
     return is_live() && !draft_.failure && draft_.end == turn_end::quit;
   }
@@ -142,7 +156,10 @@ public:
 
   /// Starts a turn unless one is running. A turn without a requester of its own counts as a
   /// continuation. It may work for any open request, so its failure fails them all.
-  void begin(bool is_continuation);
+  /// The requests of the turn `served` are known to depend on no failed turn.
+  void begin(bool is_continuation, turn_number served = 0);
+  /// The running turn counts as no continuation.
+  void spare_open_requests() { std::get<running>(phase_).is_continuation = false; }
   /// `origin` is the turn that received the request. Returns nothing if a later result will have
   /// the output.
   [[nodiscard]] std::optional<turn_result> add_output(turn_output output, turn_number origin);
@@ -167,6 +184,7 @@ public:
 private:
   struct running {
     bool is_continuation = false;
+    turn_number served = 0;
   };
   struct idle {};
   struct closed {
@@ -174,6 +192,16 @@ private:
     std::unique_ptr<expected<void>> outcome;
   };
   enum class status : std::uint8_t { live, deleted, stopped };
+
+  struct baseline {
+    std::string record;
+    std::size_t effects = 0;
+  };
+  struct late_receipts {
+    std::set<call_ptr> deferred;
+    /// For the next result, with their expiry.
+    std::vector<std::pair<call_ptr, wake_time>> due;
+  };
 
   struct draft {
     turn_end end = turn_end::skipped;
@@ -194,6 +222,7 @@ private:
     std::optional<std::size_t> size_to_check{};
     std::unique_ptr<error> failure{};
     std::unique_ptr<wakeup_outcome> wakeup{};
+    std::unique_ptr<baseline> before{};
   };
 
   [[nodiscard]] bool has_run_code() const;
@@ -205,6 +234,7 @@ private:
   [[nodiscard]] bool may_defer_record() const;
   /// Adds the receipts of the outputs, and the record that effects need.
   void complete_effects(turn_result& result);
+  void add_late_receipts(turn_result& result);
   void commit_work(turn_result& result);
   void record_marks(std::string marks, turn_result& result);
   void commit(turn_result& result);
@@ -233,6 +263,8 @@ private:
     std::optional<std::string> absent_as{};
   };
   std::unique_ptr<work_state> work_;
+  /// Other threads use it only between turns.
+  std::unique_ptr<late_receipts> receipts_;
   std::optional<state_type> recorded_type_;
 
   std::variant<running, idle, closed> phase_{running{}};

@@ -1,4 +1,5 @@
 // The effects of an `entity_turn`, and its loans to transactions.
+#include <algorithm>
 #include <cassert>
 #include <memory>
 #include <optional>
@@ -34,6 +35,46 @@ void entity_turn::fail_and_refuse(error reason, inbox_id request, outbox_message
 bool entity_turn::changes_nothing() const {
   return draft_.end == turn_end::returned && !draft_.failure && !draft_.effects
          && !draft_.has_new_calls && (!draft_.record || *draft_.record == committed_.bytes);
+}
+
+void entity_turn::set_baseline(const serialized_state& state) {
+  if (state && *state)
+    draft_.before = std::make_unique<baseline>(
+        baseline{encode(**state), draft_.effects ? draft_.effects->change.effect_count() : 0});
+}
+
+bool entity_turn::keeps_baseline() const {
+  return draft_.before && draft_.end == turn_end::returned && !draft_.failure
+         && draft_.record == draft_.before->record
+         && draft_.before->effects == (draft_.effects ? draft_.effects->change.effect_count() : 0);
+}
+
+void entity_turn::defer_receipt(const call_ptr& call) {
+  if (!receipts_)
+    receipts_ = std::make_unique<late_receipts>();
+  receipts_->deferred.insert(call);
+}
+
+void entity_turn::commit_receipt(const call_ptr& call, wake_time expiry_min) {
+  if (receipts_->deferred.erase(call) > 0)
+    receipts_->due.emplace_back(call, std::max(call->expires_at, expiry_min));
+}
+
+void entity_turn::withdraw_receipt(const call_ptr& call) {
+  if (receipts_)
+    receipts_->deferred.erase(call);
+}
+
+void entity_turn::add_late_receipts(turn_result& result) {
+  for (const auto& output : result.outputs)
+    if (output.receipt && !output.failure)
+      commit_receipt(output.receipt->call, 0);
+  for (const auto& [call, expiry] : std::exchange(receipts_->due, {})) {
+    if (!result.effects)
+      result.effects = std::make_unique<detail::turn_effects>();
+    result.effects->add_receipt(call);
+    result.effects->change.added_receipts[call->id].expires_at = expiry;
+  }
 }
 
 expected<void> entity_turn::send(outbox_message message) {
@@ -115,6 +156,8 @@ void entity_turn::record_marks(std::string marks, turn_result& result) {
 }
 
 void entity_turn::complete_effects(turn_result& result) {
+  if (receipts_)
+    add_late_receipts(result);
   for (auto& output : result.outputs) {
     if (output.is_barrier && committed_.is_deferred)
       result.record = take_unrecorded();

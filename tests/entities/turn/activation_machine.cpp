@@ -27,26 +27,25 @@ struct admission_rule {
   kind input;
   /// Alternatives, of which each is a list of facts. A lower-case letter negates its fact.
   std::string_view waits_if;
-  verdict otherwise = verdict::run;
+  verdict while_starting = verdict::run;
   verdict while_lent = verdict::wait;
 };
 
-constexpr std::array rules{
-    admission_rule{kind::request, "L Q RU"},
-    admission_rule{kind::command, "L Q RU"},
-    admission_rule{kind::deletion, "L Q RU AB"},
-    admission_rule{kind::direct, ""},
-    admission_rule{kind::response, ""},
-    admission_rule{kind::wakeup, ""},
-    admission_rule{kind::durable, "L Q R A", verdict::commit_baseline_first},
-    admission_rule{kind::suspect, "L Q R A", verdict::commit_baseline_first},
-    admission_rule{kind::permit, "L Q R A", verdict::commit_baseline_first},
-    admission_rule{kind::late_result, "L Q R A", verdict::commit_baseline_first},
-    admission_rule{kind::suspend, "R S At"},
-    admission_rule{kind::resume, "", verdict::run, verdict::run},
-    admission_rule{kind::passivate, ""},
-    admission_rule{kind::passivate_at_once, "", verdict::run, verdict::stop},
-    admission_rule{kind::kill, "", verdict::run, verdict::stop}};
+constexpr std::array rules{admission_rule{kind::request, "L Q RU"},
+                           admission_rule{kind::command, "L Q RU"},
+                           admission_rule{kind::deletion, "L Q RU AB"},
+                           admission_rule{kind::direct, ""},
+                           admission_rule{kind::response, ""},
+                           admission_rule{kind::wakeup, ""},
+                           admission_rule{kind::durable, "L Q R A", verdict::commit_baseline_first},
+                           admission_rule{kind::suspect, "L Q R A", verdict::commit_baseline_first},
+                           admission_rule{kind::permit, "L Q R A", verdict::commit_baseline_first},
+                           admission_rule{kind::late_result, "R", verdict::commit_baseline_first},
+                           admission_rule{kind::suspend, "R S At"},
+                           admission_rule{kind::resume, "", verdict::run, verdict::run},
+                           admission_rule{kind::passivate, ""},
+                           admission_rule{kind::passivate_at_once, "", verdict::run, verdict::stop},
+                           admission_rule{kind::kill, "", verdict::run, verdict::stop}};
 static_assert(rules.size() == static_cast<std::size_t>(kind::kill) + 1);
 
 bool holds(std::string_view condition, const std::string& facts) {
@@ -61,7 +60,7 @@ verdict expected_verdict(phase present, const admission_rule& rule, const std::s
   if (present == phase::lent)
     return rule.while_lent;
   if (!holds(rule.waits_if, facts))
-    return rule.otherwise;
+    return present == phase::starting ? rule.while_starting : verdict::run;
   return rule.input == kind::suspect ? verdict::return_permit : verdict::wait;
 }
 

@@ -13,7 +13,10 @@
 namespace caf_gossip::test {
 
 struct scripted_activation : detail::actor_port {
-  scripted_activation() { machine.turn().start(typed_bytes{{}, state}); }
+  scripted_activation() {
+    settings.has_groups = true;
+    machine.turn().start(typed_bytes{{}, state});
+  }
 
   /// Returns whether a suspect returns its permit.
   bool run(const detail::activation_input& input, const std::function<void()>& handler) {
@@ -26,7 +29,7 @@ struct scripted_activation : detail::actor_port {
     end = turn_end::returned;
     machine.begin(input, requests);
     handler();
-    machine.prepare(end, false, *this, save);
+    machine.prepare(end, *this, save);
     result = machine.finish();
     if (result.failure)
       state = decode_record(machine.turn().committed()).value().state;

@@ -202,15 +202,16 @@ BOOST_AUTO_TEST_CASE(a_repeated_continuation_with_other_values_fails) {
   on_payment = [&](ledger_actor* self, int, const promise&) {
     after_approval(self, [&, self] {
       credit(self, ++runs);
-      if (runs == 1)
-        throw std::runtime_error{"broken"};
+      after_approval(self, [] { throw std::runtime_error{"broken"}; });
     });
   };
   call(accounts, 1, "pay", 7);
   approve(0);
   approve(1);
+  approve(2);
   BOOST_TEST(balance(3) == 101);
-  BOOST_TEST(mentions(failures, "different request"), failures);
+  BOOST_TEST(failures == "");
+  BOOST_TEST(rows("inbox WHERE last_error LIKE '%different request%'") == 1);
 }
 
 BOOST_AUTO_TEST_CASE(a_join_repeats_its_keys_whichever_response_is_last) {

@@ -1,0 +1,66 @@
+/// A keyed call that an entity makes. The shell sends it once its turn is durable. From the first
+/// commit of its work until its outcome is known, the call is also stored, so no crash loses it.
+///
+///     in memory -> in the entity's record -> done, or in the call queue of the entity's type
+///
+/// Invariant: no call is repeated after a continuation has committed on "it had no effect".
+///
+/// Threads: `end` is for any thread, and the other calls belong to the actor's thread.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "caf_gossip/entities/stored_call.hpp"
+#include "caf_gossip/entities/turn/entity_turn.hpp"
+
+namespace caf_gossip::detail {
+
+enum class call_end : std::uint8_t {
+  pending,
+  /// With a value, or with the receiver's own error.
+  responded,
+  /// Without an effect, and not worth a retry now, as after an exception or overload.
+  rejected,
+  /// Without an effect so far: the time for retries is over, or the caller's commit has failed.
+  given_up,
+  unknown,
+};
+
+class nested_call {
+public:
+  struct consequence {
+    /// The call may be repeated later, so its requester must get an unknown outcome.
+    bool is_in_doubt = false;
+    /// No continuation will run, so call `activation_machine::end_call` in some turn.
+    bool needs_turn = false;
+  };
+
+  nested_call(unfinished_work::work_id id, stored_call call, bool is_awaited);
+
+  /// Call it once, before the requester gets the response.
+  [[nodiscard]] consequence end(call_end outcome);
+
+  /// The present turn commits the call's work. `type` is that of the entity.
+  void store(entity_turn& turn, const std::string& type);
+  /// No continuation waits any more. `is_handled`: it has run in this turn, which commits.
+  void settle(entity_turn& turn, bool is_handled);
+  [[nodiscard]] bool is_over() const { return !is_awaited_ && outcome_ != call_end::pending; }
+  [[nodiscard]] bool has_derived_key() const { return has_derived_key_; }
+
+private:
+  enum class custody : std::uint8_t { memory, record, queue };
+
+  const unfinished_work::work_id id_;
+  const bool has_derived_key_;
+  stored_call call_;
+  std::atomic<call_end> outcome_ = call_end::pending;
+  std::atomic<custody> custody_ = custody::memory;
+  std::atomic<bool> is_awaited_;
+};
+
+using call_ref = std::shared_ptr<nested_call>;
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,498 @@
+#include "caf_gossip/entities/turn/work_table.hpp"
+
+#include <algorithm>
+#include <cassert>
+
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/receipt_hold.hpp"
+#include "caf_gossip/entities/request_format.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+work_mark mark_of_work(const message_work& work) {
+  if (work.delivery.message)
+    return work_mark::of(*work.delivery.message);
+  return work.key ? work_mark::of(*work.key, work.description)
+                  : work_mark::of(std::string_view{work.description});
+}
+
+std::string passed_on_text(const handler_result& result) {
+  return "its handler has passed on an unknown outcome (" + result.text + ")";
+}
+
+} // namespace
+
+const message_work* work_table::of_request(request_number request) const {
+  const auto found = requests_.find(request);
+  return found != requests_.end() ? found->second.get() : nullptr;
+}
+
+bool work_table::runs(const message_work& work) const {
+  return work.last_turn == turn_.number();
+}
+
+bool work_table::has_crashed() const {
+  return draft_.exit_reason && !draft_.exit_reason->empty();
+}
+
+bool work_table::has_new_result(const message_work& work) const {
+  return work.result_turn == turn_.number() && work.promise != promise_status::dropped;
+}
+
+std::string work_table::failure_text() const {
+  return turn_.failure() != nullptr ? turn_.failure()->text : draft_.exit_reason.value_or("");
+}
+
+// -- start and end --------------------------------------------------------------------------------
+
+const work_ref& work_table::begin(work_origin origin) {
+  auto& work = draft_.work = std::make_shared<message_work>();
+  work->id = ++last_id_;
+  work->origin = origin;
+  work->first_turn = work->last_turn = turn_.number();
+  if (origin == work_origin::durable || origin == work_origin::keyed) {
+    work->promise = promise_status::open;
+    work->numbers.emplace();
+  }
+  works_.emplace_hint(works_.end(), work->id, work);
+  touched_.push_back(work);
+  return work;
+}
+
+void work_table::end(message_work& work) {
+  work.status = work_status::ended;
+  close_requests(work);
+  work.key.reset();
+  work.calls.clear();
+  if (unconsumed_.get() == &work)
+    unconsumed_.reset();
+  works_.erase(work.id);
+}
+
+void work_table::give_up(message_work& work) {
+  assert(work.status == work_status::tentative);
+  for (const auto& [request, call] : work.requests)
+    obsolete_.insert(request);
+  if (work.key)
+    turn_.withdraw_receipt(work.key);
+  end(work);
+}
+
+work_ref work_table::begin_keyed(std::shared_ptr<const keyed_call> call, std::string_view values) {
+  const auto& work = begin(work_origin::keyed);
+  work->key = std::move(call);
+  if (values.size() <= work_mark::message_bytes_max)
+    work->description = values;
+  return work;
+}
+
+void work_table::cancel_keyed() {
+  end(*std::exchange(draft_.work, nullptr));
+}
+
+work_ref work_table::begin_durable(durable_delivery delivery) {
+  if (const auto earlier = unconsumed_) // The core has given up its round.
+    give_up(*earlier);
+  unconsumed_ = begin(work_origin::durable);
+  unconsumed_->reply.emplace(*delivery.message, turn_.number());
+  unconsumed_->delivery = std::move(delivery);
+  return unconsumed_;
+}
+
+void work_table::begin_reminder(const std::string& name) {
+  begin(work_origin::reminder)->description = "the reminder " + in_quotes(name);
+}
+
+bool work_table::begin_continuation(request_number request, const response_facts& response,
+                                    const actor_port& actor) {
+  auto entry = requests_.extract(request);
+  auto& work = *touched_.emplace_back(std::move(entry.mapped()));
+  const auto call = std::move(work.requests.extract(request).mapped());
+  if (!actor.has_continuation([&](request_number open) { return open == request; })) {
+    if (call) // The entity has cancelled the request.
+      call->settle(turn_, false);
+    return true;
+  }
+  draft_.work = touched_.back();
+  draft_.response = response;
+  draft_.continued = call;
+  draft_.has_siblings = !work.requests.empty();
+  work.last_turn = turn_.number();
+  work.has_unknown_outcome |= response.outcome == response_outcome::unknown;
+  if (response.outcome == response_outcome::refused && work.effects > 0)
+    --work.effects;
+  if (response.excuse)
+    work.delay = *response.excuse;
+  if (work.key && work.key->expires_at <= actor.time_of_day()) {
+    work.has_stable_keys = false;
+    work.numbers.reset();
+  }
+  if (work.numbers)
+    work.numbers->begin_continuation(request);
+  if (response.outcome != response_outcome::key_mismatch || !call || !call->has_derived_key())
+    return true;
+  // The continuation would take it for a refusal, although the earlier call has taken effect.
+  obsolete_.insert(request);
+  work.delay = delay_reason::handler_failed;
+  turn_.fail({errc::entity_failed, "an earlier run of the handler has made a different request "
+                                   "with the same derived key; repeat calls with equal values"});
+  return false;
+}
+
+void work_table::stop() {
+  draft_.exit_reason = "";
+  if (const auto work = unconsumed_)
+    give_up(*work);
+}
+
+// -- results --------------------------------------------------------------------------------------
+
+void work_table::excuse(delay_reason reason) {
+  if (draft_.work)
+    draft_.work->delay = reason;
+}
+
+void work_table::retry_durable(const std::string& reason, std::optional<delay_reason> excuse) {
+  if (excuse)
+    unconsumed_->delay = *excuse;
+  turn_.fail({errc::entity_failed, "a durable message failed: " + reason});
+}
+
+void work_table::take_result(const work_ref& work, const handler_result& result) {
+  if (work->status == work_status::ended || work->promise != promise_status::open)
+    return;
+  work->promise = result.kind == result_kind::dropped ? promise_status::dropped
+                  : result.is_error()                 ? promise_status::refused
+                                                      : promise_status::fulfilled;
+  work->result_turn = turn_.number();
+  if (work != draft_.work)
+    touched_.push_back(work);
+  if (work->origin == work_origin::keyed)
+    take_keyed_result(*work, result);
+  else
+    take_durable_result(*work, result);
+}
+
+/// The receipt would keep the unknown outcome for all repetitions.
+void work_table::take_keyed_result(message_work& work, const handler_result& result) {
+  if (!result.is_unknown || !(work.has_unknown_outcome || result.is_external)
+      || !work.is_repeatable())
+    return;
+  work.problem = passed_on_text(result);
+  if (work.status == work_status::tentative && runs(work)) {
+    draft_.repeats = turn_.failure() == nullptr;
+    turn_.fail({errc::entity_failed, work.problem});
+  }
+}
+
+bool work_table::withholds_unknown(message_work& work, const handler_result& result) {
+  const bool is_durable_request = is_request(work.delivery.message->payload);
+  const bool is_passed_on = result.is_unknown
+                            && (work.has_unknown_outcome || result.is_external
+                                || (is_durable_request && work.first_turn != turn_.number()));
+  if (!is_passed_on) {
+    if (result.is_error() && work.is_repeatable() && runs(work)
+        && draft_.response.outcome == response_outcome::unknown)
+      work.problem = "it was refused, although a request of its handler may have taken effect";
+    return false;
+  }
+  const bool withholds = is_durable_request || work.is_repeatable();
+  work.problem = passed_on_text(result) + (withholds ? "" : ", so it was returned to its sender");
+  if (work.is_repeatable() && work.status == work_status::tentative)
+    retry_durable(work.problem, delay_reason::no_response);
+  return withholds;
+}
+
+void work_table::take_durable_result(message_work& work, const handler_result& result) {
+  const auto& message = *work.delivery.message;
+  const bool is_tentative = work.status == work_status::tentative;
+  const bool has_reply = !result.reply.empty();
+  if (withholds_unknown(work, result))
+    return;
+  // A program need not handle `returned`, so no later release can be expected to end the wait.
+  if (is_tentative && result.kind == result_kind::unhandled)
+    return retry_durable("no handler matches it",
+                         has_reply ? std::optional{delay_reason::unknown_message} : std::nullopt);
+  if (is_request(message.payload))
+    return has_reply ? work.reply->respond(turn_, result.reply)
+                     : work.reply->lose({result.code, result.text});
+  const auto sent = reply_to(turn_, message, result);
+  if (!sent && (is_tentative || has_reply))
+    turn_.fail(sent.error());
+  else if (!sent)
+    work.problem = sent.error().text;
+}
+
+expected<call_number> work_table::defer(wake_time now, std::uint64_t seed) {
+  auto* const work = draft_.work.get();
+  if (work == nullptr)
+    return open_token(turn_, nullptr, now, seed);
+  work->promise = promise_status::fulfilled;
+  if (work->reply && is_request(work->delivery.message->payload))
+    return work->reply->defer(turn_, now, seed);
+  return open_token(turn_, work->key.get(), now, seed);
+}
+
+// -- requests and calls ---------------------------------------------------------------------------
+
+expected<std::optional<unsigned>> work_table::number_call(const std::string& target) {
+  auto* const work = draft_.work.get();
+  if (work == nullptr || !work->numbers)
+    return std::nullopt;
+  const auto number = work->numbers->next(target);
+  if (!number && work == unconsumed_.get())
+    return fail(
+        errc::invalid_state,
+        "concurrent continuations of a durable message call the same entity or transaction, "
+        "so each needs a key: once(handle, *idempotency_key(self) + suffix)");
+  // A keyed request commits instead, before a concurrent continuation can call the same target.
+  if (work->key && (!number || (draft_.has_siblings && work->status == work_status::tentative)))
+    work->has_stable_keys = false;
+  return number;
+}
+
+call_ref work_table::hold_call(request_number request, stored_call call) {
+  if (!draft_.work)
+    begin(work_origin::call)->description =
+        "the work after a keyed call to " + in_quotes(call.type.empty() ? call.target : call.type);
+  auto& work = *draft_.work;
+  // Its receipt is no longer held once the message is consumed.
+  call.expires_at = receipt_hold::earliest_end(call.expires_at);
+  auto held = std::make_shared<nested_call>(++last_id_, std::move(call), request != 0);
+  work.has_keyed_calls = true;
+  work.calls.push_back(held);
+  ++work.new_effects;
+  if (request != 0) {
+    work.requests.emplace(request, held);
+    requests_.emplace(request, draft_.work);
+  }
+  return held;
+}
+
+void work_table::add_requests(const work_ref& work, const actor_port& actor) {
+  const auto last = actor.last_request();
+  if (last == draft_.last_request)
+    return;
+  if (work->numbers)
+    work->numbers->add_requests(last);
+  for (auto request = draft_.last_request + 1; request <= last; ++request)
+    if (requests_.emplace(request, work).second) {
+      work->requests.emplace(request, nullptr);
+      work->has_plain_requests = true;
+      work->new_effects += work->has_read_key ? 1U : 0U;
+    }
+}
+
+void work_table::close_requests(message_work& work, request_number after) {
+  for (auto next = work.requests.upper_bound(after); next != work.requests.end();
+       next = work.requests.erase(next)) {
+    requests_.erase(next->first);
+    if (next->second)
+      next->second->settle(turn_, false);
+  }
+}
+
+void work_table::close_cancelled(const work_ref& work, const actor_port& actor) {
+  const auto is_own = [&](request_number request) { return work->requests.contains(request); };
+  if (work->requests.empty() || actor.has_continuation(is_own))
+    return;
+  close_requests(*work);
+  touched_.push_back(work);
+}
+
+// -- the end of a turn ----------------------------------------------------------------------------
+
+void work_table::prepare(const turn_facts& facts, const actor_port& actor) {
+  static_cast<turn_facts&>(draft_) = facts;
+  draft_.exit_reason = actor.exit_reason();
+  if (draft_.work)
+    add_requests(draft_.work, actor);
+  if (draft_.exit_reason && draft_.work) {
+    // The actor stays for the requests that it has made after `quit()`.
+    auto dropped = actor.last_request();
+    while (dropped > facts.last_request
+           && actor.has_continuation([&](request_number open) { return open == dropped; }))
+      --dropped;
+    draft_.lingers = dropped != actor.last_request();
+    close_requests(*draft_.work, dropped);
+  } else if (!draft_.exit_reason && !requests_.empty()) {
+    for (const auto& work : {draft_.work, unconsumed_})
+      if (work)
+        close_cancelled(work, actor);
+    while (!requests_.empty() && !actor.waits_for_responses())
+      close_cancelled(work_ref{requests_.begin()->second}, actor);
+  }
+  if (unconsumed_)
+    conclude_attempt(actor);
+  if (turn_.has_deferred_receipts())
+    draft_.now = actor.time_of_day();
+}
+
+/// The first turn of the message that changes something consumes it; otherwise the last one does.
+void work_table::conclude_attempt(const actor_port& actor) {
+  auto& work = *unconsumed_;
+  const bool has_reply =
+      has_new_result(work)
+      && (work.promise == promise_status::refused || is_request(work.delivery.message->payload));
+  // Another turn ends the attempt only by a reply, or if it has cancelled the last request.
+  if (!runs(work) && !has_reply && (!work.requests.empty() || draft_.exit_reason))
+    return;
+  if (has_crashed() && work.promise != promise_status::refused)
+    retry_durable("the entity has terminated: " + *draft_.exit_reason, std::nullopt);
+  if (!work.requests.empty() && !draft_.has_barrier && turn_.changes_nothing())
+    return;
+  turn_.consume(work.delivery.message->id, work.delay);
+  work.reply->conclude(turn_, work.reply->is_open() ? actor.time_of_day() : 0);
+  draft_.ends_attempt = true;
+  if (!runs(work))
+    touched_.push_back(unconsumed_);
+}
+
+void work_table::finish() {
+  if (touched_.empty() && !draft_.exit_reason)
+    return;
+  if (draft_.exit_reason)
+    for (const auto& [id, work] : works_)
+      touched_.push_back(work);
+  std::ranges::sort(touched_, {}, [](const work_ref& work) { return work->id; });
+  touched_.erase(std::unique(touched_.begin(), touched_.end()), touched_.end());
+  const bool changes = !touched_.empty() && !turn_.changes_nothing();
+  const bool changes_baseline = changes && !turn_.keeps_baseline();
+  if (draft_.continued)
+    draft_.continued->settle(turn_, turn_.failure() == nullptr && (changes || !has_crashed()));
+  if (draft_.repeats)
+    turn_.spare_open_requests();
+  for (const auto& work : touched_) {
+    const bool is_tentative = work->status == work_status::tentative;
+    if (is_tentative && work->origin == work_origin::durable)
+      decide_durable(*work);
+    else if (is_tentative && work->origin == work_origin::keyed)
+      decide_keyed(*work, changes_baseline && runs(*work));
+    else if (is_tentative)
+      decide_other(*work, changes && runs(*work));
+    if (work->status == work_status::committed)
+      follow_committed(*work);
+    work->effects += std::exchange(work->new_effects, 0);
+    if (work->calls.size() > 2 * work->requests.size())
+      std::erase_if(work->calls, [](const call_ref& call) { return call->is_over(); });
+  }
+  assert(!draft_.exit_reason || works_.empty());
+  if (draft_.exit_reason && turn_.has_open_work())
+    turn_.work().interrupt_all("its activation has terminated");
+  touched_.clear();
+  draft_ = {};
+}
+
+void work_table::decide_durable(message_work& work) {
+  if (draft_.ends_attempt && turn_.failure() == nullptr) {
+    work.status = work_status::committed;
+    unconsumed_.reset();
+  } else if (draft_.ends_attempt || draft_.exit_reason) {
+    give_up(work);
+  }
+}
+
+void work_table::decide_keyed(message_work& work, bool changes) {
+  const bool is_first_turn = work.first_turn == turn_.number();
+  const bool has_failed = turn_.failure() != nullptr;
+  const bool is_cut_off = !is_first_turn && draft_.exit_reason && !changes && !has_new_result(work);
+  if (has_failed || is_cut_off) {
+    // A repetition would abort again, or get the same refusal.
+    const bool is_final =
+        !is_first_turn && runs(work) && !draft_.repeats
+        && ((draft_.response.outcome == response_outcome::refused && !draft_.response.excuse)
+            || (has_failed && !draft_.has_thrown));
+    if (is_final) {
+      turn_.commit_receipt(work.key, draft_.now + late_receipt_lifetime);
+      report_partial(work);
+    }
+    return give_up(work);
+  }
+  if (work.promise == promise_status::open && !work.requests.empty() && work.is_repeatable()
+      && !changes && !draft_.has_barrier && !draft_.exit_reason) {
+    if (is_first_turn)
+      turn_.defer_receipt(work.key);
+    return;
+  }
+  if (is_first_turn)
+    turn_.add_receipt(work.key);
+  else
+    turn_.commit_receipt(work.key, draft_.now + late_receipt_lifetime);
+  work.status = work_status::committed;
+  if (work.is_open())
+    work.key = std::make_shared<keyed_call>(*work.key);
+}
+
+void work_table::decide_other(message_work& work, bool changes) {
+  const bool has_failed = runs(work) && (turn_.failure() != nullptr || (has_crashed() && !changes));
+  if (has_failed)
+    report_partial(work);
+  if (changes && !has_failed)
+    work.status = work_status::committed;
+  else if (has_failed || draft_.exit_reason || !work.is_open())
+    end(work);
+}
+
+void work_table::report_partial(message_work& work) {
+  if (work.effects > 0)
+    turn_.work().report(mark_of_work(work),
+                        "a continuation has failed after a call had left: " + failure_text());
+}
+
+void work_table::find_problem(message_work& work) const {
+  const bool is_continued = runs(work) && work.first_turn != turn_.number();
+  const bool is_promise_lost =
+      runs(work) ? work.promise == promise_status::open && !draft_.lingers
+                 : work.promise == promise_status::open
+                       || (work.result_turn == turn_.number() && !has_new_result(work));
+  const auto loss = work.reply ? work.reply->take_loss() : std::nullopt;
+  if (turn_.failure() != nullptr || (is_continued && has_crashed() && !has_new_result(work)))
+    work.problem = "a later turn has failed: " + failure_text();
+  else if (draft_.exit_reason && (!work.requests.empty() || is_promise_lost))
+    work.problem = turn_.is_deleting() ? "the entity was deleted"
+                                       : "its activation has terminated before a response";
+  else if (loss)
+    work.problem = loss->text;
+}
+
+void work_table::follow_committed(message_work& work) {
+  if (turn_.failure() == nullptr)
+    for (const auto& call : work.calls)
+      call->store(turn_, config_.type);
+  else if (runs(work))
+    close_requests(work, draft_.last_request);
+  work.calls.clear();
+  find_problem(work);
+  if (!work.problem.empty()) {
+    if (work.mark == mark_status::set)
+      turn_.work().interrupt(work.id, work.problem);
+    else if (work.mark == mark_status::absent)
+      turn_.work().report(mark_of_work(work), work.problem);
+    work.mark = mark_status::reported;
+  }
+  if (!work.is_open() || draft_.exit_reason) {
+    if (work.mark == mark_status::set)
+      turn_.work().end(work.id);
+    return end(work);
+  }
+  if (work.numbers && work.numbers->turns() > numbered_turns_max)
+    work.numbers.reset();
+  if (work.mark != mark_status::absent)
+    return;
+  auto mark = mark_of_work(work);
+  if (!std::exchange(has_warned_, true))
+    warning_ = mark.origin;
+  turn_.work().begin(work.id, std::move(mark));
+  work.mark = mark_status::set;
+}
+
+void work_table::clean_up(actor_port& actor) {
+  if (obsolete_.empty())
+    return;
+  actor.drop_continuations([&](request_number request) { return obsolete_.contains(request); });
+  obsolete_.clear();
+}
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,319 @@
+/// When work of several turns commits, runs again, or is reported.
+#include "caf_gossip/entities/turn/work_table.hpp"
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/entities/receipt_hold.hpp"
+#include "caf_gossip/entities/request_format.hpp"
+#include "tests/support/entities/scripted_activation.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using detail::call_end;
+using detail::input_kind;
+using detail::result_kind;
+using outcome = detail::response_outcome;
+using script = std::function<void()>;
+
+/// Each turn returns what it commits, and then what the record keeps.
+struct working_entity : scripted_activation {
+  std::string turn(const script& handler, const detail::activation_input& input = {}) {
+    run(input, handler);
+    return summary();
+  }
+  std::string keyed(const script& handler) {
+    key = std::make_shared<detail::keyed_call>(detail::keyed_call{"key", 1, 1000});
+    return turn([&] {
+      work = machine.begin_keyed(key, "", [this] { return typed_bytes{{}, state}; });
+      handler();
+    });
+  }
+  std::string durable(const script& handler) {
+    return turn(
+        [&] {
+          work = machine.begin_durable({message});
+          handler();
+        },
+        {input_kind::durable});
+  }
+  std::string continuation(detail::request_number request, outcome received,
+                           const script& handler) {
+    return turn(
+        [&] {
+          if (!machine.begin_continuation(request, {{}, received}, *this))
+            return;
+          continuations.erase(request);
+          handler();
+        },
+        {.kind = input_kind::response, .request = request});
+  }
+  std::string continuation(const script& handler, outcome received = outcome::value) {
+    return continuation(requests, received, handler);
+  }
+
+  std::string summary() const {
+    std::string text = result.failure ? " failed" : "";
+    if (result.effects) {
+      const auto& effects = result.effects->change;
+      text += effects.consumed.empty() ? "" : " consumed";
+      text += effects.added_receipts.empty() ? "" : " receipt";
+      text += effects.sent.empty() ? "" : " sent";
+      for (const auto& report : result.effects->interrupted)
+        text += report.work.receiver ? " queued" : " report";
+    }
+    for (const auto& mark : detail::decode_work_marks(machine.turn().header().unfinished))
+      text += mark.receiver ? " +call" : " +mark";
+    return text.erase(0, 1);
+  }
+
+  detail::work_ref work;
+  std::shared_ptr<const detail::keyed_call> key;
+  detail::call_ref held;
+  detail::stored_call stored{"account", "2", "derived", 5, "values"};
+  std::string derived;
+
+  const script nothing = [] {};
+  const script change = [this] { state += '.'; };
+  const script request = [this] { ask(); };
+  const script read_key = [this] { BOOST_CHECK(machine.read_idempotency_key({})); };
+  const script call = [this] {
+    derived = machine.derive_key({}, "2").value().value_or("");
+    held = machine.hold_call(ask(), stored);
+  };
+  const script send = [this] { held = machine.hold_call(0, stored); };
+  const script respond = [this] { machine.take_result(work, {}); };
+  const script refuse = [this] { machine.take_result(work, {result_kind::refusal, "", "back"}); };
+  const script pass_on = [this] {
+    machine.take_result(work, {.kind = result_kind::refusal, .reply = "back", .is_unknown = true});
+  };
+  const script aborts = [this] { abort(); };
+  const script throws = [this] {
+    abort();
+    end = turn_end::thrown;
+  };
+  const script quit = [this] {
+    end = turn_end::quit;
+    continuations.clear();
+  };
+};
+
+script operator&(const script& first, const script& second) {
+  return [=] {
+    first();
+    second();
+  };
+}
+
+/// Its first turn is over, so a failed turn does not terminate it.
+struct serving_entity : working_entity {
+  serving_entity() {
+    settings.restart_on_exception = false;
+    turn(nothing);
+  }
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(work_table, serving_entity)
+
+BOOST_AUTO_TEST_CASE(committed_work_is_marked_until_its_last_turn) {
+  BOOST_TEST(turn(change & request) == "");
+  BOOST_TEST(durable(request & respond) == "");
+  BOOST_TEST(machine.take_warning() == "");
+  BOOST_TEST(continuation(change & request) == "consumed +mark");
+  BOOST_TEST(machine.take_warning() != "");
+  BOOST_TEST(continuation(request) == "+mark");
+  BOOST_TEST(continuation(nothing) == "");
+}
+
+BOOST_AUTO_TEST_CASE(a_kept_promise_is_marked_and_delays_a_passivation) {
+  using step = passivation_state::step;
+  BOOST_TEST(keyed(nothing) == "receipt +mark");
+  BOOST_CHECK(machine.on_passivation(passivation_mode::drain, *this) == step::wait);
+  BOOST_TEST(turn(respond) == "");
+  BOOST_CHECK(machine.on_passivation(passivation_mode::drain, *this) == step::stop);
+  keyed(nothing);
+  BOOST_TEST(turn(respond & aborts) == "failed report");
+}
+
+BOOST_AUTO_TEST_CASE(a_cancelled_request_ends_its_work) {
+  BOOST_TEST(keyed(request & respond) == "receipt +mark");
+  BOOST_TEST(turn([&] { continuations.clear(); }) == "");
+}
+
+BOOST_AUTO_TEST_CASE(work_is_reported_once) {
+  durable(change & request & request & respond);
+  BOOST_TEST(continuation(1, outcome::value, throws) == "failed report");
+  BOOST_TEST(continuation(throws) == "failed");
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_reports_only_the_work_that_it_cuts_off) {
+  keyed(change & request);
+  keyed(read_key & request);
+  keyed(change & request);
+  BOOST_TEST(continuation(respond & send & quit) == "report queued");
+}
+
+BOOST_AUTO_TEST_CASE(a_stop_queues_calls_and_stores_no_tentative_receipt) {
+  turn(change & call);
+  keyed(call);
+  machine.stop();
+  machine.turn().begin(false);
+  machine.turn().prepare(turn_end::stopped, [] { return serialized_state{}; });
+  machine.take_result(work, {result_kind::dropped});
+  result = machine.finish();
+  BOOST_TEST(summary() == "report queued");
+}
+
+BOOST_AUTO_TEST_CASE(only_a_repeatable_keyed_handler_delays_its_receipt) {
+  BOOST_TEST(keyed(read_key & request) == "");
+  BOOST_TEST(continuation(change & respond) == "receipt");
+  BOOST_TEST(keyed(request) == "receipt +mark");
+  continuation(respond);
+  BOOST_TEST(keyed(call) == "");
+  (void)held->end(call_end::responded);
+  BOOST_TEST(continuation(request) == "receipt +mark");
+}
+
+BOOST_FIXTURE_TEST_CASE(the_change_of_a_factory_is_not_that_of_the_handler, working_entity) {
+  (change & send)();
+  BOOST_TEST(keyed(read_key & request) == "+call");
+}
+
+BOOST_AUTO_TEST_CASE(a_late_receipt_is_not_expired) {
+  keyed(read_key & request);
+  now = 5000;
+  BOOST_REQUIRE(continuation(change & respond) == "receipt");
+  BOOST_TEST(result.effects->change.added_receipts.at("key").expires_at > now);
+}
+
+BOOST_AUTO_TEST_CASE(a_response_between_turns_commits_the_receipt_once) {
+  keyed(read_key & request);
+  turn_output output{.payload = nullptr,
+                     .receipt =
+                         std::make_unique<receipt_completion>(receipt_completion{key, "done"})};
+  result = machine.turn().add_output(std::move(output), 2).value();
+  BOOST_TEST(summary() == "receipt");
+  BOOST_TEST(continuation(request) == "");
+  BOOST_TEST(continuation(respond) == "");
+}
+
+BOOST_AUTO_TEST_CASE(an_exception_repeats_a_keyed_handler_with_its_keys_and_an_abort_does_not) {
+  keyed(call);
+  const auto first = derived;
+  continuation(call & call);
+  const auto last = derived;
+  BOOST_TEST(continuation(throws) == "failed");
+  BOOST_TEST(continuations.empty());
+  BOOST_TEST(key.use_count() == 1);
+  keyed(call);
+  continuation(call & call);
+  BOOST_TEST((derived == last && last != first && !last.empty()));
+  BOOST_TEST(continuation(aborts) == "failed receipt report");
+}
+
+BOOST_AUTO_TEST_CASE(concurrent_continuations_commit_a_keyed_request_before_they_call) {
+  keyed(read_key & request & request);
+  BOOST_TEST(continuation(1, outcome::value, call) == "receipt +mark +call");
+  continuation(2, outcome::value, call);
+  BOOST_TEST(derived == "");
+}
+
+BOOST_AUTO_TEST_CASE(endless_work_stops_deriving_keys) {
+  durable(change & request);
+  for (std::size_t turns = 1; turns < detail::work_table::numbered_turns_max; ++turns)
+    continuation(request);
+  continuation(call);
+  BOOST_TEST(derived != "");
+  continuation(call);
+  BOOST_TEST(derived == "");
+}
+
+BOOST_AUTO_TEST_CASE(a_mismatch_of_a_derived_key_runs_no_continuation) {
+  durable(call);
+  BOOST_TEST(continuation(change, outcome::key_mismatch) == "failed");
+  BOOST_TEST(continuations.empty());
+}
+
+BOOST_AUTO_TEST_CASE(calls_are_stored_with_the_first_change_of_their_work) {
+  BOOST_TEST(turn(change & send & aborts) == "failed");
+  stored.expires_at = detail::receipt_hold::by_message(1, 6'000'000);
+  BOOST_TEST(durable(send & request & respond) == "");
+  BOOST_REQUIRE(continuation(nothing) == "consumed +call");
+  const auto payload = detail::decode_work_marks(machine.turn().header().unfinished)[0].message;
+  stored.expires_at = 6'000'000 - detail::receipt_hold::grace_ms;
+  BOOST_CHECK(detail::decode_stored_call(payload) == stored);
+  BOOST_TEST(!detail::decode_stored_call(payload + ' '));
+  BOOST_TEST(held->end(call_end::responded).needs_turn);
+  BOOST_TEST(turn([&] { machine.end_call(held); }) == "");
+}
+
+BOOST_AUTO_TEST_CASE(a_stored_call_is_queued_unless_its_outcome_was_handled) {
+  const auto after = [&](call_end ending, const script& handler) {
+    BOOST_TEST(turn(change & call) == "+mark +call");
+    const bool is_in_doubt = held->end(ending).is_in_doubt;
+    return (is_in_doubt ? "doubt " : "") + continuation(handler);
+  };
+  BOOST_TEST(after(call_end::responded, nothing) == "");
+  BOOST_TEST(after(call_end::responded, throws) == "failed report");
+  BOOST_TEST(after(call_end::rejected, change) == "");
+  BOOST_TEST(after(call_end::rejected, throws) == "failed queued report");
+  BOOST_TEST(after(call_end::given_up, nothing) == "doubt queued");
+  BOOST_TEST(after(call_end::unknown, change) == "doubt queued");
+}
+
+BOOST_AUTO_TEST_CASE(a_call_that_exceeds_the_record_is_queued_at_once) {
+  stored.message.resize(detail::unfinished_work::fallback_bytes_max);
+  BOOST_TEST(turn(change & send) == "sent");
+  BOOST_TEST(held->end(call_end::rejected).is_in_doubt);
+}
+
+BOOST_AUTO_TEST_CASE(an_abort_is_reported_if_an_earlier_call_may_have_taken_effect) {
+  BOOST_TEST(turn(call) == "");
+  BOOST_TEST(continuation(aborts) == "failed report");
+  turn(call);
+  BOOST_TEST(continuation(aborts, outcome::refused) == "failed");
+}
+
+BOOST_AUTO_TEST_CASE(an_unknown_outcome_is_returned_only_if_the_handler_cannot_repeat) {
+  const auto after = [&](const script& handler, const script& reaction) {
+    durable(handler & request);
+    return continuation(reaction, outcome::unknown);
+  };
+  BOOST_TEST(after(read_key, pass_on) == "failed");
+  BOOST_CHECK(result.delay == detail::delay_reason::no_response);
+  BOOST_TEST(after(read_key & change, pass_on) == "report");
+  BOOST_TEST(after(nothing, pass_on) == "consumed sent report");
+  BOOST_TEST(after(read_key, refuse) == "consumed sent report");
+  BOOST_TEST(after(nothing, refuse) == "consumed sent");
+  BOOST_TEST(durable(read_key & pass_on) == "consumed sent");
+  message->payload = detail::encode_request({1, "context", "values"});
+  BOOST_TEST(after(read_key, pass_on) == "failed");
+  BOOST_TEST(after(nothing, pass_on) == "consumed report");
+}
+
+BOOST_AUTO_TEST_CASE(a_receipt_keeps_no_unknown_outcome_that_a_retry_can_resolve) {
+  keyed(read_key & request);
+  BOOST_TEST(continuation(pass_on, outcome::unknown) == "failed");
+  BOOST_TEST(!machine.turn().add_output({}, 1).value().outputs.at(0).failure);
+  keyed(read_key & change & request);
+  BOOST_TEST(continuation(pass_on, outcome::unknown) == "report");
+}
+
+BOOST_AUTO_TEST_CASE(the_failure_of_other_work_does_not_fail_a_keyed_response) {
+  keyed(read_key & request);
+  turn(throws);
+  continuation([&] { (void)machine.turn().add_output({}, 2); });
+  BOOST_TEST(!result.outputs.at(0).failure);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
