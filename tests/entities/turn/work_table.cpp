@@ -189,7 +189,7 @@ BOOST_FIXTURE_TEST_CASE(the_change_of_a_factory_is_not_that_of_the_handler, work
 
 BOOST_AUTO_TEST_CASE(a_late_receipt_is_not_expired) {
   keyed(read_key & request);
-  now = 5000;
+  now = 500'000;
   BOOST_REQUIRE(continuation(change & respond) == "receipt");
   BOOST_TEST(result.effects->change.added_receipts.at("key").expires_at > now);
 }
