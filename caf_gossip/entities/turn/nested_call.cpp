@@ -48,7 +48,9 @@ void nested_call::settle(entity_turn& turn, bool is_handled) {
   const call_end outcome = outcome_;
   if (custody_ != custody::record || outcome == call_end::pending)
     return;
-  if (outcome == call_end::responded || (is_handled && outcome != call_end::unknown))
+  if (outcome == call_end::responded)
+    turn.work().end_lazily(id_);
+  else if (is_handled && outcome != call_end::unknown)
     turn.work().end(id_);
   else
     turn.work().interrupt(id_, "the call has no outcome");

@@ -14,14 +14,15 @@ unfinished_work::unfinished_work(std::string_view inherited) {
 
 bool unfinished_work::begin(work_id id, work_mark mark) {
   assert(!open_.contains(id));
-  auto bytes = encode_work_mark(mark).size();
-  if (mark.receiver && fallback_bytes_ + bytes > fallback_bytes_max)
+  auto encoded = encode_work_mark(mark);
+  if (mark.receiver
+      && (fallbacks_ >= fallbacks_max || fallback_bytes_ + encoded.size() > fallback_bytes_max))
     return false;
-  if (!mark.receiver && bytes_ + bytes > bytes_max)
-    bytes = 0;
-  (mark.receiver ? fallback_bytes_ : bytes_) += bytes;
+  if (!mark.receiver && bytes_ + encoded.size() > bytes_max)
+    encoded.clear();
+  (mark.receiver ? fallback_bytes_ : bytes_) += encoded.size();
   fallbacks_ += mark.receiver ? 1U : 0U;
-  open_.emplace(id, open_work{std::move(mark), bytes});
+  open_.emplace(id, open_work{std::move(mark), std::move(encoded)});
   begun_.push_back(id);
   has_changes_ = true;
   return true;
@@ -31,8 +32,8 @@ void unfinished_work::close(work_id id, const std::string* reason) {
   const auto found = open_.extract(id);
   if (!found)
     return;
-  auto& [mark, bytes] = found.mapped();
-  (mark.receiver ? fallback_bytes_ : bytes_) -= bytes;
+  auto& [mark, encoded] = found.mapped();
+  (mark.receiver ? fallback_bytes_ : bytes_) -= encoded.size();
   fallbacks_ -= mark.receiver ? 1U : 0U;
   closed_.push_back({id, {std::move(mark), reason != nullptr ? *reason : ""}, reason != nullptr});
   has_changes_ = true;
@@ -40,6 +41,13 @@ void unfinished_work::close(work_id id, const std::string* reason) {
 
 void unfinished_work::end(work_id id) {
   close(id, nullptr);
+}
+
+void unfinished_work::end_lazily(work_id id) {
+  constexpr std::size_t open_per_stale = 8;
+  const bool had_changes = has_changes_;
+  end(id);
+  has_changes_ = had_changes || ++stale_ * open_per_stale > fallbacks_;
 }
 
 void unfinished_work::interrupt(work_id id, const std::string& reason) {
@@ -78,10 +86,12 @@ unfinished_work::changes unfinished_work::take_changes() {
   assert(begun_.empty() && closed_.empty());
   has_changes_ = false;
   changes result{{}, std::exchange(interrupted_, {})};
+  result.marks.reserve(bytes_ + fallback_bytes_);
+  stale_ = 0;
   std::size_t counted = 0;
   for (const auto& [id, work] : open_)
-    if (work.bytes > 0)
-      result.marks += encode_work_mark(work.mark);
+    if (!work.encoded.empty())
+      result.marks += work.encoded;
     else
       ++counted;
   if (counted > 0)

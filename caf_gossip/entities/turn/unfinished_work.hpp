@@ -26,15 +26,18 @@ public:
   static constexpr std::size_t bytes_max = std::size_t{64} << 10U;
   /// Of the fallbacks in one record.
   static constexpr std::size_t fallback_bytes_max = std::size_t{8} << 20U;
+  static constexpr std::size_t fallbacks_max = 4096;
 
   /// `inherited` are the marks of earlier activations.
   explicit unfinished_work(std::string_view inherited = {});
 
-  // These two belong to the running turn.
+  // These belong to the running turn.
 
   /// Returns false, and does nothing, for a fallback beyond the limit.
   bool begin(work_id id, work_mark mark);
   void end(work_id id);
+  /// For a fallback that has become harmless. Many of these leave the record in batches.
+  void end_lazily(work_id id);
 
   // These commit even if the running turn fails. Unknown ids are ignored.
 
@@ -62,8 +65,8 @@ public:
 private:
   struct open_work {
     work_mark mark;
-    /// 0 if it is only counted.
-    std::size_t bytes = 0;
+    /// Empty if it is only counted.
+    std::string encoded;
   };
   struct closed_work {
     work_id id = 0;
@@ -81,6 +84,8 @@ private:
   std::size_t bytes_ = 0;
   std::size_t fallback_bytes_ = 0;
   std::size_t fallbacks_ = 0;
+  /// Fallbacks that have ended, and are still in the record.
+  std::size_t stale_ = 0;
   bool has_changes_ = false;
 };
 

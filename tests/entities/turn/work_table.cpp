@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
@@ -273,6 +274,23 @@ BOOST_AUTO_TEST_CASE(a_call_that_exceeds_the_record_is_queued_at_once) {
   stored.message.resize(detail::unfinished_work::fallback_bytes_max);
   BOOST_TEST(turn(change & send) == "sent");
   BOOST_TEST(held->end(call_end::rejected).is_in_doubt);
+}
+
+BOOST_AUTO_TEST_CASE(a_fan_out_is_limited_in_the_record_and_leaves_it_in_batches) {
+  std::vector<detail::call_ref> calls(detail::unfinished_work::fallbacks_max + 1);
+  turn(change & [&] {
+    for (auto& added : calls)
+      added = machine.hold_call(0, stored);
+  });
+  BOOST_TEST(result.effects->change.sent.size() == 1U);
+  int writes = 0;
+  for (const auto& ended : calls) {
+    (void)ended->end(call_end::responded);
+    run({input_kind::late_result}, [&] { machine.end_call(ended); });
+    writes += result.needs_core ? 1 : 0;
+  }
+  BOOST_TEST(writes < 100);
+  BOOST_TEST(summary() == "");
 }
 
 BOOST_AUTO_TEST_CASE(an_abort_is_reported_if_an_earlier_call_may_have_taken_effect) {
