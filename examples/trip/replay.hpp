@@ -81,14 +81,20 @@ struct journal {
   }
 };
 
+/// CAF 1.x does not serialize an enum by itself.
+std::uint8_t& as_byte(auto& kind) {
+  static_assert(sizeof kind == 1);
+  return reinterpret_cast<std::uint8_t&>(kind);
+}
+
 auto inspect(auto& f, stored_value& x) {
   return fields(f, x, "type", x.type, "bytes", x.bytes);
 }
 auto inspect(auto& f, command& x) {
-  return fields(f, x, "kind", x.kind, "result_type", x.result_type, "values", x.values);
+  return fields(f, x, "kind", as_byte(x.kind), "result_type", x.result_type, "values", x.values);
 }
 auto inspect(auto& f, event& x) {
-  return fields(f, x, "kind", x.kind, "step_id", x.step_id, "value", x.value);
+  return fields(f, x, "kind", as_byte(x.kind), "step_id", x.step_id, "value", x.value);
 }
 auto inspect(auto& f, journal& x) {
   return fields(f, x, "commands", x.commands, "events", x.events);
