@@ -103,6 +103,14 @@ CAF_GOSSIP_FIELDS(listed_message, id, position, sender_type, sender_id, message_
                   is_returned, age_ms, attempts, last_error, bytes, content, content_problem, kind,
                   context, idempotency_key)
 CAF_GOSSIP_FIELDS(message_type_count, message_type, waiting, parked, reminders)
-CAF_GOSSIP_FIELDS(message_changes, retried, discarded, returned, parked, next, refused_requests)
+
+/// With `CAF_GOSSIP_FIELDS`, a variable would shadow the type `returned`.
+template <class Inspector>
+compat::inspect_result<Inspector> inspect(Inspector& f, message_changes& changes) {
+  return inspect_fields(f, "message_changes",
+                        "retried, discarded, returned, parked, next, refused_requests",
+                        changes.retried, changes.discarded, changes.returned, changes.parked,
+                        changes.next, changes.refused_requests);
+}
 
 } // namespace caf_gossip
