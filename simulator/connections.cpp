@@ -34,6 +34,13 @@ void connections::transmit(host from, host to, action call) {
   });
 }
 
+void connections::send(host from, host to, action call) {
+  if (from == to)
+    later(to, {}, std::move(call));
+  else
+    transmit(from, to, std::move(call));
+}
+
 void connections::end(host one, host other) {
   if (one == other)
     return;

@@ -25,6 +25,8 @@ public:
   /// Calls a node then, or when its pause ends, unless its process has ended.
   void later(host number, duration after, action call);
   void transmit(host from, host to, action call);
+  /// Also within one node.
+  void send(host from, host to, action call);
   void end(host one, host other);
   [[nodiscard]] bool reaches(host from, host to) const;
   /// A lost packet delays its connection until then, also if the loss has ended.

@@ -73,6 +73,12 @@ void entity_hosts::leave(host number) {
     report("node " + std::to_string(number) + " cannot stop: " + begun.error().text);
 }
 
+void entity_hosts::leave(host number, duration limit) {
+  for (auto* core : processes_.at(number)->cores)
+    core->begin_leave(limit, world_.now());
+  leave(number);
+}
+
 void entity_hosts::kill(host number) {
   std::erase(staying_, number);
   ++crashes_;

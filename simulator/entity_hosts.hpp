@@ -35,6 +35,8 @@ public:
   void restart(host number);
   void start_again(host number, const std::vector<host>& seeds);
   void leave(host number);
+  /// The host cuts off the work that would exceed `limit`.
+  void leave(host number, duration limit);
   void kill(host number);
   void lose_host(host number);
   void pause(host number, duration span);
@@ -49,11 +51,11 @@ public:
   [[nodiscard]] duration up_to(duration limit) {
     return duration{world_.random().below(static_cast<std::uint64_t>(limit.count()))};
   }
-  [[nodiscard]] wake_time wall() const {
-    return std::chrono::floor<std::chrono::milliseconds>(world_.now().time_since_epoch()
-                                                         + wall_offset)
+  [[nodiscard]] static wake_time wall_at(time_point now) {
+    return std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch() + wall_offset)
         .count();
   }
+  [[nodiscard]] wake_time wall() const { return wall_at(world_.now()); }
   /// Returns what the hosts still wait for; empty if all are at rest.
   [[nodiscard]] std::string disorder() const;
 

@@ -15,10 +15,8 @@
 
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
-#include "caf_gossip/entities/turn/entity_turn.hpp"
-#include "caf_gossip/entities/turn/mailbox_rules.hpp"
-#include "caf_gossip/entities/turn/passivation_state.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
+#include "simulator/actor/model_actor.hpp"
 #include "simulator/entity_hosts.hpp"
 #include "simulator/local_faults.hpp"
 #include "simulator/reminder_history.hpp"
@@ -35,7 +33,7 @@ using namespace std::chrono_literals;
 /// Requests have numbers from 1 on. The state of an entity is the last write that it has got. A
 /// reminder that fires counts as a write, and has the number of the request that has set it as its
 /// message. The id of an entity is a number, which also determines its type.
-class entity_world final : public entity_hosts, public fault_target {
+class entity_world final : public entity_hosts, public fault_target, public model_program {
 public:
   entity_world(simulator& nodes, const entity_config& cfg, partition_policy policy,
                const entity_scale& scale)
@@ -90,11 +88,7 @@ public:
   [[nodiscard]] std::size_t staying() const override { return staying_.size(); }
   [[nodiscard]] std::string disorder() const override { return entity_hosts::disorder(); }
 
-  void leave_within(host number, duration limit) override {
-    for (auto* core : parts_.at(number).cores)
-      core->begin_leave(limit, world_.now());
-    leave(number);
-  }
+  void leave_within(host number, duration limit) override { leave(number, limit); }
 
   void revive(host number) override {
     world_.run_for(50ms); // until all have what the last process has published
@@ -232,29 +226,16 @@ private:
     bool deletes = false;
     bool is_rolled_back = false;
     time_point sent{};
-    /// When it has entered a mailbox.
-    time_point delivered{};
     std::optional<duration> latency{};
   };
 
-  struct numbered final : entity_payload {
-    explicit numbered(std::size_t which) : id(which) {}
-    std::size_t id;
-  };
+  struct actor : model_actor {
+    using model_actor::model_actor;
 
-  struct actor {
-    std::size_t state = 0;
     /// Who its node was when it began.
     member_ref began_as;
-    std::deque<std::pair<entity_header, std::size_t>> mailbox;
-    entity_turn turn;
-    passivation_state passivation{};
-    std::optional<entity_action::passivate> signal{};
-    time_point awaits_until{};
     /// The number of its job that has a worker or waits for one; 0 without a job.
     std::uint64_t job = 0;
-    /// Of the first request that no turn has followed.
-    time_point first_arrival = never;
   };
 
   /// What one node has of the entities.
@@ -264,6 +245,7 @@ private:
     }
 
     std::deque<entity_core> owned_cores;
+    std::deque<actor_environment> environments;
     std::unique_ptr<scheduled_store> calls;
     std::unique_ptr<worker_pool> workers;
     std::map<std::string, actor> actors;
@@ -284,9 +266,7 @@ private:
   [[nodiscard]] bool is_deletable(const std::string& key) const {
     return std::stoul(key) >= entity_count / 4 * 3 && !is_of_local_fault(key);
   }
-  static std::size_t id_in(const entity_payload& what) {
-    return static_cast<const numbered&>(what).id;
-  }
+  static std::size_t id_in(const entity_payload& what) { return model_request::of(what).id; }
 
   // -- nodes and connections ----------------------------------------------------------------------
 
@@ -304,6 +284,11 @@ private:
                                                  seed * stores.size() + self.cores.size(), wakeups);
       self.calls->add(core, store);
       self.cores.push_back(&core);
+      self.environments.push_back({world_, wires_, number, core,
+                                   [this, &self](const std::string& key) { schedule(self, key); },
+                                   [this, &self](std::size_t id, const model_response& response) {
+                                     reply(self, id, response);
+                                   }});
     }
     self.workers = std::make_unique<worker_pool>(
         [=, this](duration after, auto call) { wires_.later(number, after, std::move(call)); });
@@ -366,7 +351,8 @@ private:
     is_read |= kept_deleted && kept_deleted->contains(key);
     requests_.push_back({from.number, key, result::open, false, 0, is_read, 0, acknowledged_[key]});
     requests_.back().sent = world_.now();
-    from.core_of(key).send(key, std::make_unique<numbered>(requests_.size() - 1), world_.now());
+    from.core_of(key).send(key, std::make_unique<model_request>(requests_.size() - 1),
+                           world_.now());
     settle(from);
   }
 
@@ -378,6 +364,14 @@ private:
     if (requests_[id].origin == from.number)
       return arrive(from);
     transmit(from.number, requests_[id].origin, arrive);
+  }
+
+  void reply(const part& from, std::size_t id, const model_response& response) {
+    if (response.value || !response.was_delivered)
+      return reply(from, id, response.value ? result::answered : result::not_delivered);
+    const auto code = response.value.error().code;
+    totals_.fenced += code != errc::timeout && code != errc::entity_failed ? 1U : 0U;
+    reply(from, id, result::unknown);
   }
 
   void open(std::size_t id, host from, host to) {
@@ -445,109 +439,70 @@ private:
     return found != slow_handlers.end() ? found->second : up_to(1500us);
   }
 
+  [[nodiscard]] duration time_of_turn(const actor& entity) {
+    const auto& context = entity.context();
+    const auto* input = entity.next_input();
+    if (input == nullptr || context.facts(input->request).awaits_other)
+      return {};
+    if (input->kind == detail::input_kind::request)
+      return time_of(handlers.request_time, context.id.key);
+    if (input->kind != detail::input_kind::wakeup)
+      return up_to(1ms);
+    const auto& turn = context.machine.turn();
+    if (due_reminder(turn.header(), wall()) != nullptr)
+      return time_of(handlers.reminder_time, context.id.key);
+    totals_.resumed += turn.number() == 1 && turn.header().is_remembered ? 1U : 0U;
+    return {};
+  }
+
   /// The entity waits for a worker. Its turn takes effect when the handler's time is over.
   /// `held` is how long it has had a worker, which it keeps for a time slice.
   void schedule(part& self, const std::string& key, std::optional<duration> held = {}) {
     constexpr duration time_slice = 5ms;
     const auto found = self.actors.find(key);
-    if (found == self.actors.end() || found->second.job != 0)
+    if (found == self.actors.end() || found->second.job != 0
+        || found->second.next_input() == nullptr)
       return;
     const auto job = found->second.job = ++jobs_;
-    const auto span =
-        found->second.mailbox.empty() ? up_to(1ms) : time_of(handlers.request_time, key);
+    const auto span = time_of_turn(found->second);
     const bool keeps_worker = held && *held < time_slice;
-    const auto end = [this, &self, key, job, total = keeps_worker ? *held + span : span] {
-      if (const auto same = self.actors.find(key);
-          same != self.actors.end() && same->second.job == job) {
-        same->second.job = 0;
-        work(self, key, total);
+    const auto find_actor = [&self, key, job] {
+      const auto same = self.actors.find(key);
+      return same != self.actors.end() && same->second.job == job ? &same->second : nullptr;
+    };
+    const auto begin = [=] {
+      if (auto* entity = find_actor())
+        entity->note_worker();
+      return span;
+    };
+    const auto end = [=, this, &self, total = keeps_worker ? *held + span : span] {
+      if (auto* entity = find_actor()) {
+        entity->work();
+        entity->job = 0;
+        schedule(self, key, total);
       }
     };
-    worker_pool::job turn{[span] { return span; }, end};
+    worker_pool::job turn{begin, end};
     if (keeps_worker)
       self.workers->continue_with(std::move(turn));
     else
       self.workers->submit(std::move(turn));
   }
 
-  /// An entity looks at its next message, or ends after the last one.
-  void work(part& self, const std::string& key, duration held) {
-    const auto found = self.actors.find(key);
-    if (found == self.actors.end() || found->second.turn.is_closed())
-      return;
-    auto& entity = found->second;
-    const bool is_awaiting = world_.now() < entity.awaits_until;
-    if (entity.signal) {
-      const auto mode = entity.signal->mode;
-      const auto step = entity.passivation.on_signal(
-          mode, is_awaiting || (mode != passivation_mode::finish && !entity.mailbox.empty()));
-      if (step == passivation_state::step::stop)
-        return stop(self, key, entity);
-      if (step == passivation_state::step::stay_active) {
-        entity.signal.reset();
-        (void)self.core_of(key).cancel_passivation(key, world_.now());
-      }
-    }
-    if (is_awaiting || entity.mailbox.empty())
-      return;
-    handle(self, key, entity);
-    if (has_slow_entities && !is_checking_ && world_.random().below(200) == 0)
-      entity.awaits_until = world_.now() + up_to(1500ms);
-    if (entity.awaits_until > world_.now())
-      later(self.number, entity.awaits_until - world_.now(),
-            [=, this](part& same) { schedule(same, key); });
-    else if (!entity.mailbox.empty() || entity.signal)
-      schedule(self, key, held);
-  }
+  // -- handlers -----------------------------------------------------------------------------------
 
-  [[nodiscard]] static std::size_t state_in(const std::string& record) {
-    const auto state = decode_record(record).value().state;
-    return state.empty() ? 0 : std::stoul(std::string{state});
-  }
-
-  static void begin_turn(actor& entity) {
-    if (entity.turn.number() == 1)
-      entity.turn.start(std::nullopt);
-    entity.turn.begin(false);
-  }
-
-  void end_turn(part& self, const std::string& key, actor& entity, turn_end end) {
-    entity.turn.prepare(end, [&]() -> serialized_state {
-      return typed_bytes{{}, entity.state == 0 ? "" : std::to_string(entity.state)};
-    });
-    auto finished = entity.turn.finish();
-    submit(self, key, finished);
-    if (finished.next == after_turn::restore)
-      entity.state = state_in(entity.turn.committed());
-    if (entity.turn.is_live())
-      return;
-    auto last = entity.turn.close({}, nullptr);
-    submit(self, key, last);
-    self.core_of(key).terminated(key);
-  }
-
-  void submit(part& self, const std::string& key, turn_result& finished) {
-    if (finished.needs_core)
-      self.core_of(key).commit(key, finished, world_.now());
-    for (auto& output : finished.outputs)
-      carry_out(self, entity_action::respond{std::move(output.payload), output.failure});
-  }
-
-  void stop(part& self, const std::string& key, actor& entity) {
-    entity.turn.begin(false);
-    if (entity.signal->is_forgotten && entity.turn.header().is_remembered)
-      entity.turn.edit_header().is_remembered = false;
-    end_turn(self, key, entity, turn_end::stopped);
+  [[nodiscard]] static std::size_t last_write(const model_context& entity) {
+    return entity.state.empty() ? 0 : std::stoul(entity.state);
   }
 
   /// Makes the request or reminder `id` the last write of the entity's state.
-  void apply_write(actor& entity, std::size_t id) {
-    requests_[id].life = entity.state == 0 ? id : requests_[entity.state].life;
-    entity.state = id;
+  void apply_write(model_context& entity, std::size_t id) {
+    requests_[id].life = entity.state.empty() ? id : requests_[last_write(entity)].life;
+    entity.state = std::to_string(id);
   }
 
   /// A handler fails after its changes now and then.
-  turn_end write_or_delete(actor& entity, std::size_t id) {
+  void write_or_delete(model_context& entity, std::size_t id) {
     auto& change = requests_[id];
     const auto choice =
         is_checking_ || is_of_local_fault(change.key) ? 99 : world_.random().below(100);
@@ -557,17 +512,21 @@ private:
     change_reminder(entity, id);
     change.is_rolled_back = choice < 3;
     change.deletes = quits && !change.is_rolled_back;
-    if (change.is_rolled_back)
-      entity.turn.fail({errc::entity_failed, "the handler has failed"});
-    return quits ? turn_end::quit : choice == 0 ? turn_end::thrown : turn_end::returned;
+    if (choice == 0)
+      entity.throw_exception();
+    else if (change.is_rolled_back)
+      entity.abort_turn();
+    if (quits)
+      entity.quit();
   }
 
-  void set_reminder(actor& entity, std::size_t id, wake_time delay) {
+  void set_reminder(model_context& entity, std::size_t id, wake_time delay) {
     requests_[id].step = {reminder_step::kind::set, id};
-    (void)put_reminder(entity.turn.edit_header(), {"only", wall() + delay, 0, std::to_string(id)});
+    (void)put_reminder(entity.turn().edit_header(),
+                       {"only", wall() + delay, 0, std::to_string(id)});
   }
 
-  void change_reminder(actor& entity, std::size_t id) {
+  void change_reminder(model_context& entity, std::size_t id) {
     if (const auto order = handlers.reminder_orders.extract(requests_[id].key))
       set_reminder(entity, id, (order.mapped() - world_.now()) / 1ms);
     if (is_of_local_fault(requests_[id].key))
@@ -579,7 +538,7 @@ private:
     if (choice > 0)
       return set_reminder(entity, id, delay);
     requests_[id].step = {reminder_step::kind::cancel, id};
-    remove_reminder(entity.turn.edit_header(), "only");
+    remove_reminder(entity.turn().edit_header(), "only");
   }
 
   void crash(host number) {
@@ -589,56 +548,31 @@ private:
     });
   }
 
-  /// Returns how long the wakeup keeps its worker.
-  duration wake(part& self, const entity_action::wake& step) {
-    const auto found = self.actors.find(step.key);
-    if (found == self.actors.end() || found->second.turn.is_closed())
-      return {};
-    self.core_of(step.key).wakeup_started(step.key, world_.now());
-    auto& entity = found->second;
-    // An activation with a wakeup in its mailbox is not idle.
-    if (entity.signal && entity.signal->mode != passivation_mode::if_idle)
-      return {};
-    const auto* due = due_reminder(entity.turn.header(), step.now, step.postponed);
-    if (due != nullptr && step.key == handlers.poisoned) {
-      crash(self.number);
-      return {};
-    }
-    const auto span = due == nullptr ? duration{} : time_of(handlers.reminder_time, step.key);
-    wakeup_outcome outcome{step.now, step.postponed, step.now};
-    totals_.resumed +=
-        entity.turn.number() == 1 && due == nullptr && entity.turn.header().is_remembered ? 1 : 0;
-    begin_turn(entity);
-    if (due != nullptr) {
-      if (due->due > wall() || is_checking_)
-        report("reminder " + due->message + " fires early, or only after a message");
-      ++totals_.reminders_fired;
-      handlers.unfired.erase(step.key);
-      outcome.fired = {due->name, due->due};
-      requests_.push_back({self.number,
-                           step.key,
-                           result::unknown,
-                           true,
-                           entity.state,
-                           false,
-                           requests_[entity.state].writes + 1,
-                           0,
-                           {reminder_step::kind::fire, std::stoul(due->message)}});
-      apply_write(entity, requests_.size() - 1);
-      advance_reminder(entity.turn.edit_header(), "only", step.now);
-    }
-    entity.turn.note_wakeup(std::move(outcome));
-    end_turn(self, step.key, entity, turn_end::returned);
-    return span;
+  void fire(model_context& entity, const model_message& reminder) {
+    const auto& key = entity.id.key;
+    entity.has_crashed_host = key == handlers.poisoned;
+    if (entity.has_crashed_host)
+      return crash(entity.environment.number);
+    if (reminder.due > wall() || is_checking_)
+      report("reminder " + reminder.values + " fires early, or only after a message");
+    ++totals_.reminders_fired;
+    handlers.unfired.erase(key);
+    const auto before = last_write(entity);
+    requests_.push_back({entity.environment.number,
+                         key,
+                         result::unknown,
+                         true,
+                         before,
+                         false,
+                         requests_[before].writes + 1,
+                         0,
+                         {reminder_step::kind::fire, std::stoul(reminder.values)}});
+    apply_write(entity, requests_.size() - 1);
   }
 
-  void handle(part& self, const std::string& key, actor& entity) {
-    const auto id = entity.mailbox.front().second;
-    entity.mailbox.pop_front();
-    entity.first_arrival = never;
+  void check_arrival(const part& self, const std::string& key, std::size_t id) {
+    const auto& entity = self.actors.at(key);
     look_for_twin(self, key);
-    if (detail::request_expiry(cfg_, world_.now() - requests_[id].delivered, [] { return false; }))
-      return reply(self, id, result::not_delivered);
     auto& what = requests_[id];
     if (std::exchange(what.is_seen, true) || what.is == result::not_delivered)
       report("request " + std::to_string(id) + " comes twice, or after it was refused");
@@ -651,15 +585,27 @@ private:
       last = id;
       last_handler = entity.began_as;
     }
-    what.before = entity.state;
-    what.writes = requests_[entity.state].writes + (what.is_read ? 0 : 1);
-    what.life = requests_[entity.state].life;
-    if (requests_[entity.state].is_rolled_back)
-      report("entity " + key + " has the change of a failed handler");
-    begin_turn(entity);
-    const auto end = what.is_read ? turn_end::returned : write_or_delete(entity, id);
-    (void)entity.turn.add_output({std::make_unique<numbered>(id)}, entity.turn.number());
-    end_turn(self, key, entity, end);
+  }
+
+  void handle(model_context& entity, const model_message& message) override {
+    if (message.kind == model_message::source::reminder)
+      return fire(entity, message);
+    const auto id = message.promise->request.value();
+    check_arrival(parts_.at(entity.environment.number), entity.id.key, id);
+    auto& current = requests_[id];
+    current.before = last_write(entity);
+    const auto& previous = requests_[current.before];
+    current.writes = previous.writes + (current.is_read ? 0 : 1);
+    current.life = previous.life;
+    if (previous.is_rolled_back)
+      report("entity " + entity.id.key + " has the change of a failed handler");
+    if (has_slow_entities && !is_checking_ && world_.random().below(200) == 0) {
+      const auto respond = entity.request(wait_mode::await, [](const model_response&) {});
+      entity.after(up_to(1500ms), [respond] { respond({}); });
+    }
+    if (!current.is_read)
+      write_or_delete(entity, id);
+    entity.deliver(message.promise, {});
   }
 
   // -- the actions of the core --------------------------------------------------------------------
@@ -682,7 +628,8 @@ private:
         target != nullptr && target->status() == member_status::dead)
       return break_connection(self.number, to);
     transmit(self.number, to, [=, this, header = step.message.header](part& other) {
-      other.core_of(header.key).receive({header, std::make_unique<numbered>(id)}, world_.now());
+      other.core_of(header.key)
+          .receive({header, std::make_unique<model_request>(id)}, world_.now());
     });
   }
 
@@ -693,12 +640,12 @@ private:
       if (!messages)
         return;
       for (const auto& message : *messages)
-        transmit(
-            way.second, way.first,
-            [=, this, header = message.header, id = id_in(*message.payload)](part& origin) {
-              if (open_[way].erase(id) > 0)
-                origin.cores[type]->receive({header, std::make_unique<numbered>(id)}, world_.now());
-            });
+        transmit(way.second, way.first,
+                 [=, this, header = message.header, id = id_in(*message.payload)](part& origin) {
+                   if (open_[way].erase(id) > 0)
+                     origin.cores[type]->receive({header, std::make_unique<model_request>(id)},
+                                                 world_.now());
+                 });
       transmit(way.second, way.first, [this, type, number = recall.number](part& origin) {
         origin.cores[type]->recall_acknowledged(number, world_.now());
       });
@@ -709,17 +656,15 @@ private:
     reply(self, id_in(*step.message.payload), result::not_delivered);
   }
 
-  void carry_out(part& self, const entity_action::respond& step) {
-    totals_.fenced += step.failure && step.failure->code != errc::timeout
-                              && step.failure->code != errc::entity_failed
-                          ? 1
-                          : 0;
-    reply(self, id_in(*step.payload), step.failure ? result::unknown : result::answered);
+  static void carry_out(part&, const entity_action::respond& step) {
+    model_output::release(*step.payload, step.failure);
   }
 
-  void carry_out(part& self, const entity_action::activate& step) {
+  void carry_out(part& self, type_index type, entity_action::activate& step) {
     const auto record = decode_record(step.state).value();
-    self.actors.emplace(step.key, actor{state_in(step.state), self.name, {}, {cfg_, step.state}});
+    auto& entity =
+        self.actors.try_emplace(step.key, self.environments[type], *this, step).first->second;
+    entity.began_as = self.name;
     if (is_checking_ && was_active_.insert(step.key).second && record.is_remembered)
       report("entity " + step.key + " is remembered, and was not reactivated");
     look_for_twin(self, step.key);
@@ -728,36 +673,24 @@ private:
       ++totals_.moves;
   }
 
-  void carry_out(part& self, const entity_action::deliver& step) {
-    const auto& key = step.message.header.key;
-    const auto id = id_in(*step.message.payload);
-    auto& entity = self.actors.at(key);
-    auto& mailbox = entity.mailbox;
-    const detail::mailbox_load load{mailbox.size(), 0};
-    entity.first_arrival = std::min(entity.first_arrival, world_.now());
-    if (detail::mailbox_overflow(cfg_, load, 0)
-        || detail::arrival_expiry(cfg_, load, world_.now() - entity.first_arrival))
-      return reply(self, id, result::not_delivered);
-    requests_[id].delivered = world_.now();
-    mailbox.emplace_back(step.message.header, id);
+  void carry_out(part& self, entity_action::deliver& step) {
+    const auto key = step.message.header.key;
+    self.actors.at(key).execute(step);
     schedule(self, key);
   }
 
   void carry_out(part& self, const entity_action::wake& step) {
-    later(self.number, up_to(2ms), [=, this](part& same) {
-      same.workers->submit({[this, &same, step] { return wake(same, step); }});
-    });
+    self.actors.at(step.key).execute(step);
+    later(self.number, up_to(2ms), [=, this](part& same) { schedule(same, step.key); });
   }
 
   void carry_out(part& self, const entity_action::passivate& step) {
-    self.actors.at(step.key).signal = step;
+    self.actors.at(step.key).execute(step);
     later(self.number, 2ms + up_to(3ms), [=, this](part& same) { schedule(same, step.key); });
   }
 
   void carry_out(part& self, const entity_action::reap& step) {
-    std::vector<entity_message> unread;
-    for (const auto& [header, id] : self.actors.at(step.key).mailbox)
-      unread.push_back({header, std::make_unique<numbered>(id)});
+    auto unread = self.actors.at(step.key).take_unread();
     self.actors.erase(step.key);
     self.core_of(step.key).reaped(step.key, std::move(unread), world_.now());
   }
@@ -800,15 +733,7 @@ private:
   void carry_out(part& self, const entity_action::abandon& step) {
     if (step.key != std::to_string(entity_count))
       report("entity " + step.key + " is abandoned, although it reacts");
-    auto& entity = self.actors.at(step.key);
-    turn_result last{entity.turn.unrecorded()};
-    entity.job = ++jobs_;          // The running handler no longer counts.
-    if (!entity.mailbox.empty()) { // Its message fails, and the others migrate.
-      reply(self, entity.mailbox.front().second, result::unknown);
-      entity.mailbox.pop_front();
-    }
-    self.core_of(step.key).commit(step.key, last, world_.now());
-    self.core_of(step.key).terminated(step.key);
+    self.actors.at(step.key).abandon();
   }
 
   void carry_out(part&, const entity_action::unfence&) { report("no member needs unfenced rows"); }

@@ -1,6 +1,6 @@
 /// Entities on the nodes of a simulation.
 ///
-/// The nodes run the production core and `entity_turn`. Handlers, mailboxes, connections and the
+/// The nodes run the production core and `activation_machine`. Actors, connections and the
 /// store are models. What must never happen is reported to the simulator: members that have a
 /// living one in common run the same entity; a request comes twice, too early, or although it was
 /// refused; it gets no result; an acknowledged change vanishes in silence. Where the settings

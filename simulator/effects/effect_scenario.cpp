@@ -60,7 +60,7 @@ void block_participant(simulator& nodes, effect_world& all) {
   using enum operation_kind;
   all.stuck = fresh_account(0);
   call_with_key(all, all.any(), {deposit, {*all.stuck}});
-  const auto retries = all.history.totals.retries;
+  const auto retries = all.callers.retries;
   std::vector<std::size_t> calls;
   for (std::size_t index = 0; index < 60; ++index) {
     nodes.run_for(all.up_to(15ms));
@@ -71,7 +71,7 @@ void block_participant(simulator& nodes, effect_world& all) {
   }
   all.send_probe(fresh_account(6), fresh_account(1), 500ms, "beside a stuck participant");
   expect_responses(nodes, all, calls, 500ms, "beside a stuck participant");
-  if (all.history.totals.retries != retries)
+  if (all.callers.retries != retries)
     all.report("a transaction has conflicted despite its loans");
   all.stuck.reset();
 }
@@ -198,6 +198,8 @@ effect_totals run_effects(simulator& nodes, entity_schedule which, std::uint32_t
   all.settle_down();
   expect_completion(nodes, all);
   auto totals = all.history.totals;
+  totals.retries = all.callers.retries;
+  totals.replays = all.replays;
   totals.purged = all.store.purged;
   expect_service(nodes, all);
   suffer_effect_fault(nodes, all, policy);

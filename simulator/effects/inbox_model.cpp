@@ -25,7 +25,7 @@ void inbox_model::insert(const row_id& sender, write_tag tag, const outbox_messa
   if (reserved != reservations_.end() && position == reserved->second.last)
     reservations_.erase(reserved);
   auto& target = inboxes_[message.receiver];
-  target.shard = message.shard;
+  target.shard = message.shard % shards;
   target.messages[position] = {
       {position, tag}, sender, message.payload, message_mark::none, has_details ? sent_at : 0};
 }
@@ -34,6 +34,14 @@ bool inbox_model::contains(const row_id& receiver, inbox_id id) const {
   const auto& messages = messages_of(receiver);
   const auto found = messages.find(id.position);
   return found != messages.end() && found->second.id == id;
+}
+
+std::vector<inbox_message> inbox_model::all() const {
+  std::vector<inbox_message> messages;
+  for (const auto& [receiver, content] : inboxes_)
+    for (const auto& [position, message] : content.messages)
+      messages.push_back(message);
+  return messages;
 }
 
 void inbox_model::erase(const row_id& receiver, inbox_id id) {

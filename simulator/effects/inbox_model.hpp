@@ -8,8 +8,10 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <vector>
 
 #include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/shard.hpp"
 #include "simulator/effects/store_meter.hpp"
 #include "simulator/simulator.hpp"
 
@@ -17,6 +19,10 @@ namespace caf_gossip::test {
 
 class inbox_model {
 public:
+  /// Of each type. A turn names one of the production shards, of which this is a divisor.
+  static constexpr std::size_t shards = 8;
+  static_assert(shard_count % shards == 0);
+
   /// Both must outlive this object.
   inbox_model(const simulator& world, store_meter& meter) : world_(world), meter_(meter) {}
 
@@ -36,6 +42,7 @@ public:
   [[nodiscard]] inbox_count count(const count_query& query);
   /// For checks, so it costs no time.
   [[nodiscard]] inbox_size size_of(const row_id& receiver) const;
+  [[nodiscard]] std::vector<inbox_message> all() const;
 
   /// Otherwise it has no cursors and stores no failures, like a user's own store.
   bool has_details = true;

@@ -3,12 +3,20 @@
 #include <algorithm>
 #include <chrono>
 
+#include "caf_gossip/entities/work_report.hpp"
+
 namespace caf_gossip::test {
 
 ledger::ledger(simulator& world, group_store& store) : world_(world), store_(store) {
   steps.front().is_committed = true;
   store.on_commit = [this](const commit_group& group) { committed(group); };
   store.inboxes.on_parked = [this](const inbox_message& message) {
+    if (const auto interrupted = detail::decode_work_report(message.payload)) {
+      if (const auto id = number_in(interrupted->work.message);
+          operations[id].kind != operation_kind::promise)
+        report(id, "commits in one turn, and is reported: " + interrupted->text());
+      return;
+    }
     if (const auto id = number_in(message.payload); id == poison)
       is_poison_parked_ = true;
     else

@@ -93,7 +93,7 @@ struct account_step {
 
 class ledger {
 public:
-  static constexpr std::size_t shards = 8;
+  static constexpr std::size_t shards = inbox_model::shards;
 
   ledger(simulator& world, group_store& store);
 
