@@ -6,6 +6,7 @@
 #include "simulator/effects/backlog_scenario.hpp"
 #include "simulator/effects/effect_scenario.hpp"
 #include "simulator/entity_world.hpp"
+#include "simulator/sagas/saga_scenario.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 
 namespace caf_gossip::tools {
@@ -62,6 +63,16 @@ void run_effect_schedule(test::simulator& world, const options& how, outcome& re
   result.add("stored responses", static_cast<double>(totals.replays), "");
   result.add("failed calls", static_cast<double>(totals.failed), "");
   result.add("tombstones purged", static_cast<double>(totals.purged), "");
+}
+
+void run_sagas(test::simulator& world, const options& how, outcome& result) {
+  const auto totals = test::run_sagas(world, how.nodes);
+  result.add("booked trips", static_cast<double>(totals.booked), "", true);
+  result.add("compensated trips", static_cast<double>(totals.compensated), "");
+  result.add("finished orders", static_cast<double>(totals.orders), "", true);
+  result.add("interrupted orders", static_cast<double>(totals.reports), "");
+  result.add("attempts at the provider", static_cast<double>(totals.provider_attempts), "");
+  result.add("attempts of stored calls", static_cast<double>(totals.stored_attempts), "");
 }
 
 void run_backlog(test::simulator& world, const options& how, outcome& result) {

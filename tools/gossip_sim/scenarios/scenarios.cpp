@@ -15,6 +15,7 @@
 
 #include "caf_gossip/wire/codec.hpp"
 #include "simulator/entity_schedules.hpp"
+#include "simulator/sagas/saga_scenario.hpp"
 
 namespace caf_gossip::tools {
 
@@ -33,6 +34,11 @@ constexpr honored_options of_effects{.loss = false,
                                      .partition_settings = false,
                                      .host_settings = true,
                                      .without_state = false};
+constexpr honored_options of_sagas{.loss = false,
+                                   .nodes_min = test::saga_hosts_min,
+                                   .partition_settings = false,
+                                   .host_settings = true,
+                                   .without_state = false};
 constexpr honored_options of_placement{.loss = false,
                                        .entity_scale = true,
                                        .write_through = true,
@@ -40,7 +46,7 @@ constexpr honored_options of_placement{.loss = false,
                                        .host_settings = true,
                                        .without_state = false};
 
-constexpr std::array<scenario, 24> scenarios{{
+constexpr std::array<scenario, 25> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},
     {"kill", "a process is killed: failure detection time", 100, 0, true, run_kill},
     {"host-loss", "a host disappears: failure detection time", 100, 0, true, run_host_loss},
@@ -75,6 +81,8 @@ constexpr std::array<scenario, 24> scenarios{{
      false, run_effect_schedule, of_effects},
     {"backlog", "hosts start with many waiting durable messages: delivery time of new messages", 5,
      0, false, run_backlog, of_effects},
+    {"sagas", "durable requests, services and continuations under faults of hosts and a provider",
+     3, 0, false, run_sagas, of_sagas},
     {"placement", "entity hosts start, join, crash and leave: messages and bytes", 10, 0, true,
      run_placement, of_placement},
     {"zones", "three zones, 2 ms apart: cross-zone traffic, suspicions, loss of a zone", 9, 10,
