@@ -134,12 +134,8 @@ protected:
 private:
   friend class sender_table;
   friend bool pop_stage(caf::mailbox_element& request, const caf::strong_actor_ptr& stage);
-  friend [[nodiscard]] inline bool is_action(const caf::mailbox_element& element) {
-    return element.payload.match_elements<caf::action>();
-  }
-
-  void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
-                        execution_unit* ctx);
+  friend void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
+                               execution_unit* ctx);
   friend void poll_stages(const caf::actor_system& sys);
 
   /// CAF's own flags are in the lower bits.
@@ -222,6 +218,10 @@ inline bool pop_stage(caf::mailbox_element& request, const caf::strong_actor_ptr
     default:
       return false;
   }
+}
+
+[[nodiscard]] inline bool is_action(const caf::mailbox_element& element) {
+  return element.payload.match_elements<caf::action>();
 }
 
 void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
