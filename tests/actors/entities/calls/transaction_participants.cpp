@@ -1,4 +1,5 @@
 // Transactions respect the factories, the open work and the releases of their participants.
+#include <algorithm>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -14,6 +15,7 @@
 #include "caf_gossip/stored_map.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 
 namespace caf_gossip::test {
 
@@ -21,21 +23,29 @@ using namespace std::chrono_literals;
 
 namespace {
 
+struct card_id {
+  int number = 0;
+};
+CAF_GOSSIP_TEST_FIELDS(card_id, x.number)
+CAF_GOSSIP_TEST_TYPE("card_id", card_id)
+CAF_GOSSIP_TEST_TYPE("card_ids", std::vector<card_id>)
+
 using card_actor = caf::stateful_actor<int>;
-using card = participant<int, int>;
+using card = participant<int, card_id>;
 using store_ptr = std::shared_ptr<entity_store>;
 using promise = caf::typed_response_promise<int>;
 
 /// A card's state is a number, which the transaction "add" changes. A negative state blocks it.
 struct cards_fixture {
-  explicit cards_fixture(const entity_options& options = {}) : nodes(release(options)) {}
+  explicit cards_fixture(const entity_options& options = {})
+      : nodes(release(options), {.configure = add_type<card_id, std::vector<card_id>>}) {}
 
   host_setup release(const entity_options& options, bool has_factor = false) {
     return [=, this](cluster& node, const store_ptr& store) {
       auto own = options;
       own.store = store;
-      const auto make = [this](card_actor* self, int id) { return make_card(self, id); };
-      const auto hosted = node.entities<int>("card", make, own).value();
+      const auto make = [this](card_actor* self, card_id id) { return make_card(self, id.number); };
+      const auto hosted = node.entities<card_id>("card", make, own).value();
       const auto add_to_all = [](const std::vector<card>& all, int amount) {
         return std::accumulate(all.begin(), all.end(), 0, [&](int sum, const card& member) {
           return sum + (*member += amount);
@@ -88,16 +98,20 @@ struct cards_fixture {
       });
       return result;
     };
-    auto response = nodes.request<int>(cards, 1, caf::put_atom{});
+    auto response = nodes.request<int>(cards, card_id{1}, caf::put_atom{});
     nodes.advance(100ms);
     return response;
   }
 
-  int add(const std::vector<int>& ids, int amount) { return nodes.call<int>(adder, ids, amount); }
-  int state(int id = 1) { return nodes.call<int>(cards, id, 0); }
-  int captured() { return nodes.call<int>(cards, 1, caf::get_atom{}); }
+  int add(const std::vector<int>& ids, int amount) {
+    std::vector<card_id> list(ids.size());
+    std::ranges::transform(ids, list.begin(), [](int id) { return card_id{id}; });
+    return nodes.call<int>(adder, list, amount);
+  }
+  int state(int id = 1) { return nodes.call<int>(cards, card_id{id}, 0); }
+  int captured() { return nodes.call<int>(cards, card_id{1}, caf::get_atom{}); }
   int id_on(const node_id& host, int id = 1) {
-    while (nodes.owner(cards, id) != host)
+    while (nodes.owner(cards, card_id{id}) != host)
       ++id;
     return id;
   }
@@ -116,7 +130,7 @@ struct cards_fixture {
   std::function<void(card_actor*, int)> in_factory = [](card_actor*, int) {};
   std::function<caf::result<int>(card_actor*)> on_put;
   test_cluster nodes;
-  caf::actor cards = nodes.entities<int>("card");
+  caf::actor cards = nodes.entities<card_id>("card");
   caf::actor adder = nodes.transaction("add");
 };
 
@@ -138,25 +152,25 @@ BOOST_AUTO_TEST_CASE(a_changed_entity_restarts_for_its_next_message_and_keeps_it
     self->become([](caf::get_atom) { return -7; });
     return visits.get(0).value();
   };
-  nodes.call(cards, 1, caf::put_atom{});
+  nodes.call(cards, card_id{1}, caf::put_atom{});
   add({1}, 0);
   BOOST_TEST(captured() == -7);
   add({1}, 2);
   add({1}, 3);
   BOOST_TEST(captured() == 5);
   BOOST_TEST(factory_runs == 2);
-  BOOST_TEST(nodes.call<int>(cards, 1, caf::put_atom{}) == 2);
+  BOOST_TEST(nodes.call<int>(cards, card_id{1}, caf::put_atom{}) == 2);
 }
 
 BOOST_AUTO_TEST_CASE(reminders_and_durable_messages_meet_the_new_behavior) {
   on_put = [](card_actor* self) {
     set_reminder(self, "spend", 5s, 500);
-    send_durable(self, entities_handle_of(self), 2, 500);
+    send_durable(self, entities_handle_of(self), card_id{2}, 500);
     return 0;
   };
   state(2);
   add({2}, -3);
-  nodes.call(cards, 1, caf::put_atom{});
+  nodes.call(cards, card_id{1}, caf::put_atom{});
   add({1}, -4);
   nodes.advance(10s);
   BOOST_TEST(add({1, 2}, 0) == -7);
@@ -168,22 +182,22 @@ BOOST_AUTO_TEST_CASE(a_continuation_survives_and_other_messages_meet_the_new_beh
   add({1}, 5);
   BOOST_TEST(captured() == 5);
   add({1}, -9);
-  BOOST_TEST(nodes.call<int>(cards, 1, 500) == -1);
+  BOOST_TEST(nodes.call<int>(cards, card_id{1}, 500) == -1);
   BOOST_TEST(!response.is_ready());
   BOOST_TEST(response.value() == -4);
 }
 
 BOOST_AUTO_TEST_CASE(a_captured_promise_survives) {
-  const auto response = nodes.request<int>(cards, 1, caf::join_atom{});
+  const auto response = nodes.request<int>(cards, card_id{1}, caf::join_atom{});
   state();
   add({1}, 5);
-  nodes.send(cards, 1, caf::leave_atom{});
+  nodes.send(cards, card_id{1}, caf::leave_atom{});
   BOOST_TEST(response.value() == 5);
   BOOST_TEST(captured() == 5);
-  (void)nodes.request(cards, 1, caf::join_atom{});
+  (void)nodes.request(cards, card_id{1}, caf::join_atom{});
   state();
   add({1}, -9);
-  BOOST_TEST(nodes.call<int>(cards, 1, 500) == -1);
+  BOOST_TEST(nodes.call<int>(cards, card_id{1}, 500) == -1);
 }
 
 BOOST_AUTO_TEST_CASE(a_timer_survives_unless_the_factory_starts_it_again) {
@@ -192,7 +206,7 @@ BOOST_AUTO_TEST_CASE(a_timer_survives_unless_the_factory_starts_it_again) {
     return 0;
   };
   for (const int total : {1002, 2004}) {
-    nodes.call(cards, 1, caf::put_atom{});
+    nodes.call(cards, card_id{1}, caf::put_atom{});
     for (int count = 0; count < 2; ++count) {
       add({1}, 1);
       state();
@@ -221,7 +235,8 @@ BOOST_AUTO_TEST_CASE(a_factory_that_throws_after_a_transaction_loses_no_continua
   const auto response = continue_after(800ms);
   add({1}, 5);
   in_factory = [](card_actor*, int) { throw std::runtime_error{"closed"}; };
-  BOOST_TEST(nodes.request(cards, 1, 500).error_text().find("first message") != std::string::npos);
+  BOOST_TEST(nodes.request(cards, card_id{1}, 500).error_text().find("first message")
+             != std::string::npos);
   BOOST_TEST(response.value() == 5);
   BOOST_TEST(add({1}, 0) == 5);
 }
@@ -237,18 +252,18 @@ BOOST_FIXTURE_TEST_CASE(new_participants_start_from_their_factory, crowded_cards
   in_factory = [](card_actor* self, int id) {
     if (auto& opened = compat::state_of(self); opened == 0 && id > 0) {
       opened = id;
-      send_durable(self, entities_handle_of(self), 0, 1);
+      send_durable(self, entities_handle_of(self), card_id{0}, 1);
     }
   };
   BOOST_TEST(add(first_ids(20), 100) == 2210);
-  BOOST_TEST(!nodes.is_active(cards, 20));
+  BOOST_TEST(!nodes.is_active(cards, card_id{20}));
   nodes.advance(2s);
   BOOST_TEST(state(0) == 20);
   on_put = [](card_actor* self) {
     self->quit();
     return 0;
   };
-  nodes.call(cards, 7, caf::put_atom{});
+  nodes.call(cards, card_id{7}, caf::put_atom{});
   BOOST_TEST(add({7}, 1) == 8);
 }
 
@@ -259,7 +274,9 @@ BOOST_AUTO_TEST_CASE(a_factory_that_throws_fails_the_call_but_one_that_quits_doe
     if (compat::state_of(self) == 0)
       self->quit();
   };
-  BOOST_TEST(nodes.request(adder, first_ids(2), 5).error_text().find("no such card")
+  BOOST_TEST(nodes.request(adder, std::vector<card_id>{{1}, {2}}, 5)
+                 .error_text()
+                 .find("the entity 1 has terminated")
              != std::string::npos);
   BOOST_TEST(add({2}, 5) == 5);
   BOOST_TEST(state(2) == 5);
@@ -279,15 +296,15 @@ BOOST_AUTO_TEST_CASE(calls_of_both_releases_succeed_in_either_order_of_the_hosts
     upgrade_host(upgraded);
     const int old_id = id_on(old_host, first);
     const int new_id = id_on(upgraded, std::exchange(first, 100));
-    nodes.call(cards, new_id, 1);
+    nodes.call(cards, card_id{new_id}, 1);
     BOOST_TEST(add({old_id}, 5) == 5);
     BOOST_TEST(add({new_id}, 1) == 2);
-    BOOST_TEST(nodes.call<int>(scale, old_id) == 10);
-    BOOST_TEST(nodes.call<int>(scale, new_id, 3) == 6);
-    BOOST_TEST(nodes.call<int>(scale, old_id, 1) == 10);
+    BOOST_TEST(nodes.call<int>(scale, card_id{old_id}) == 10);
+    BOOST_TEST(nodes.call<int>(scale, card_id{new_id}, 3) == 6);
+    BOOST_TEST(nodes.call<int>(scale, card_id{old_id}, 1) == 10);
     BOOST_TEST(add({old_id, new_id}, 0) == 16);
     BOOST_TEST(state(old_id) == 10);
-    BOOST_TEST(nodes.request(scale, old_id, 1, 1).error_text().find("do not match")
+    BOOST_TEST(nodes.request(scale, card_id{old_id}, 1, 1).error_text().find("do not match")
                != std::string::npos);
   }
 }
@@ -302,7 +319,7 @@ BOOST_AUTO_TEST_CASE(an_unchanged_hash_table_keeps_its_bytes) {
   });
   const auto rows_after = [&](int key) {
     nodes.call(nodes.transaction("put"), 1, key);
-    return nodes.query("SELECT hex(state) FROM caf_gossip_states");
+    return nodes.query("SELECT hex(state) FROM caf_gossip_entities");
   };
   rows_after(1);
   const auto rows = rows_after(2);
@@ -321,7 +338,7 @@ BOOST_AUTO_TEST_CASE(a_wide_transaction_gets_entities_that_keep_awaiting) {
     return 0;
   };
   for (const int id : ids)
-    nodes.send(cards, id, caf::put_atom{});
+    nodes.send(cards, card_id{id}, caf::put_atom{});
   const auto begin = nodes.now();
   BOOST_TEST(add(ids, 1) == 24);
   BOOST_TEST((nodes.now() - begin < 1s));
