@@ -53,7 +53,7 @@ def programs(page, seam):
         return [page.read_text("utf-8")]
     found = []
     for text in blocks(page, "cpp", seam):
-        if "int main(" in text or "CAF_MAIN(" in text or "BOOST_TEST_MODULE" in text:
+        if any(marker in text for marker in ("int main(", "CAF_MAIN(", "CAF_GOSSIP_MAIN(", "BOOST_TEST_MODULE")):
             found.append(text)
         elif found:
             found[-1] += text
