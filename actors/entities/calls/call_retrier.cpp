@@ -112,8 +112,8 @@ void call_retrier::attempt(call_map::iterator entry) {
     call.region->send(call.target,
                       compat::make_element(sender_, id, caf::make_message(true, call.request)),
                       context());
-  else if (const auto coordinator = choose_coordinator(call))
-    compat::enqueue(coordinator, sender_, id,
+  else if (const auto receiver = choose_coordinator(call))
+    compat::enqueue(receiver, sender_, id,
                     call.origin ? caf::make_message(call.request, *call.origin)
                                 : caf::make_message(call.request),
                     context());
@@ -186,15 +186,15 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
 }
 
 void call_retrier::fail_call(retried_call& call, caf::error failure) {
-  if (const auto end = call_end_of(call, failure);
-      call.on_end && call.on_end(end) && end != detail::call_end::unknown)
+  const bool is_repeated = call.on_end && call.on_end(call_end_of(call, failure));
+  if (is_repeated && !call.schedule.is_in_doubt())
     failure = to_caf(detail::unknown_outcome(
         errc::timeout, "the call is stored, and will be repeated: " + from_caf(failure).text));
   if (call.on_outcome)
     call.on_outcome(tl::unexpected<error>{from_caf(failure)});
   else if (call.caller.has_requester())
     call.caller.fail(failure, !not_delivered(failure), context());
-  else
+  else if (!is_repeated)
     directory_->wire()->give_up(*compat::make_element(nullptr, caf::make_message_id(), {}),
                                 failure);
 }

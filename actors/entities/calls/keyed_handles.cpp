@@ -132,6 +132,9 @@ private:
       return module->directory()->wire()->give_up(*element, to_caf(call.error()));
     auto submit = [service = module->entities().calls().retrier(sys),
                    added = *call](const caf::error& failure) {
+      if (failure && !added->caller.has_requester()
+          && failure_of(failure).effect == detail::call_outcome::rolled_back)
+        return; // The call is undone with its turn, which is no loss.
       service_actor::post<call_retrier>(service, [added, failure](auto& retrier) {
         failure ? retrier.fail_call(*added, as_not_delivered(failure)) : retrier.add(added);
       });

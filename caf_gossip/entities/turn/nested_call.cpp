@@ -21,7 +21,10 @@ nested_call::consequence nested_call::end(call_end outcome) {
       || (outcome == call_end::rejected && custody_ == custody::queue))
     outcome = call_end::unknown;
   outcome_ = outcome;
-  return {outcome == call_end::unknown, custody_ == custody::record && !is_awaited_};
+  const bool needs_turn = custody_ == custody::record && !is_awaited_;
+  const bool is_repeated = needs_turn ? outcome != call_end::responded
+                                      : outcome == call_end::unknown && custody_ != custody::memory;
+  return {is_repeated, needs_turn};
 }
 
 void nested_call::store(entity_turn& turn, const std::string& type) {

@@ -44,16 +44,15 @@ struct working_entity : scripted_activation {
         },
         {input_kind::durable});
   }
-  std::string continuation(detail::request_number request, outcome received,
-                           const script& handler) {
+  std::string continuation(detail::request_number number, outcome received, const script& handler) {
     return turn(
         [&] {
-          if (!machine.begin_continuation(request, {{}, received}, *this))
+          if (!machine.begin_continuation(number, {{}, received}, *this))
             return;
-          continuations.erase(request);
+          continuations.erase(number);
           handler();
         },
-        {.kind = input_kind::response, .request = request});
+        {.kind = input_kind::response, .request = number});
   }
   std::string continuation(const script& handler, outcome received = outcome::value) {
     return continuation(requests, received, handler);
@@ -268,6 +267,11 @@ BOOST_AUTO_TEST_CASE(a_stored_call_is_queued_unless_its_outcome_was_handled) {
   BOOST_TEST(after(call_end::rejected, throws) == "failed queued report");
   BOOST_TEST(after(call_end::given_up, nothing) == "doubt queued");
   BOOST_TEST(after(call_end::unknown, change) == "doubt queued");
+  turn(change & send);
+  BOOST_TEST(held->end(call_end::rejected).is_in_doubt);
+  BOOST_TEST(turn([&] { machine.end_call(held); }) == "queued");
+  turn(send);
+  BOOST_TEST(!held->end(call_end::unknown).is_in_doubt);
 }
 
 BOOST_AUTO_TEST_CASE(a_call_that_exceeds_the_record_is_queued_at_once) {
