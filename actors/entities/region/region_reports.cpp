@@ -15,6 +15,8 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
+#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/work_report.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -129,8 +131,9 @@ void region_reports::report_interrupted(const std::string& key, std::string text
   const char* separator = "; its message type is ";
   for (const auto& name : durable_type_names(payload).value_or(std::vector<std::string>{}))
     text.append(std::exchange(separator, ",")).append(printable(name));
-  text += "; use request_durable for work that must finish";
-  warn_of_loss(key, text + ", and see `gossipctl messages list " + name_ + "`");
+  if (!detail::is_response(detail::decode_work_report(payload)->work.message))
+    text += "; use request_durable for work that must finish";
+  warn_of_loss(key, text + "; see `gossipctl messages list " + name_ + "`");
   detail::report_test_defect(system_, label(key) + text);
 }
 
