@@ -18,18 +18,26 @@ namespace caf_gossip::detail {
 
 namespace {
 
-/// The region passes its own unread inputs to the next activation. Direct messages would be lost.
-bool has_direct_message(caf::scheduled_actor& self) {
-  bool is_found = false;
+struct unread_inputs {
+  /// The region passes its own inputs to the next activation, but this message would be lost.
+  bool has_direct_message = false;
+  wake_time wakeup = no_wake;
+};
+
+unread_inputs unread_inputs_of(caf::scheduled_actor& self) {
+  unread_inputs unread;
   for_each_unread(self, [&](caf::mailbox_element& element) {
+    if (entity_envelope::in(element) != nullptr)
+      return;
     const auto& content = element.content();
-    is_found =
-        is_found
-        || (entity_envelope::in(element) == nullptr && !content.match_elements<durable_signal>()
-            && !content.match_elements<wakeup_signal>()
-            && !content.match_elements<suspend_signal>());
+    if (content.match_elements<wakeup_signal>())
+      unread.wakeup = std::min(unread.wakeup, content.get_as<wakeup_signal>(0).now);
+    else if (content.match_elements<durable_signal>()) // Otherwise it is a late result or a permit.
+      unread.has_direct_message |= content.get_as<durable_signal>(0).message == nullptr;
+    else if (!content.match_elements<suspend_signal>())
+      unread.has_direct_message = true;
   });
-  return is_found;
+  return unread;
 }
 
 } // namespace
@@ -40,9 +48,17 @@ bool strict_mode::is_passivating(entity_body& entity) const {
 
 void strict_mode::after_job(entity_body& entity) {
   auto& self = entity.as_actor();
-  if (passivating_.erase(self.address()) > 0 && self.alive())
+  const auto passivation = passivating_.extract(self.address());
+  if (!passivation) {
+    try_passivate(entity, false);
+  } else if (self.alive()) {
     refusing_.insert(self.address());
-  try_passivate(entity, false);
+  } else if (passivation.mapped() != no_wake) { // The region would repeat it only after a backoff.
+    const auto& activation = *entity_activation::of(&self).value();
+    activation.weak_region().lock()->drive(nullptr, [&](entity_core& core, time_point) {
+      core.expect_reminder(activation.key(), passivation.mapped());
+    });
+  }
 }
 
 bool strict_mode::passivate_postponed() {
@@ -58,16 +74,17 @@ void strict_mode::try_passivate(entity_body& entity, bool is_cluster_idle) {
   auto& machine = activation.machine();
   if (machine.phase() != machine_phase::serving || is_passivating(entity))
     return;
+  const auto unread = unread_inputs_of(self);
   // A remembered entity would start again at once.
   if (refusing_.contains(self.address()) || activation.region().config().remember
       || !machine.passivation().has_taken_input() || entity.waits_for_answers()
-      || compat::has_streams(self) || has_direct_message(self))
+      || compat::has_streams(self) || unread.has_direct_message)
     return;
   if (!is_cluster_idle && machine.turn().has_open_work()) {
     postponed_.emplace_back(self.ctrl());
     return;
   }
-  passivating_.insert(self.address());
+  passivating_.emplace(self.address(), unread.wakeup);
   activation.passivate(self.ctrl(), {activation.key(), passivation_mode::at_once}, nullptr);
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -40,7 +41,8 @@ private:
   void try_passivate(entity_body& entity, bool is_cluster_idle);
   void check_failing(shard_region& region);
 
-  std::set<caf::actor_addr> passivating_;
+  /// With the time of the wakeup that each leaves unread, or `no_wake`.
+  std::map<caf::actor_addr, wake_time> passivating_;
   std::vector<caf::strong_actor_ptr> postponed_;
   /// An entity whose state cannot be serialized refuses, and gets no second signal.
   std::set<caf::actor_addr> refusing_;

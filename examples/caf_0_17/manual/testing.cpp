@@ -21,7 +21,7 @@ auto host_carts(caf_gossip::cluster& node, const std::shared_ptr<caf_gossip::ent
 }
 
 BOOST_AUTO_TEST_CASE(a_cart_expires_although_its_host_crashes) {
-  caf_gossip::test_cluster cluster{host_carts};
+  caf_gossip::test_cluster cluster{host_carts, {.strict = true}};
   const auto carts = cluster.entities<std::string>("cart");
   cluster.call(carts, "anna", 3);
   cluster.crash(cluster.owner(carts, "anna"));
@@ -32,7 +32,7 @@ BOOST_AUTO_TEST_CASE(a_cart_expires_although_its_host_crashes) {
 }
 
 BOOST_AUTO_TEST_CASE(a_retry_adds_nothing) {
-  caf_gossip::test_cluster cluster{host_carts};
+  caf_gossip::test_cluster cluster{host_carts, {.strict = true}};
   const auto carts = cluster.entities<std::string>("cart");
   cluster.fail_store(caf_gossip::store_fault::lost_acknowledgments);
   const auto added = cluster.request(caf_gossip::once(carts), "anna", 3);
@@ -42,4 +42,13 @@ BOOST_AUTO_TEST_CASE(a_retry_adds_nothing) {
   cluster.heal_store();
   BOOST_TEST(added.error_code() == caf_gossip::errc::none);
   BOOST_TEST(cluster.call<int>(carts, "anna", caf::get_atom{}) == 3);
+}
+
+BOOST_AUTO_TEST_CASE(items_are_added_once_wherever_a_host_crashes) {
+  caf_gossip::crash_after_each_step(host_carts, [](caf_gossip::test_cluster& cluster) {
+    const auto carts = cluster.entities<std::string>("cart");
+    cluster.call(caf_gossip::once(carts), "anna", 3);
+    cluster.end_faults();
+    caf_gossip::require_equal("the cart", cluster.call<int>(carts, "anna", caf::get_atom{}), 3);
+  });
 }

@@ -119,7 +119,6 @@ BOOST_FIXTURE_TEST_SUITE(fault_sweep, agency)
 
 BOOST_AUTO_TEST_CASE(a_saga_of_continuations_fails_and_the_failure_can_be_replayed) {
   const auto report = failure_text([&] { sweep({.hosts = 1}); });
-  BOOST_TEST_MESSAGE(report);
   check_contains(report, "a crash of host-1 after step 2 (host-1: a commit, before its "
                          "acknowledgment); replay with CAF_GOSSIP_REPLAY=2:crash:host-1\n"
                          "    the trip is 1; expected 2");
@@ -171,7 +170,9 @@ BOOST_AUTO_TEST_CASE(a_crash_can_come_between_a_commit_and_its_acknowledgment) {
 
 BOOST_AUTO_TEST_CASE(each_fault_restarts_its_hosts) {
   std::string starts;
-  const auto note_start = [&](cluster& node, const auto&) { starts += node.self().id.back(); };
+  const auto note_start = [&](caf::actor_system& sys, const auto&) {
+    starts += get_or(sys.config(), "gossip.node-id", "?").back();
+  };
   const auto test = [&](test_cluster& nodes) {
     nodes.system().spawn([](caf::event_based_actor*, int) {}, 0);
     nodes.end_faults(0s);
