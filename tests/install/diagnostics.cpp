@@ -14,6 +14,7 @@
 #  include <caf_gossip/durable_requests.hpp>
 #  include <caf_gossip/entities.hpp>
 #  include <caf_gossip/read_only.hpp>
+#  include <caf_gossip/service.hpp>
 #  include <caf_gossip/stored_map.hpp>
 #  include <caf_gossip/transaction.hpp>
 
@@ -50,6 +51,14 @@ caf::behavior make(caf::stateful_actor<State>*, int) {
 using counter = caf::typed_actor<caf_gossip::compat::signature<int, int>>;
 
 #  ifndef WRONG_USES
+
+void serve(caf_gossip::cluster& node) {
+  using namespace caf_gossip;
+  (void)service<counter>(node, "a", entities_handle<std::string, counter>{});
+  (void)service<counter>(node, "a", [](std::string_view, int&&) { return expected<int>{}; });
+  (void)service(node, "a", [](std::string) -> service_result<> { return {}; });
+  (void)service(node, "a", [](std::string) -> service_result<std::string> { return "text"; });
+}
 
 counter::behavior_type make_typed(counter::stateful_pointer<int> self, const std::string&) {
   return {[self](int amount) {
@@ -135,6 +144,20 @@ void ask(caf::event_based_actor* self, const counter& target) {
   (void)request_durable(optimist::pointer{}, target, tag, 1);  // error: by caf_gossip::refused
   (void)request_durable(pessimist::pointer{}, target, tag, 1); // error: by the response
   (void)caf_gossip::reply_token<int>{}.reply(self, "text");    // error: reply takes
+}
+
+void serve(caf_gossip::cluster& node) {
+  using caf_gossip::service;
+  using key = const std::string&;
+  const auto promising = [](key) { return caf::result<int>{1}; };
+  const auto hiding = [](key) { return std::variant<int, caf_gossip::refused>{}; };
+  (void)service(node, "a", [](key, auto) {});    // error: a service needs an actor handle
+  (void)service(node, "a", [](int) {});          // error: is the idempotency key
+  (void)service(node, "a", promising);           // error: or a service_result
+  (void)service(node, "a", hiding);              // error: or a service_result
+  (void)service<counter>(node, "a", [](key) {}); // error: or the service_handle
+  (void)service<counter>(node, "a", counter{});  // error: the actor of a service
+  (void)caf_gossip::service_result<int>{};       // error: needs a value
 }
 
 #  endif

@@ -3,9 +3,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <future>
 #include <memory>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include <sys/wait.h>
@@ -25,7 +27,9 @@
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/portable.hpp"
 #include "caf_gossip/reminders.hpp"
+#include "caf_gossip/service.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/standard_types.hpp"
@@ -123,6 +127,29 @@ private:
 
   const std::shared_ptr<progress> shared_ = std::make_shared<progress>();
 };
+
+/// An order passes its request to the service, and the outcome to its caller.
+caf::actor host_paying_orders(administered_host& site, const caf::actor& card) {
+  const auto make = [card](caf::stateful_actor<reply_token<int>>* self, int) -> caf::behavior {
+    auto& caller = compat::state_of(self);
+    return {[=, &caller](int cents) {
+              (void)request_durable(self, card, std::tuple{true}, cents);
+              return caller.defer(self);
+            },
+            [=, &caller](bool, int receipt) { (void)caller.reply(self, receipt); },
+            [=, &caller](bool, const refused& refusal) { (void)caller.reply(self, refusal); }};
+  };
+  return site.node.facade()
+      .entities<int>("order", make, {.wait = patience, .store = site.store})
+      .value();
+}
+
+std::future<expected<int>> pay(const caf::actor& orders, int id, int cents) {
+  return std::async(std::launch::async, [=] {
+    return compat::call<int>(caf::scoped_actor{orders->home_system()}, orders, process_patience, id,
+                             cents);
+  });
+}
 
 #ifdef CAF_GOSSIP_SERVICE_PROGRAM
 /// A gossipd that has joined, and gossipctl.
@@ -533,7 +560,61 @@ BOOST_AUTO_TEST_CASE(name_a_refused_turn_a_type_without_a_host_and_a_failing_sca
   BOOST_TEST(shows("/metrics", "entities_scan_failing{type=\"order\"} 1\n"));
 }
 
+BOOST_AUTO_TEST_CASE(are_not_held_up_by_a_service_that_hangs) {
+  std::promise<void> release;
+  const auto charge = [released = release.get_future().share()](const std::string&, int cents) {
+    if (cents == 0)
+      released.wait();
+    return cents;
+  };
+  {
+    const auto card = service(node.facade(), "card", charge, {store, 5, 20ms, 20ms}).value();
+    const auto orders = host_paying_orders(*this, card);
+    for (const int id : {1, 2})
+      compat::tell(orders, id, 0);
+    BOOST_TEST(eventually([&] { return mentions(http("GET /v1/calls").body, "\"overdue\": 4"); }));
+    BOOST_TEST(pay(orders, 3, 5).get().value() == 5);
+    BOOST_TEST(eventually([&] { return mentions(http("GET /v1/doctor").body, "keeps its slot"); }));
+  }
+  BOOST_TEST(error_text(node.facade().stop()) == "");
+  node.end();
+  release.set_value();
+}
+
 #ifdef CAF_GOSSIP_SERVICE_PROGRAM
+BOOST_AUTO_TEST_CASE(have_their_open_calls_managed_through_gossipd) {
+  const auto is_down = std::make_shared<std::atomic<bool>>(true);
+  const auto charge = [is_down](const std::string&, int cents) {
+    return *is_down ? fail(errc::unreachable, "HTTP 503") : expected<int>{cents};
+  };
+  const auto orders =
+      host_paying_orders(*this, service(node.facade(), "card", charge, {store}).value());
+  operator_console console{node, true};
+  const auto shows = [&](const char* command, const char* text) {
+    return eventually([&] { return mentions(console.run(command, -1), text); });
+  };
+  auto first = pay(orders, 17, 5);
+  BOOST_TEST(shows("calls", "HTTP 503"));
+  auto second = pay(orders, 18, 6);
+  BOOST_TEST(shows("-j calls", "\"failing\": 2"));
+  BOOST_TEST(shows("calls list card", "order 18"));
+  BOOST_TEST(shows("calls show card 1", "idempotency_key"));
+  BOOST_TEST(shows("entities show order 17", "service card"));
+  BOOST_TEST(shows("entities show order 17", "ordinary request"));
+  BOOST_TEST(shows("doctor", "the oldest is call 1, and its last error: HTTP 503"));
+  BOOST_TEST(mentions(http("GET /metrics").body,
+                      R"(calls_open{type="service:card",kind="service",name="card"} 2)"));
+  for (const std::string arguments : {"refuse card", "refuse card 1 --all", "retry card x"})
+    console.run("calls " + arguments, 2);
+  BOOST_TEST(mentions(console.run("calls refuse crad 1", 1), "no host has calls to 'crad'"));
+  BOOST_TEST(mentions(console.run("calls refuse card 99", 1), "no open call"));
+  BOOST_TEST(shows("calls refuse card 1 --reason 'by hand'", "refused 1\n"));
+  BOOST_TEST(error_text(first.get()) == "by hand");
+  BOOST_TEST(console.run("calls retry card --all") == "retried 1\n");
+  *is_down = false;
+  BOOST_TEST(second.get().value() == 6);
+}
+
 BOOST_AUTO_TEST_CASE(have_their_messages_managed_through_gossipd) {
   const auto orders = create<int>("order", {1});
   operator_console console{node, true};

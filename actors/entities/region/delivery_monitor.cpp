@@ -114,8 +114,10 @@ void delivery_monitor::add_delays(const delivery_sample& sample, const entity_st
       text = (is_poison ? "parked and block their senders (" : "delayed (") + cause + ")"
              + example_text(delayed);
     else if (is_poison && stats.parked_messages > sample.interrupted)
-      text = sample.parked_key ? "parked, for example to entity " + print_id_(*sample.parked_key)
-                               : "parked";
+      text = !sample.parked_key ? "parked"
+             : is_call_queue(*sample.parked_key)
+                 ? "parked, among them calls that `gossipctl calls` shows"
+                 : "parked, for example to entity " + print_id_(*sample.parked_key);
     else if (reason == delay_reason::host_crashed && sample.delivery.suspects > 0)
       text = "suspected after a crash, and are being repeated";
     else

@@ -37,6 +37,9 @@ inline void check_inbox_pages(const group_probe& first, const group_probe& secon
   query.limits.reset();
   query.after = {INT64_MAX, page.next.history + 1000};
   require(second.page(query).messages.size() == 3, "a cursor of another history must be ignored");
+  query = {.receiver = query.receiver, .rows_max = 1, .from_position = found.front().id.position};
+  require(second.page(query).messages == std::vector{found.front()},
+          "a page must start exactly at from_position");
 }
 
 inline void check_message_details(const group_probe& first, const group_probe& second) {

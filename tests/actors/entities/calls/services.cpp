@@ -1,0 +1,328 @@
+// Durable requests to services and transactions, through the public test kit.
+#include "caf_gossip/service.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <functional>
+#include <map>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/test_kit.hpp"
+#include "caf_gossip/transactional_store.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/standard_types.hpp"
+#include "tests/actors/test_kit/failure_text.hpp"
+
+using namespace caf_gossip;
+using namespace std::chrono_literals;
+using test::check_contains;
+
+namespace {
+
+using order_actor = caf::stateful_actor<std::string>;
+using card_handle = service_handle<int, int>;
+using account = participant<int, double>;
+
+/// An order's state is the log of its responses.
+struct store_front {
+  void host(cluster& node, const std::shared_ptr<entity_store>& store) {
+    options.store = store;
+    const auto run = [this](const std::string& key, int cents) {
+      ++attempts[key];
+      return charge(cents);
+    };
+    if (add_service)
+      add_service(node);
+    else
+      BOOST_REQUIRE(service<card_handle>(node, "card", run, options));
+    options.store = nullptr;
+    const auto make_account = [](caf::stateful_actor<int>* self, double) {
+      return caf::behavior{[self](bool) { return compat::state_of(self); }};
+    };
+    const auto accounts = node.entities<double>("account", make_account, {.store = store}).value();
+    const auto credit = [this](const std::vector<account>& payees, int cents) -> expected<int> {
+      if (is_bank_closed)
+        throw std::runtime_error{"closed"};
+      for (const auto& payee : payees)
+        *payee += cents;
+      return cents < 0 ? fail(errc::application_error, "negative") : expected<int>{*payees.front()};
+    };
+    BOOST_REQUIRE(transaction(node, "credit", credit, accounts));
+    BOOST_REQUIRE(
+        node.entities<int>("order", make_order, {.store = store, .inbox_max = inbox_max}));
+  }
+
+  static caf::behavior make_order(order_actor* self, int) {
+    const auto node = cluster::of(self->system());
+    auto& log = compat::state_of(self);
+    return {[=](int cents) {
+              (void)request_durable(self, service<card_handle>(node, "card").value(),
+                                    std::tuple{true}, cents);
+            },
+            [=](int count, int cents) {
+              const std::vector<double> payees(static_cast<std::size_t>(count), 1);
+              (void)request_durable(self, transaction(node, "credit").value(), std::tuple{true},
+                                    payees, cents);
+            },
+            [=](const std::string& name) {
+              (void)request_durable(self, service(node, name).value(), std::tuple{0.5});
+            },
+            [&log](double) { log += "done;"; },
+            [&log](bool, int result) { log += std::to_string(result) + ";"; },
+            [&log](bool, const refused& refusal) { log += refusal.text + ";"; },
+            [&log](bool) { return log; }};
+  }
+
+  host_setup setup() {
+    return [this](cluster& node, const host_setup::store_ptr& store) { host(node, store); };
+  }
+
+  service_options options;
+  std::size_t inbox_max = 1000;
+  std::function<void(cluster&)> add_service;
+  std::function<service_result<int>(int)> charge = [](int cents) { return cents + 1; };
+  std::map<std::string, int> attempts;
+  bool is_bank_closed = false;
+};
+
+template <class... Values>
+void order(test_cluster& nodes, int id, Values... values) {
+  nodes.call<void>(once(nodes.entities<int>("order")), id, values...);
+}
+
+std::string log_of(test_cluster& nodes, int id) {
+  return nodes.call<std::string>(nodes.entities<int>("order"), id, true);
+}
+
+int balance(test_cluster& nodes) {
+  return nodes.call<int>(nodes.entities<double>("account"), 1.0, true);
+}
+
+std::vector<listed_message> open_calls(test_cluster& nodes, const char* type = "service:card") {
+  return nodes.node().list_messages({.type = type, .selects_waiting = true}).value().messages;
+}
+
+/// Hosts the service as an actor that needs 10 s for a call.
+struct slow_provider {
+  void add(cluster& node, const service_options& options) {
+    const auto make = [this](caf::event_based_actor* self, int) -> caf::behavior {
+      const auto promises = std::make_shared<std::multimap<int, caf::response_promise>>();
+      return {[=, this](const std::string&, int cents) {
+                peak = std::max(peak, ++started - finished);
+                compat::send_after(self, self, 10s, cents);
+                return promises->emplace(cents, self->make_response_promise())->second;
+              },
+              [=, this](int cents) {
+                ++finished;
+                auto promise = promises->extract(promises->lower_bound(cents)).mapped();
+                if (cents < 0)
+                  promise.deliver(to_caf(refused{"declined"}));
+                else
+                  promise.deliver(cents);
+              }};
+    };
+    BOOST_REQUIRE(service<card_handle>(node, "card", detail::system_access::of(node).spawn(make, 0),
+                                       options));
+  }
+
+  int started = 0;
+  int finished = 0;
+  int peak = 0;
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(services, store_front)
+
+BOOST_AUTO_TEST_CASE(only_refused_is_final) {
+  int failures = 0;
+  charge = [&](int cents) -> service_result<int> {
+    if (cents < 0)
+      return refused{"declined"};
+    if (++failures == 1)
+      throw std::runtime_error{"reset"};
+    if (failures == 2)
+      return fail(errc::application_error, "refused: try later");
+    return cents;
+  };
+  test_cluster nodes{setup(), {.hosts = 1, .strict = true}};
+  order(nodes, 1, 5);
+  order(nodes, 1, -1);
+  nodes.run();
+  const auto call = open_calls(nodes).at(0);
+  BOOST_TEST(call.last_error == "its function has thrown: reset");
+  nodes.advance(5s);
+  BOOST_TEST(log_of(nodes, 1) == "declined;5;");
+  BOOST_TEST((attempts.size() == 2U && attempts[call.idempotency_key] == 3));
+}
+
+BOOST_AUTO_TEST_CASE(an_outage_of_days_ends_with_one_response_for_each_call) {
+  options.retry_max = 6h;
+  charge = [](int) { return fail(errc::unreachable, "down"); };
+  test_cluster nodes{setup(), {.hosts = 1, .strict = true}};
+  for (int id = 0; id < 10; ++id)
+    order(nodes, id, id);
+  nodes.advance(36h);
+  nodes.restart_all();
+  nodes.advance(36h);
+  charge = [](int cents) { return cents; };
+  nodes.advance(7h);
+  for (int id = 0; id < 10; ++id)
+    BOOST_TEST(log_of(nodes, id) == std::to_string(id) + ";");
+  BOOST_TEST(attempts.size() == 10U);
+}
+
+BOOST_AUTO_TEST_CASE(the_concurrency_holds_while_hosts_join) {
+  slow_provider provider;
+  options.concurrency = 3;
+  add_service = [&](cluster& node) { provider.add(node, options); };
+  test_cluster nodes{setup(), {.hosts = 1}};
+  for (int id = -1; id < 20; ++id)
+    order(nodes, id, id);
+  const auto owner = [&] {
+    return nodes.node().describe_entity({{"service:card", "", "caf.calls:"}}).value().owner;
+  };
+  while (owner() == "host-1")
+    nodes.add_host();
+  BOOST_TEST(provider.finished < 18);
+  nodes.advance(80s);
+  BOOST_TEST((provider.peak == 3 && provider.started == 21));
+  BOOST_TEST(log_of(nodes, -1) + log_of(nodes, 19) == "declined;19;");
+}
+
+BOOST_AUTO_TEST_CASE(a_timeout_is_no_refusal) {
+  slow_provider provider;
+  options.timeout = 2s;
+  add_service = [&](cluster& node) { provider.add(node, options); };
+  test_cluster nodes{setup(), {.hosts = 1, .strict = true}};
+  order(nodes, 1, 5);
+  nodes.advance(1min);
+  BOOST_TEST((log_of(nodes, 1) == "5;" && provider.started == 3));
+}
+
+BOOST_AUTO_TEST_CASE(an_operator_refuses_only_calls_that_do_not_run) {
+  slow_provider provider;
+  options.concurrency = 2;
+  add_service = [&](cluster& node) { provider.add(node, options); };
+  test_cluster nodes{setup(), {.hosts = 1}};
+  for (const int cents : {1, 2, 3})
+    order(nodes, 1, cents);
+  message_query query{.type = "service:card", .selects_waiting = true, .reason = "cancelled"};
+  check_contains(nodes.node().discard_messages(query).error().text, "discarded 0 and kept 3");
+  nodes.advance(10s);
+  BOOST_TEST(nodes.node().discard_messages(query).value().refused_requests == 1U);
+  nodes.advance(2min);
+  BOOST_TEST((log_of(nodes, 1) == "1;2;cancelled;" && provider.started == 2));
+}
+
+BOOST_AUTO_TEST_CASE(a_call_waits_for_a_release_that_takes_its_values) {
+  add_service = [&](cluster& node) {
+    BOOST_REQUIRE(service(
+        node, "mail", [](const std::string&, int) {}, options));
+  };
+  test_cluster nodes{setup(), {.hosts = 1}};
+  order(nodes, 1, "mail");
+  nodes.advance(1h);
+  check_contains(open_calls(nodes, "service:mail").at(0).last_error, "match no handler");
+  add_service = [&](cluster& node) {
+    BOOST_REQUIRE(service(
+        node, "mail", [](const std::string&) {}, options));
+  };
+  nodes.restart_all();
+  nodes.advance(5s);
+  BOOST_TEST(log_of(nodes, 1) == "done;");
+}
+
+BOOST_AUTO_TEST_CASE(wrong_uses_and_a_full_queue_are_named) {
+  inbox_max = 3;
+  charge = [](int) { return fail(errc::unreachable, "down"); };
+  test_cluster nodes{setup(), {.hosts = 1}};
+  const auto problem = [&](const char* name, const service_options& chosen) {
+    const auto added = service(
+        nodes.node("host-1"), name, [](const std::string&) {}, chosen);
+    return added ? "" : added.error().text;
+  };
+  check_contains(problem("a", {}), "service 'a': `store` must be");
+  check_contains(problem("", {nodes.store()}), "the name of a service");
+  check_contains(problem("card", {nodes.store()}), "already hosts the service");
+  check_contains(problem("a", {nodes.store(), 0}), "`concurrency` must be 1 to 1024");
+  check_contains(problem("a", {nodes.store(), 1025}), "`concurrency` must be 1 to 1024");
+  check_contains(problem("a", {nodes.store(), 1, 0s}), "`timeout`");
+  check_contains(service(nodes.node(), "a", caf::actor{}).error().text, "is null");
+  using other_handle = service_handle<int, double>;
+  BOOST_TEST(service<other_handle>(nodes.node(), "card").error().code == errc::wrong_interface);
+  const auto card = service<card_handle>(nodes.node(), "card").value();
+  for (const auto& handle : {card, once(card)})
+    check_contains(nodes.request(handle, 1).error_text(), "call it with request_durable");
+  test::check_throws("no member hosts", [&] { order(nodes, 1, "crad"); });
+  for (int count = 0; count < 3; ++count, nodes.advance(1s))
+    order(nodes, 1, 5);
+  test::check_throws("inbox_max is 3", [&] { order(nodes, 1, 5); });
+}
+
+BOOST_AUTO_TEST_CASE(a_transaction_responds_refuses_or_is_retried) {
+  test_cluster nodes{setup(), {.hosts = 2, .configure = test::add_number_lists}};
+  order(nodes, 1, 1, -5);
+  order(nodes, 2, 0, 5);
+  nodes.advance(1s);
+  BOOST_TEST(log_of(nodes, 1) == "negative;");
+  check_contains(log_of(nodes, 2), "names 0 participants");
+  is_bank_closed = true;
+  order(nodes, 3, 1, 5);
+  nodes.advance(5min);
+  check_contains(open_calls(nodes, "order").at(0).last_error, "has thrown: closed");
+  is_bank_closed = false;
+  nodes.advance(31s);
+  BOOST_TEST((log_of(nodes, 3) == "5;" && balance(nodes) == 5));
+  BOOST_TEST(nodes.node().list_entities<int>("order").value().foreign_keys.empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_transaction_commits_once_although_its_receipt_expires) {
+  test_cluster nodes{setup(), {.hosts = 1, .configure = test::add_number_lists}};
+  const auto has_receipt = [&] {
+    return !nodes.query("SELECT 1 FROM caf_gossip_receipts WHERE type = CAST('account' AS BLOB)")
+                .empty();
+  };
+  is_bank_closed = true;
+  order(nodes, 1, 1, 5);
+  nodes.run();
+  is_bank_closed = false;
+  nodes.fail_store(store_fault::lost_acknowledgments);
+  BOOST_REQUIRE(nodes.advance_until(has_receipt));
+  nodes.crash_all();
+  nodes.advance(24h * 400);
+  (void)dynamic_cast<transactional_store&>(*nodes.store()).delete_expired_receipts(100);
+  BOOST_TEST(!has_receipt());
+  nodes.heal_store();
+  nodes.restart_all();
+  nodes.advance(1min);
+  BOOST_TEST((log_of(nodes, 1) == "5;" && balance(nodes) == 5));
+}
+
+BOOST_AUTO_TEST_CASE(both_survive_a_fault_after_each_step) {
+  const bool is_full = std::getenv("CAF_GOSSIP_ALL_ROUNDS") != nullptr;
+  const auto scenario = [&](test_cluster& nodes) {
+    attempts.clear();
+    order(nodes, 1, 5);
+    order(nodes, 2, 1, 7);
+    nodes.advance(100ms);
+    nodes.end_faults();
+    require_equal("the responses", log_of(nodes, 1) + log_of(nodes, 2), "6;7;");
+    require_equal("the keys", attempts.size(), 1);
+    require_equal("the balance", balance(nodes), 7);
+  };
+  const auto result = crash_after_each_step(
+      setup(), scenario,
+      {.hosts = is_full ? 2U : 1U, .configure = test::add_number_lists, .strict = true},
+      is_full ? sweep_options{{host_fault::crash, host_fault::stop}} : sweep_options{.stride = 3});
+  BOOST_TEST(result.runs >= 4U);
+}
+
+BOOST_AUTO_TEST_SUITE_END()

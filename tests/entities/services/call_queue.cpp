@@ -1,0 +1,353 @@
+// A `call_table` with a model of its store. Each step of 10 ms serves each lane once.
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/entities/call_queue_key.hpp"
+#include "caf_gossip/entities/services/call_table.hpp"
+
+using namespace caf_gossip;
+using namespace std::chrono_literals;
+
+namespace {
+
+using outcome = detail::attempt_outcome::kind;
+
+/// The payload selects the provider: "ok", "fail", "hang", "crash", or "huge" for a response that
+/// the store refuses.
+struct queue_host {
+  queue_host() {
+    config.service = {2, 30s, 5min};
+    restart();
+  }
+
+  detail::call_queue& queue() { return table->queue(detail::call_queue_key()); }
+  detail::call_report report() { return queue().report(); }
+  void restart() {
+    actions.clear();
+    hanging.clear();
+    evidence = {};
+    table.emplace(config, actions, evidence, deliveries, random);
+    queue().note(now);
+  }
+  std::int64_t add(const std::string& payload, int count = 1) {
+    for (; count > 0; --count) {
+      ++position;
+      stored[position] = {{position, 7}, {"order", std::to_string(position)}, payload};
+    }
+    queue().note(now);
+    return position;
+  }
+  void respond(const entity_action::start_call& call) {
+    queue().finish(call, {outcome::response, call.request->payload}, now);
+  }
+
+  void pass(duration span) {
+    for (const auto end = now + span; now < end;) {
+      if (now >= table->query_due())
+        look_up();
+      table->dispatch(now);
+      for (const auto& action : std::exchange(actions, {}))
+        if (const auto* offer = std::get_if<entity_action::offer>(&action))
+          table->on_reply(execute(table->take_request(offer->lane, now)), now);
+        else if (const auto* call = std::get_if<entity_action::start_call>(&action);
+                 call != nullptr && !run(*call))
+          break;
+      now = std::max<time_point>(now + 10ms,
+                                 std::min({table->query_due(), table->next_deadline(), end}));
+    }
+  }
+
+  /// Returns false after a crash.
+  bool run(const entity_action::start_call& call) {
+    const auto& request = *call.request;
+    starts[request.id.position].push_back(now);
+    if (request.payload == "crash") {
+      restart();
+      return false;
+    }
+    if (request.payload == "hang")
+      hanging.push_back(call);
+    else if (request.payload == "fail")
+      queue().finish(call, {outcome::failure, "down"}, now);
+    else
+      respond(call);
+    return true;
+  }
+
+  void look_up() {
+    detail::effect_query query;
+    table->fill(query, now);
+    for (const auto& change : query.marks)
+      if (const auto found = stored.find(change.id->position); found != stored.end()) {
+        found->second.mark = change.mark;
+        found->second.attempts = change.failure->attempts;
+        found->second.evidence = change.failure->evidence;
+        found->second.last_error = change.failure->text;
+      }
+    expected<detail::effect_rows> rows;
+    for (const auto& inbox : query.inboxes)
+      rows->inboxes.push_back(read(inbox));
+    if (on_query)
+      on_query(rows);
+    table->finish(rows, now);
+  }
+
+  inbox_page read(const inbox_query& query) {
+    inbox_page page{.next = query.after, .has_details = true};
+    auto next = stored.lower_bound(query.from_position.value_or(query.after.position + 1));
+    for (auto left = query.rows_max; left > 0 && next != stored.end(); --left, ++next, ++examined) {
+      page.next.position = std::min(next->first, settled);
+      if (next->second.mark != message_mark::parked)
+        page.messages.push_back(next->second);
+    }
+    page.has_more = next != stored.end();
+    return page;
+  }
+
+  detail::store_reply execute(const detail::store_request& request) {
+    const auto* write = std::get_if<detail::write_request>(&request);
+    if (write == nullptr)
+      return detail::round_reply{detail::transaction_rows{{{"", tag}}, {}}};
+    const auto status = commit(write->groups.at(0).at(0));
+    return detail::write_reply{{{loses_acknowledgments ? write_status::unknown : status, "no"}}};
+  }
+
+  write_status commit(const entity_change& change) {
+    if (std::ranges::count(change.sent, "huge", &outbox_message::payload) > 0)
+      return write_status::refused;
+    if (!commits || change.row.expected_tag != tag
+        || !std::ranges::all_of(change.consumed,
+                                [&](auto id) { return stored.contains(id.position); }))
+      return write_status::conflict;
+    tag = change.row.tag;
+    for (const auto id : change.consumed)
+      stored.erase(id.position);
+    for (const auto& response : change.sent)
+      BOOST_REQUIRE(responses.insert(std::stoll(response.receiver.key)).second);
+    return write_status::done;
+  }
+
+  entity_config config;
+  entity_actions actions;
+  detail::inbox_evidence evidence;
+  detail::delivery_report deliveries;
+  random_source random{1};
+  std::optional<detail::call_table> table;
+  time_point now{1h};
+  std::map<std::int64_t, inbox_message> stored;
+  std::int64_t position = 0;
+  std::int64_t settled = INT64_MAX;
+  write_tag tag = no_row;
+  bool commits = true;
+  bool loses_acknowledgments = false;
+  std::size_t examined = 0;
+  std::function<void(expected<detail::effect_rows>&)> on_query;
+  std::map<std::int64_t, std::vector<time_point>> starts;
+  std::vector<entity_action::start_call> hanging;
+  std::set<std::int64_t> responses;
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(call_queue, queue_host)
+
+BOOST_AUTO_TEST_CASE(an_outage_of_days_backs_off_and_parks_nothing) {
+  add("fail");
+  pass(72h);
+  const auto times = starts[1];
+  BOOST_TEST((times.at(1) - times[0] <= 1s && times.at(4) - times[3] >= 6s));
+  BOOST_TEST((times.back() - times[times.size() - 2] == 5min));
+  BOOST_TEST((stored[1].attempts == times.size() && report().running == 0U));
+  restart();
+  table->set_paused(true);
+  pass(1s);
+  BOOST_TEST((report().oldest_error == "down" && report().failing == 1U && starts[1] == times));
+  table->set_paused(false);
+  stored[1].payload = "ok";
+  pass(1s);
+  BOOST_TEST((responses.size() == 1U && stored.empty() && report().failing == 0U));
+}
+
+BOOST_AUTO_TEST_CASE(a_new_call_passes_100000_failing_calls) {
+  add("fail", 100'000);
+  for (auto& [place, call] : stored)
+    call.attempts = 9;
+  pass(5s);
+  BOOST_TEST(report().open == 100'000U);
+  examined = 0;
+  add("ok");
+  pass(60ms);
+  BOOST_TEST((responses.size() == 1U && examined < 20U));
+}
+
+BOOST_AUTO_TEST_CASE(new_calls_and_retries_share_the_slots) {
+  add("hang", 10);
+  pass(320s);
+  add("ok", 500);
+  pass(30s);
+  BOOST_TEST(responses.size() == 500U);
+  stored[1].payload = "ok";
+  add("hang", 500);
+  pass(10min);
+  BOOST_TEST(responses.contains(1));
+}
+
+BOOST_AUTO_TEST_CASE(a_timeout_frees_the_slot_and_a_late_response_counts_once) {
+  add("hang", 3);
+  pass(29s);
+  BOOST_TEST(hanging.size() == 2U);
+  pass(3s);
+  BOOST_TEST((hanging.size() == 4U && responses.empty()));
+  queue().finish(hanging[0], {outcome::failure, "outdated"}, now);
+  BOOST_TEST(report().oldest_error == "no response within the timeout of 30000 ms");
+  for (const auto& call : hanging)
+    respond(call);
+  pass(1s);
+  BOOST_TEST((responses.size() == 3U && report().completed == 3U && !queue().is_busy()));
+}
+
+BOOST_AUTO_TEST_CASE(a_blocking_call_keeps_at_most_two_slots) {
+  config.service = {3, 30s, 5min, true};
+  restart();
+  add("hang");
+  pass(1h);
+  BOOST_TEST((hanging.size() == 2U && report().overdue == 2U));
+  add("hang");
+  add("ok");
+  pass(1h);
+  BOOST_TEST((hanging.size() == 3U && responses.empty()));
+  respond(hanging[2]);
+  pass(1s);
+  BOOST_TEST((responses == std::set<std::int64_t>{2, 3}));
+}
+
+BOOST_AUTO_TEST_CASE(only_the_call_that_crashes_its_host_is_parked) {
+  config.service->concurrency = 8;
+  restart();
+  add("hang", 5);
+  const auto poison = add("crash");
+  pass(10min);
+  BOOST_TEST((starts[poison].size() == 4U && deliveries.parked == 1U));
+  for (const auto& [place, call] : stored)
+    BOOST_TEST((call.mark == message_mark::parked) == (place == poison));
+}
+
+BOOST_AUTO_TEST_CASE(a_call_that_crashes_other_hosts_is_parked) {
+  add("hang");
+  for (int round = 0; round < 60; ++round, pass(1s))
+    for (const auto& call : std::exchange(hanging, {}))
+      queue().finish(call, {outcome::lost_host, "lost"}, now);
+  BOOST_TEST((starts[1].size() == 4U && stored[1].mark == message_mark::parked));
+}
+
+BOOST_AUTO_TEST_CASE(handoffs_and_crashes_between_attempts_park_nothing) {
+  const auto shard = shard_of(detail::call_queue_key(), config.shards);
+  add("fail");
+  add("hang");
+  for (unsigned round = 1; round <= 6; ++round, restart()) {
+    pass(100ms);
+    table->drain(shard);
+    pass(20s);
+    BOOST_TEST(
+        (table->delays_handoff(shard) && starts[1].size() == round && starts[2].size() == round));
+    table->release(shard);
+    pass(100ms);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(failed_commits_repeat_no_call) {
+  commits = false;
+  add("ok", 50);
+  pass(10s);
+  BOOST_TEST(starts.size() == 8U);
+  stored.erase(2);
+  commits = loses_acknowledgments = true;
+  pass(1min);
+  BOOST_TEST((responses.size() == 49U && report().open == 0U));
+  for (const auto& [place, times] : starts)
+    BOOST_TEST(times.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(a_response_that_the_store_refuses_delays_no_other) {
+  add("huge");
+  add("ok", 3);
+  pass(10s);
+  BOOST_TEST(responses.size() == 3U);
+  BOOST_TEST(report().oldest_error == "the store has refused its response: no");
+}
+
+BOOST_AUTO_TEST_CASE(a_call_starts_only_if_the_store_still_has_it) {
+  add("fail", 2);
+  pass(100ms);
+  on_query = [](auto& rows) { rows = fail(errc::timeout, "down"); };
+  pass(3s);
+  BOOST_TEST(starts[2].size() == 1U);
+  on_query = nullptr;
+  stored.erase(1);
+  pass(100ms);
+  BOOST_TEST((starts[1].size() == 1U && starts[2].size() == 2U && report().open == 1U));
+}
+
+BOOST_AUTO_TEST_CASE(a_hold_covers_only_its_calls) {
+  const std::vector held{add("hang")};
+  pass(1s);
+  BOOST_TEST((queue().hold(held, now + 1min, now) == 1));
+  add("ok");
+  pass(50s);
+  BOOST_TEST(
+      (!queue().hold(held, now + 1min, now) && hanging.size() == 1U && responses.contains(2)));
+  queue().reread();
+  pass(3s);
+  BOOST_TEST(hanging.size() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(an_operator_ends_a_backoff_or_removes_a_call) {
+  add("fail", 3);
+  pass(1h + 1s);
+  stored.erase(1);
+  stored[2].payload = stored[3].payload = "ok";
+  stored[2].attempts = 0;
+  queue().reread();
+  pass(100ms);
+  BOOST_TEST((responses == std::set<std::int64_t>{2} && report().oldest_position == 3));
+}
+
+BOOST_AUTO_TEST_CASE(a_lagging_cursor_hides_no_call) {
+  settled = 0;
+  auto late = stored.extract(add("ok"));
+  add("fail", 600);
+  add("ok");
+  pass(10s);
+  BOOST_TEST(responses.size() == 1U);
+  stored.insert(std::move(late));
+  queue().note(now);
+  pass(1s);
+  BOOST_TEST(responses.size() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(calls_beyond_the_limit_wait_in_the_store) {
+  config.service->calls_max = 256;
+  restart();
+  add("ok", 1000);
+  table->set_paused(true);
+  pass(1s);
+  BOOST_TEST((report().open == 256U && report().overflows == 1U));
+  table->set_paused(false);
+  pass(1min);
+  BOOST_TEST(responses.size() == 1000U);
+}
+
+BOOST_AUTO_TEST_CASE(keys_never_change) {
+  BOOST_TEST(detail::key_of_call({1, 7}, {"order", "17"}) == "151b84cd83c273f8815e266b1a90ceee");
+}
+
+BOOST_AUTO_TEST_SUITE_END()
