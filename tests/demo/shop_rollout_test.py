@@ -116,7 +116,9 @@ class Shop(Cluster):
 
     def upgraded_stocks(self):
         with contextlib.closing(sqlite3.connect(self.path / "shop.db")) as database:
-            query = "SELECT count(*) FROM caf_gossip_json WHERE json_extract(state, '$.restocks') > 0"
+            # CAF 0.17 has positions instead of names.
+            query = """SELECT count(*) FROM caf_gossip_json WHERE type = 'stock'
+                       AND coalesce(json_extract(state, '$.restocks'), json_extract(state, '$[2]')) > 0"""
             return database.execute(query).fetchone()[0]
 
 
