@@ -23,11 +23,13 @@ using namespace std::chrono_literals;
 namespace {
 
 struct basket {
+  int buyer = 1;
+  int seller = 2;
   std::vector<int> route{1, 2};
   std::unordered_map<std::string, int> counts{};
   std::unordered_map<int, std::unordered_set<int>> bundles{};
 };
-CAF_GOSSIP_TEST_FIELDS(basket, x.route, x.counts, x.bundles)
+CAF_GOSSIP_TEST_FIELDS(basket, x.buyer, x.seller, x.route, x.counts, x.bundles)
 CAF_GOSSIP_TEST_TYPE("receipts_basket", basket)
 
 /// Each item is bundled with the others, or else with two numbers of its own.
@@ -136,10 +138,11 @@ BOOST_AUTO_TEST_CASE(match_equal_hash_tables_in_any_order) {
 }
 
 BOOST_AUTO_TEST_CASE(still_tell_different_hash_tables_apart) {
-  std::vector<basket> baskets(4, basket_of({1, 2, 3}));
+  std::vector<basket> baskets(5, basket_of({1, 2, 3}));
   baskets[1].route = {2, 1};
   std::swap(baskets[2].counts.at("item \",1"), baskets[2].counts.at("item \",2"));
   std::swap(baskets[3].bundles[1], baskets[3].bundles[2]);
+  std::swap(baskets[4].buyer, baskets[4].seller);
   baskets.insert(baskets.end(), {basket_of({1, 2}), basket_of({1}), basket{}});
   for (const auto& first : baskets)
     for (const auto& second : baskets)
