@@ -2,7 +2,8 @@
 ///
 /// A *pass* reads from the cursor to the end. Where the store's cursor lags, the pass continues by
 /// position, so that open calls never hide later calls. A *generation* begins with a pass over the
-/// whole inbox.
+/// whole inbox. While a pass repeats known calls, every second read can go to the *tail* behind
+/// them, so that new calls do not wait for it.
 ///
 /// Invariant: each call up to the cursor was in a page of the present generation.
 #pragma once
@@ -28,20 +29,26 @@ public:
 
   /// The inbox may have new calls.
   void note(time_point now) {
-    is_noted_ = true;
+    is_noted_ = needs_tail_ = true;
     needs_rewind_ |= now >= generation_end_;
   }
   void rewind() { is_noted_ = needs_rewind_ = true; }
 
   [[nodiscard]] time_point next_read() const {
-    return is_in_pass_ ? time_point{} : is_noted_ ? paused_until_ : never;
+    return is_in_pass_ || needs_tail_ ? time_point{} : is_noted_ ? paused_until_ : never;
   }
   [[nodiscard]] std::uint32_t generation() const { return generation_; }
 
   /// After a failure, call it again.
   [[nodiscard]] inbox_query begin_read(const row_id& queue, time_point now) {
+    const bool is_behind = from_position_.value_or(cursor_.position + 1) <= highest_;
+    is_tail_ = needs_tail_ && (is_in_pass_ ? is_behind && !is_tail_ : now < paused_until_);
+    if (is_tail_) {
+      needs_tail_ = false;
+      return {.receiver = queue, .from_position = highest_ + 1};
+    }
     if (!std::exchange(is_in_pass_, true)) {
-      is_noted_ = false;
+      is_noted_ = has_lagged_ = false;
       if ((is_whole_pass_ = std::exchange(needs_rewind_, false))) {
         cursor_ = {};
         ++generation_;
@@ -54,8 +61,16 @@ public:
   /// Returns whether this page ends a pass over the whole inbox.
   [[nodiscard]] bool on_page(const inbox_page& page, time_point now) {
     const auto last = page.messages.empty() ? 0 : page.messages.back().id.position;
+    highest_ = std::max(highest_, last);
+    if (is_tail_) {
+      needs_tail_ |= page.has_more && last > 0;
+      return false;
+    }
     const bool has_advanced = !from_position_ && std::exchange(cursor_, page.next) != page.next;
     if (page.has_more && has_advanced && cursor_.position >= last)
+      return false;
+    // A store may settle its positions only after its cursor has held a read back.
+    if (page.has_more && !std::exchange(has_lagged_, true))
       return false;
     if (page.has_more && last > 0) {
       from_position_ = last + 1;
@@ -63,6 +78,7 @@ public:
       return false;
     }
     is_in_pass_ = false;
+    needs_tail_ &= is_noted_;
     from_position_.reset();
     paused_until_ = now + std::max(std::exchange(pages_by_position_, 0) - 1, 0) * pause_per_page;
     return is_whole_pass_ && !page.has_more;
@@ -71,6 +87,8 @@ public:
 private:
   inbox_cursor cursor_;
   std::optional<std::int64_t> from_position_;
+  /// The last position that a page has had.
+  std::int64_t highest_ = 0;
   int pages_by_position_ = 0;
   std::uint32_t generation_ = 0;
   time_point generation_end_{};
@@ -79,6 +97,10 @@ private:
   bool needs_rewind_ = true;
   bool is_in_pass_ = false;
   bool is_whole_pass_ = false;
+  bool has_lagged_ = false;
+  bool needs_tail_ = false;
+  /// Of the last read.
+  bool is_tail_ = false;
 };
 
 } // namespace caf_gossip::detail

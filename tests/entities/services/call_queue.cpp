@@ -187,6 +187,15 @@ BOOST_AUTO_TEST_CASE(a_new_call_passes_100000_failing_calls) {
   add("ok");
   pass(60ms);
   BOOST_TEST((responses.size() == 1U && examined < 20U));
+  for (const auto cursor_limit : {position, std::int64_t{0}}) {
+    settled = cursor_limit;
+    queue().reread();
+    pass(100ms);
+    const auto healthy = add("ok");
+    pass(100ms);
+    BOOST_TEST(responses.contains(healthy));
+    pass(5s);
+  }
 }
 
 BOOST_AUTO_TEST_CASE(new_calls_and_retries_share_the_slots) {
