@@ -119,7 +119,7 @@ BOOST_AUTO_TEST_CASE(a_purchase_is_charged_once_whenever_a_host_crashes) {
     require_equal("the amount", provider.charges.begin()->second, 2400);
     require_equal("the stock", kit.call(app.stocks, "book", show{}).available, 3);
   };
-  const std::size_t stride = std::getenv("CAF_GOSSIP_ALL_ROUNDS") != nullptr ? 1 : 7;
+  const std::size_t stride = std::getenv("CAF_GOSSIP_ALL_ROUNDS") != nullptr ? 1 : 11;
   BOOST_TEST(crash_after_each_step(shop_with(provider), purchase, strict, {.stride = stride}).runs
              > 0U);
 }

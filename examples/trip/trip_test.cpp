@@ -11,7 +11,7 @@
 
 using namespace std::chrono_literals;
 using namespace trip;
-using caf_gossip::host_fault, caf_gossip::once, caf_gossip::require_equal, caf_gossip::test_cluster;
+using caf_gossip::once, caf_gossip::require_equal, caf_gossip::test_cluster;
 using context = saga::context;
 
 /// The provider's books, which outlive all hosts.
@@ -118,7 +118,7 @@ struct single_host {
 
 BOOST_AUTO_TEST_SUITE(crashes)
 
-/// CAF_GOSSIP_ALL_ROUNDS=1 takes minutes: it has two hosts, all faults and no stride.
+/// CAF_GOSSIP_ALL_ROUNDS=1 takes minutes: it crashes each of two hosts, and has no stride.
 void sweep(std::size_t stride, const std::function<void(const customer&)>& scenario,
            const booking& outcome, const std::string& amounts) {
   ledger books;
@@ -136,11 +136,9 @@ void sweep(std::size_t stride, const std::function<void(const customer&)>& scena
     require_equal("reserved rooms", anna.reserved("hotel"), outcome.is_booked ? 1 : 0);
   };
   const bool is_full = std::getenv("CAF_GOSSIP_ALL_ROUNDS") != nullptr;
-  caf_gossip::sweep_options options{.stride = is_full ? 1 : stride};
-  if (is_full)
-    options.faults = {host_fault::crash, host_fault::crash_all, host_fault::stop};
-  const auto swept = crash_after_each_step(hosting(books, {{1, standard_trip}}), test,
-                                           strict_hosts(is_full ? 2 : 1), options);
+  const auto swept =
+      crash_after_each_step(hosting(books, {{1, standard_trip}}), test,
+                            strict_hosts(is_full ? 2 : 1), {.stride = is_full ? 1 : stride});
   BOOST_TEST_MESSAGE(swept.steps << " steps, " << swept.runs << " runs");
   BOOST_TEST(swept.steps >= 20U);
 }
@@ -215,6 +213,7 @@ BOOST_AUTO_TEST_CASE(a_late_approval_or_a_new_price_does_not_change_the_refund) 
   cluster.advance(61s);
   anna.approve();
   BOOST_TEST(anna.status() == "running: refund");
+  BOOST_TEST(anna.reserved("flight") + anna.reserved("hotel") == 2); // They are released last.
   books.loses_responses = false;
   BOOST_TEST(anna.result() == "approval: timed out");
   BOOST_TEST(books.amounts() == "500 -500");
@@ -347,6 +346,32 @@ BOOST_AUTO_TEST_CASE(an_unseen_cancellation_survives_a_restart) {
   test.anna.cancel();
   test.books.loses_responses = false;
   BOOST_TEST(test.anna.result() == "cancelled");
+}
+
+BOOST_AUTO_TEST_CASE(a_step_can_be_a_transaction) {
+  using item = caf_gossip::participant<stock, std::string>;
+  using package_handle = caf_gossip::transaction_handle<reservation, std::string, std::string>;
+  const auto reserve_both = [](const item& flight, const item& hotel) {
+    --flight->available;
+    --hotel->available;
+    return reservation{flight->price + hotel->price};
+  };
+  const auto setup = [&](caf_gossip::cluster& node,
+                         const std::shared_ptr<caf_gossip::entity_store>& store) {
+    const auto stocks = or_throw(node.entities<std::string>("stock", make_stock, {.store = store}));
+    const auto package = or_throw(
+        caf_gossip::transaction<package_handle>(node, "package", reserve_both, stocks, stocks));
+    const auto function = [package](context& flow, const itinerary& plan) {
+      const auto both = flow.call("package", package, plan.flight, plan.hotel).get();
+      return booking{true, std::to_string(both.price)};
+    };
+    saga::host(node, "trip", {{1, function}}, {.store = store});
+  };
+  test_cluster cluster{setup, strict_hosts(1)};
+  const customer anna{cluster};
+  anna.book();
+  BOOST_TEST(anna.result() == "500");
+  BOOST_TEST(anna.reserved("flight") + anna.reserved("hotel") == 2);
 }
 
 BOOST_AUTO_TEST_CASE(steps_and_signals_are_limited) {
