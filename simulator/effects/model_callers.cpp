@@ -94,8 +94,7 @@ void model_callers::fail_attempt(std::size_t attempt, detail::attempt_failure ki
     end(call, {tl::unexpected<error>{reason}}, detail::call_end::unknown);
   } else {
     end(call, response,
-        kind == permanent || kind == overload ? detail::call_end::rejected
-                                              : detail::call_end::given_up);
+        detail::classify_end(response.value.error(), kind != permanent && kind != overload));
   }
 }
 

@@ -46,7 +46,7 @@ detail::call_end call_end_of(const retried_call& call, const caf::error& failure
   const auto kind = classify_attempt(failure);
   const bool is_final =
       kind == detail::attempt_failure::permanent || kind == detail::attempt_failure::overload;
-  return is_final ? detail::call_end::rejected : detail::call_end::given_up;
+  return detail::classify_end(from_caf(failure), !is_final);
 }
 
 } // namespace
@@ -189,7 +189,8 @@ void call_retrier::fail_call(retried_call& call, caf::error failure) {
   const bool is_repeated = call.on_end && call.on_end(call_end_of(call, failure));
   if (is_repeated && !call.schedule.is_in_doubt())
     failure = to_caf(detail::unknown_outcome(
-        errc::timeout, "the call is stored, and will be repeated: " + from_caf(failure).text));
+        errc::timeout,
+        "an earlier or later run of the call may take effect:  " + from_caf(failure).text));
   if (call.on_outcome)
     call.on_outcome(tl::unexpected<error>{from_caf(failure)});
   else if (call.caller.has_requester())

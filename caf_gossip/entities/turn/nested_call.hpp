@@ -22,23 +22,32 @@ enum class call_end : std::uint8_t {
   pending,
   /// With a value, or with the receiver's own error.
   responded,
-  /// Without an effect, and not worth a retry now, as after an exception or overload.
+  /// The receiver's turn has failed, or the call is invalid.
   rejected,
+  /// It has not run, and is not worth a retry now, as after overload.
+  shed,
   /// Without an effect so far: the time for retries is over, or the caller's commit has failed.
   given_up,
   unknown,
 };
 
+/// For a call whose attempts have all failed without an effect. `is_retryable`: the last would have
+/// been retried.
+[[nodiscard]] call_end classify_end(const error& failure, bool is_retryable);
+
 class nested_call {
 public:
   struct consequence {
-    /// The call may be repeated later, so its requester must get an unknown outcome.
+    /// Another run of the call may take effect, so its requester must get an unknown outcome.
     bool is_in_doubt = false;
     /// No continuation will run, so call `activation_machine::end_call` in some turn.
     bool needs_turn = false;
   };
 
   nested_call(unfinished_work::work_id id, stored_call call, bool is_awaited);
+
+  /// It leaves before its message or key is consumed, so an earlier run may have sent it too.
+  void note_repeatable() { is_repeatable_ = true; }
 
   /// Call it once, before the requester gets the response.
   [[nodiscard]] consequence end(call_end outcome);
@@ -47,7 +56,7 @@ public:
   void store(entity_turn& turn, const std::string& type);
   /// No continuation waits any more. `is_handled`: it has run in this turn, which commits.
   void settle(entity_turn& turn, bool is_handled);
-  [[nodiscard]] bool is_over() const { return !is_awaited_ && outcome_ != call_end::pending; }
+  [[nodiscard]] bool is_over() const { return is_handled_ || outcome_ == call_end::responded; }
   [[nodiscard]] bool has_derived_key() const { return has_derived_key_; }
 
 private:
@@ -59,6 +68,9 @@ private:
   std::atomic<call_end> outcome_ = call_end::pending;
   std::atomic<custody> custody_ = custody::memory;
   std::atomic<bool> is_awaited_;
+  std::atomic<bool> is_repeatable_ = false;
+  /// A continuation has got the outcome.
+  bool is_handled_ = false;
 };
 
 using call_ref = std::shared_ptr<nested_call>;

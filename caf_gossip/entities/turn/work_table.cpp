@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <span>
 
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
@@ -374,6 +375,11 @@ void work_table::finish() {
       decide_other(*work, changes && runs(*work));
     if (work->status == work_status::committed)
       follow_committed(*work);
+    // Its new calls are among these. Committed work has no calls left.
+    if (work->origin != work_origin::call)
+      for (const auto& call :
+           std::span{work->calls}.last(std::min(work->new_effects, work->calls.size())))
+        call->note_repeatable();
     work->effects += std::exchange(work->new_effects, 0);
     if (work->calls.size() > 2 * work->requests.size())
       std::erase_if(work->calls, [](const call_ref& call) { return call->is_over(); });

@@ -274,6 +274,24 @@ BOOST_AUTO_TEST_CASE(a_stored_call_is_queued_unless_its_outcome_was_handled) {
   BOOST_TEST(!held->end(call_end::unknown).is_in_doubt);
 }
 
+BOOST_AUTO_TEST_CASE(a_call_that_has_not_run_may_have_run_in_an_earlier_attempt) {
+  const auto is_in_doubt = [&](const script& handler, errc code) {
+    keyed(handler & call);
+    return held->end(detail::classify_end({code, ""}, code == errc::unreachable)).is_in_doubt;
+  };
+  BOOST_TEST(is_in_doubt(nothing, errc::unreachable));
+  BOOST_TEST(is_in_doubt(nothing, errc::limit_reached));
+  BOOST_TEST(!is_in_doubt(nothing, errc::entity_failed));
+  BOOST_TEST(!is_in_doubt(change, errc::limit_reached));
+}
+
+BOOST_AUTO_TEST_CASE(a_one_way_call_that_has_failed_before_the_commit_is_queued) {
+  durable(send & request & respond);
+  (void)held->end(call_end::given_up);
+  BOOST_TEST(continuation(request) == "");
+  BOOST_TEST(continuation(change) == "consumed queued");
+}
+
 BOOST_AUTO_TEST_CASE(a_call_that_exceeds_the_record_is_queued_at_once) {
   stored.message.resize(detail::unfinished_work::fallback_bytes_max);
   BOOST_TEST(turn(change & send) == "sent");
