@@ -19,7 +19,7 @@ bool decode_factory_statuses(std::string_view bytes, entity_notice& notice) {
       if (end == std::string_view::npos)
         return false;
       loan.factory = static_cast<factory_status>(bytes.front());
-      if (loan.factory > factory_status::unavailable)
+      if (loan.factory > factory_status::migrating)
         return false;
       loan.problem = bytes.substr(1, end - 1);
       bytes.remove_prefix(end + 1);

@@ -21,8 +21,10 @@ enum class factory_status : std::uint8_t {
   /// The factory has quit, perhaps because only a transaction may create the entity.
   declined,
   failed,
-  /// The owner activates nothing, because the shard drains or the last host leaves.
+  /// The owner activates nothing, because the last host leaves.
   unavailable,
+  /// The same, because a handoff is stuck. The next owner can run the factory.
+  migrating,
 };
 
 struct loan_ref {

@@ -129,7 +129,7 @@ void coordinator_actor::warn_uninitialized(const row_id& entity, detail::factory
     return;
   type.next_warning = now + region_reports::log_interval;
   const std::string reason = status == declined      ? "its factory has quit"
-                             : status == unavailable ? "its owner is leaving"
+                             : status >= unavailable ? "its owner is leaving"
                                                      : "its owner runs caf_gossip 0.5.0";
   type.region->reports().warn_of_loss(
       entity.key,

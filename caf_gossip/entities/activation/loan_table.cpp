@@ -201,7 +201,7 @@ void loan_table::try_grant(const std::string& key, entity_loan& loan, activation
 void loan_table::activate(const std::string& key, entity_loan& loan, time_point now) {
   // The next owner can activate it, unless the handoff waits for this transaction.
   if (!placement_.is_running(loan.shard) && now >= loan.since + handoff_patience) {
-    loan.factory = factory_status::unavailable;
+    loan.factory = placement_.has_hosts() ? factory_status::migrating : factory_status::unavailable;
     return;
   }
   const auto acquired = table_.acquire(loan.shard, key, work_kind::durable, now);

@@ -210,12 +210,12 @@ time_point shard_host::release_replicated(shard_id shard, time_point limit) {
 void shard_host::apply(storage_progress progress, time_point now) {
   for (const auto& key : progress.erased)
     table_.state_erased(key);
+  for (const auto& [key, refusal] : progress.discarded)
+    loans_.forget_factory(key);
   wakeups_.apply(progress, now);
   inboxes_.apply(progress, now);
-  for (const auto& key : progress.fenced) {
+  for (const auto& key : progress.fenced)
     table_.fence(key, now);
-    loans_.forget_factory(key);
-  }
   for (auto& [key, record] : progress.reloaded)
     loans_.resume_after_loan(key, std::move(record), now);
   for (auto& item : progress.loaded) {

@@ -218,13 +218,15 @@ void transaction_coordinator::request_factories(const std::vector<loan_map::iter
 expected<void> transaction_coordinator::check_new_participants(const transaction& entry) {
   for (const auto position : entry.loans) {
     const auto& [entity, held] = *position;
-    if (held.wants_factory && held.commits == 0 && !has_no_state(held))
-      initializing_types_.insert(entity.type);
+    if (held.wants_factory && held.commits == 0 && held.factory == factory_status::committed)
+      initializes_[entity.type] |= !has_no_state(held);
     if (!has_no_state(held) || held.factory == factory_status::committed)
       continue;
     if (held.factory == factory_status::failed)
       return fail(errc::entity_failed, entity.type + ": " + held.problem);
-    if (held.factory == factory_status::unavailable && initializing_types_.contains(entity.type))
+    const auto seen = initializes_.find(entity.type);
+    if (held.factory >= factory_status::unavailable
+        && (seen != initializes_.end() ? seen->second : held.factory == factory_status::migrating))
       return fail(errc::timeout,
                   entity.type + ": a new participant needs its factory, but its owner is leaving");
     actions_.uninitialized.emplace_back(entity, held.factory);

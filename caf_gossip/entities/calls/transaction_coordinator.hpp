@@ -197,8 +197,8 @@ private:
   time_point borrowing_until_{};
   std::vector<loan_map::iterator> loading_;
   transaction_batch batch_;
-  /// The types whose first turn has been seen to store a state.
-  std::set<std::string> initializing_types_;
+  /// For the types whose factory has run for a loan: whether a first turn has stored a state.
+  std::map<std::string, bool> initializes_;
   commit_pace pace_;
   /// The moving average of the time from a request to its grant.
   duration grant_delay_{};

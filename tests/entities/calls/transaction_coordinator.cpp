@@ -222,9 +222,11 @@ BOOST_AUTO_TEST_CASE(a_new_participant_gets_its_factory_or_a_report) {
     pass(20ms);
     return std::pair{results.at("call").has_value(), std::exchange(warnings, 0) > 0};
   };
+  BOOST_TEST(!outcome(migrating).first);
+  BOOST_TEST(outcome(unavailable).first);
   BOOST_TEST((outcome(committed) == std::pair{true, false}));
   BOOST_TEST((outcome(failed) == std::pair{false, false}));
-  for (const auto status : {unknown, declined, unavailable})
+  for (const auto status : {unknown, declined, unavailable, migrating})
     BOOST_TEST((outcome(status) == std::pair{true, true}));
   BOOST_TEST(outcome(committed, encode_record({}, "opened")).first);
   BOOST_TEST(writes.back().state == row.state);
@@ -234,7 +236,7 @@ BOOST_AUTO_TEST_CASE(a_new_participant_gets_its_factory_or_a_report) {
 BOOST_AUTO_TEST_CASE(factory_statuses_have_a_fixed_format) {
   using namespace std::string_literals;
   detail::entity_notice notice{.borrowed = {{"a", 1}}, .granted = {{"b", 2}}};
-  for (const auto& wrong : {""s, "\1\0"s, "\1\0\7\0"s, "\1\0\2\0\0"s})
+  for (const auto& wrong : {""s, "\1\0"s, "\1\0\77\0"s, "\1\0\2\0\0"s})
     BOOST_TEST(!decode_factory_statuses(wrong, notice));
   BOOST_TEST(decode_factory_statuses("\1\0\5thrown\0"s, notice));
   BOOST_TEST((notice.borrowed[0].factory == detail::factory_status::wanted));

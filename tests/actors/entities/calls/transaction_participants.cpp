@@ -327,20 +327,21 @@ BOOST_AUTO_TEST_CASE(an_unchanged_hash_table_keeps_its_bytes) {
 }
 
 BOOST_AUTO_TEST_CASE(a_wide_transaction_gets_entities_that_keep_awaiting) {
-  const auto ids = first_ids(12);
+  const auto ids = first_ids(40);
   add(ids, 1);
   int rounds = 0;
   on_put = [&](card_actor* self) {
     const caf::timespan delay = 100ms + ++rounds * 37ms % 200ms;
     compat::request(self, sleeper(self), 600s, delay).await([=](int) {
-      compat::tell_after(caf::actor{self}, 20ms, caf::put_atom{});
+      compat::tell_after(caf::actor{self}, delay, caf::put_atom{});
     });
     return 0;
   };
   for (const int id : ids)
     nodes.send(cards, card_id{id}, caf::put_atom{});
+  nodes.advance(2s);
   const auto begin = nodes.now();
-  BOOST_TEST(add(ids, 1) == 24);
+  BOOST_TEST(add(ids, 1) == 80);
   BOOST_TEST((nodes.now() - begin < 1s));
 }
 
