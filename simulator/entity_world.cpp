@@ -236,6 +236,8 @@ private:
     member_ref began_as;
     /// The number of its job that has a worker or waits for one; 0 without a job.
     std::uint64_t job = 0;
+    bool is_waking = false;
+    time_point slice_ends{};
   };
 
   /// What one node has of the entities.
@@ -439,47 +441,55 @@ private:
     return found != slow_handlers.end() ? found->second : up_to(1500us);
   }
 
-  [[nodiscard]] duration time_of_turn(const actor& entity) {
+  /// Returns how long the actor keeps its worker. A wakeup takes effect at the start of that time,
+  /// and any other input at its end.
+  [[nodiscard]] duration begin_job(actor& entity) {
+    entity.note_worker();
     const auto& context = entity.context();
     const auto* input = entity.next_input();
+    entity.is_waking = input != nullptr && input->kind == detail::input_kind::wakeup;
+    if (entity.is_waking) {
+      const auto& turn = context.machine.turn();
+      const bool resumes = turn.number() == 1 && turn.header().is_remembered;
+      const auto fired = totals_.reminders_fired;
+      entity.work();
+      if (totals_.reminders_fired != fired)
+        return time_of(handlers.reminder_time, context.id.key);
+      totals_.resumed += resumes ? 1U : 0U;
+      return {};
+    }
     if (input == nullptr || context.facts(input->request).awaits_other)
       return {};
-    if (input->kind == detail::input_kind::request)
-      return time_of(handlers.request_time, context.id.key);
-    if (input->kind != detail::input_kind::wakeup)
-      return up_to(1ms);
-    const auto& turn = context.machine.turn();
-    if (due_reminder(turn.header(), wall()) != nullptr)
-      return time_of(handlers.reminder_time, context.id.key);
-    totals_.resumed += turn.number() == 1 && turn.header().is_remembered ? 1U : 0U;
-    return {};
+    return input->kind == detail::input_kind::request
+               ? time_of(handlers.request_time, context.id.key)
+               : up_to(1ms);
   }
 
-  /// The entity waits for a worker. Its turn takes effect when the handler's time is over.
-  /// `held` is how long it has had a worker, which it keeps for a time slice.
-  void schedule(part& self, const std::string& key, std::optional<duration> held = {}) {
+  /// The entity waits for a worker, unless it `has_worker` and its time slice is not over.
+  void schedule(part& self, const std::string& key, bool has_worker = false) {
     constexpr duration time_slice = 5ms;
     const auto found = self.actors.find(key);
     if (found == self.actors.end() || found->second.job != 0
         || found->second.next_input() == nullptr)
       return;
     const auto job = found->second.job = ++jobs_;
-    const auto span = time_of_turn(found->second);
-    const bool keeps_worker = held && *held < time_slice;
+    const bool keeps_worker = has_worker && world_.now() < found->second.slice_ends;
     const auto find_actor = [&self, key, job] {
       const auto same = self.actors.find(key);
       return same != self.actors.end() && same->second.job == job ? &same->second : nullptr;
     };
-    const auto begin = [=] {
-      if (auto* entity = find_actor())
-        entity->note_worker();
-      return span;
+    const auto begin = [=, this] {
+      auto* entity = find_actor();
+      if (entity != nullptr && !keeps_worker)
+        entity->slice_ends = world_.now() + time_slice;
+      return entity != nullptr ? begin_job(*entity) : duration{};
     };
-    const auto end = [=, this, &self, total = keeps_worker ? *held + span : span] {
+    const auto end = [=, this, &self] {
       if (auto* entity = find_actor()) {
-        entity->work();
+        if (!entity->is_waking)
+          entity->work();
         entity->job = 0;
-        schedule(self, key, total);
+        schedule(self, key, true);
       }
     };
     worker_pool::job turn{begin, end};
