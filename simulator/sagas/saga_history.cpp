@@ -91,11 +91,14 @@ std::string saga_history::unfinished() const {
   return {};
 }
 
-saga_totals saga_history::check() {
+saga_totals saga_history::check(const std::set<row_id>& uninitialized) {
   saga_totals totals;
   std::size_t waiting_callers = 0;
   for (const auto& job : jobs) {
     job.is_trip ? check_trip(job) : check_order(job);
+    if (const auto stock = decode_record(store_.entities[job.stock].row.state).value().state;
+        !stock.empty() && !stock.starts_with(stock_opening) && !uninitialized.contains(job.stock))
+      report(job, "has a participant whose factory has not run, without a warning");
     (job.is_trip ? totals.booked : totals.orders) += count(job, "done");
     totals.compensated += count(job, "compensated");
     totals.reports += job.reports;

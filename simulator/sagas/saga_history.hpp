@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -27,6 +28,9 @@ enum class job_callee : std::uint8_t { entity, transaction, provider };
 inline constexpr std::array<std::string_view, 4> trip_steps{"seat", "room", "card", "approval"};
 /// The continuation of the first call makes the second call.
 inline constexpr std::array<std::string_view, 2> order_steps{"debit", "credit"};
+
+/// The factory of each stock writes it.
+inline constexpr std::string_view stock_opening = "[open]";
 
 /// A *trip* is a saga of durable requests. An *order* uses continuations and promises.
 struct saga_job {
@@ -86,8 +90,9 @@ public:
   void set_outcome(saga_job& job, const expected<std::string>& outcome);
   /// Names a message, mark or reminder that is left in the store; empty if there is none.
   [[nodiscard]] std::string unfinished() const;
-  /// Requires that nothing is `unfinished`, and that no call is in flight.
-  saga_totals check();
+  /// Requires that nothing is `unfinished`, and that no call is in flight. See
+  /// `durable_hosts::uninitialized`.
+  saga_totals check(const std::set<row_id>& uninitialized);
   void report(const saga_job& job, const std::string& problem);
 
   std::deque<saga_job> jobs;

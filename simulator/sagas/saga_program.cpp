@@ -11,8 +11,6 @@ namespace caf_gossip::test {
 
 namespace {
 
-/// The factory of each stock writes it.
-constexpr std::string_view stock_opening = "[open]";
 constexpr std::size_t approval_index = trip_steps.size() - 1;
 constexpr wake_time approval_timeout_ms = 400;
 
@@ -220,8 +218,6 @@ expected<detail::transaction_output> saga_program::run_transaction(const std::st
   for (const auto& record : records) {
     const std::string state{record ? record->state : ""};
     const bool is_stock = output.changes.empty();
-    if (is_stock && !state.starts_with(stock_opening) && !hosts_.uninitialized.contains(job.stock))
-      history_.report(job, "has a participant whose factory has not run, without a warning");
     output.changes.push_back({typed_bytes{{}, state + job.entry(is_stock ? step : "lent")}});
   }
   return output;

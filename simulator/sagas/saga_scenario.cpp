@@ -56,7 +56,7 @@ public:
       return {};
     }
     world_.run_for(2 * model_provider::timeout); // for the provider's last late call
-    auto totals = history_.check();
+    auto totals = history_.check(uninitialized);
     totals.provider_attempts = provider_.attempts;
     totals.stored_attempts = stored_attempts_;
     return totals;
@@ -258,7 +258,7 @@ saga_totals run_sagas(simulator& nodes, std::uint32_t hosts) {
     all.report("the cluster does not start");
   all.store.has_purges = random.below(2) == 0;
   all.store.meter.profile.latency_max = random.below(4) == 0 ? 40ms : 4ms;
-  for (int round = 0; round < 3; ++round)
+  for (int round = 0; round < 4; ++round)
     all.run_round();
   return all.finish();
 }
