@@ -25,7 +25,9 @@ public:
   /// Finds an operator's changes whose notice was lost.
   static constexpr std::chrono::minutes generation_length{10};
   /// Without a cursor each pass reads all calls again, so a long pass is followed by a pause.
-  static constexpr std::chrono::milliseconds pause_per_page{10};
+  static constexpr std::chrono::milliseconds pause_per_page{100};
+  /// Follows a full page, so that a new owner reads a long queue in few queries.
+  static constexpr inbox_limits large_page{4096, std::size_t{2} << 20U};
 
   /// The inbox may have new calls.
   void note(time_point now) {
@@ -55,7 +57,10 @@ public:
         generation_end_ = now + generation_length;
       }
     }
-    return {.receiver = queue, .after = cursor_, .from_position = from_position_};
+    inbox_query query{.receiver = queue, .after = cursor_, .from_position = from_position_};
+    if (std::exchange(was_page_full_, false))
+      query.rows_max = query.limits.emplace(large_page).messages;
+    return query;
   }
 
   /// Returns whether this page ends a pass over the whole inbox.
@@ -66,6 +71,9 @@ public:
       needs_tail_ |= page.has_more && last > 0;
       return false;
     }
+    was_page_full_ = page.has_more && page.messages.size() >= inbox_limits{}.messages;
+    if (page.messages.empty() && page.next_bytes > 0) // Only the default limits admit any size.
+      return false;
     const bool has_advanced = !from_position_ && std::exchange(cursor_, page.next) != page.next;
     if (page.has_more && has_advanced && cursor_.position >= last)
       return false;
@@ -98,6 +106,7 @@ private:
   bool is_in_pass_ = false;
   bool is_whole_pass_ = false;
   bool has_lagged_ = false;
+  bool was_page_full_ = false;
   bool needs_tail_ = false;
   /// Of the last read.
   bool is_tail_ = false;

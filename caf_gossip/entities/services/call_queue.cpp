@@ -133,6 +133,8 @@ void call_queue::fail(inbox_id call, const std::string& text, bool is_crash, tim
 }
 
 void call_queue::complete(inbox_id call) {
+  if (is_searching_)
+    completed_since_search_.insert(call);
   ++report_.completed;
   ++context_.deliveries.delivered;
   schedule_.erase(call);
@@ -238,6 +240,7 @@ void call_queue::on_pages(std::span<inbox_page> pages, time_point now) {
     }
   if (std::exchange(is_searching_, false) && !pages.empty())
     add_calls(*page, now);
+  completed_since_search_.clear();
 }
 
 void call_queue::start(const call_attempt& attempt, inbox_page* page, time_point now) {
@@ -260,6 +263,8 @@ void call_queue::start(const call_attempt& attempt, inbox_page* page, time_point
 
 void call_queue::add_calls(const inbox_page& page, time_point now) {
   for (const auto& message : page.messages) {
+    if (completed_since_search_.contains(message.id))
+      continue;
     const auto* known = schedule_.find(message.id);
     if (known == nullptr) {
       const auto crashes = crashes_of_call(message, page.has_details);

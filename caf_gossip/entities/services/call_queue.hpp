@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -118,6 +119,8 @@ private:
   std::vector<call_attempt> starting_;
   std::vector<inbox_id> verifying_;
   bool is_searching_ = false;
+  /// The page of the search may still have these calls.
+  std::set<inbox_id> completed_since_search_;
 };
 
 } // namespace caf_gossip::detail

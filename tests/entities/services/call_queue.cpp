@@ -181,7 +181,7 @@ BOOST_AUTO_TEST_CASE(a_new_call_passes_100000_failing_calls) {
   add("fail", 100'000);
   for (auto& [place, call] : stored)
     call.attempts = 9;
-  pass(5s);
+  pass(300ms);
   BOOST_TEST(report().open == 100'000U);
   examined = 0;
   add("ok");
@@ -190,7 +190,7 @@ BOOST_AUTO_TEST_CASE(a_new_call_passes_100000_failing_calls) {
   for (const auto cursor_limit : {position, std::int64_t{0}}) {
     settled = cursor_limit;
     queue().reread();
-    pass(100ms);
+    pass(20ms);
     const auto healthy = add("ok");
     pass(100ms);
     BOOST_TEST(responses.contains(healthy));
@@ -328,6 +328,15 @@ BOOST_AUTO_TEST_CASE(an_operator_ends_a_backoff_or_removes_a_call) {
   queue().reread();
   pass(100ms);
   BOOST_TEST((responses == std::set<std::int64_t>{2} && report().oldest_position == 3));
+}
+
+BOOST_AUTO_TEST_CASE(an_outdated_page_reopens_no_call) {
+  add("hang");
+  pass(1s);
+  on_query = [&](auto&) { queue().finish(hanging.at(0), {outcome::committed}, now); };
+  queue().reread();
+  look_up();
+  BOOST_TEST(report().open == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(a_lagging_cursor_hides_no_call) {
