@@ -44,6 +44,12 @@ caf::result<Response> execute_at_gate(caf::event_based_actor* gate, const Reques
   return to_result(execute_on_host(found->entities(), request, gate->context()));
 }
 
+std::shared_ptr<shard_region> addressed_region(caf::event_based_actor* gate,
+                                               const control_header& header) {
+  const auto* found = entity_services::of(gate->system());
+  return found != nullptr ? found->entities().find(header.type) : nullptr;
+}
+
 } // namespace
 
 caf::message_handler entity_handlers(caf::event_based_actor* gate) {
@@ -57,36 +63,32 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
     add_legacy_lineages(message);
     receive(header, std::move(message));
   };
-  const auto region_of = [gate](const control_header& header) {
-    const auto* found = entity_services::of(gate->system());
-    return found ? found->entities().find(header.type) : nullptr;
-  };
   using header_ref = const control_header&;
   return {
       [=](std::uint8_t format, const std::string& bytes) { receiver->receive(format, bytes); },
       [=](caf::tick_atom, bool is_retry) { receiver->respond_as_bystander(is_retry); },
       [=](header_ref header, extended_shard_message& x) { receive(header, std::move(x.message)); },
       [=](header_ref header, const message_recall& request) {
-        if (const auto region = region_of(header))
+        if (const auto region = addressed_region(gate, header))
           region->recall(request, gate->current_sender(), gate->context());
       },
       [=](header_ref header, recall_ack ack) {
-        if (const auto region = region_of(header))
+        if (const auto region = addressed_region(gate, header))
           region->drive(gate->context(), [&](entity_core& core, time_point now) {
             core.recall_acknowledged(ack.number, now);
           });
       },
       [=](header_ref header, const detail::entity_notice& notice) {
-        if (const auto region = region_of(header))
+        if (const auto region = addressed_region(gate, header))
           region->receive(header.from, notice, gate->context());
       },
       [=](header_ref header, detail::entity_notice& notice, const std::string& statuses) {
-        if (const auto region = region_of(header);
+        if (const auto region = addressed_region(gate, header);
             region && decode_factory_statuses(statuses, notice))
           region->receive(header.from, notice, gate->context());
       },
       [=](header_ref header, caf::flush_atom) {
-        if (const auto region = region_of(header))
+        if (const auto region = addressed_region(gate, header))
           region->execute(gate->context());
       },
       [=](header_ref header, shard_change& x) { receive_bare(header, std::move(x)); },
