@@ -105,9 +105,11 @@ void durable_attempt::become_requester(caf::mailbox_element& request) {
 void durable_attempt::respond(const caf::message* content) {
   auto result = detail::is_request(message_->payload) ? response_of(home_system(), content)
                                                       : result_of(*message_, content);
-  result.is_unknown =
-      result.is_error() && content->match_elements<caf::error>()
-      && failure_of(content->get_as<caf::error>(0)).effect == detail::call_outcome::unknown;
+  if (result.is_error() && content->match_elements<caf::error>()) {
+    const auto effect = failure_of(content->get_as<caf::error>(0)).effect;
+    result.is_unknown = effect == detail::call_outcome::unknown;
+    result.is_not_run = effect == detail::call_outcome::not_run;
+  }
   activation_->post_result(work_, std::move(result));
 }
 

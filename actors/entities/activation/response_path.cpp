@@ -39,7 +39,8 @@ detail::handler_result keyed_result_of(const caf::error* failure) {
   const auto decoded = failure_of(*failure);
   return {.kind = detail::result_kind::refusal,
           .text = decoded.text,
-          .is_unknown = decoded.effect == detail::call_outcome::unknown};
+          .is_unknown = decoded.effect == detail::call_outcome::unknown,
+          .is_not_run = decoded.effect == detail::call_outcome::not_run};
 }
 
 void replace_content(caf::mailbox_element_ptr& response, caf::message content) {

@@ -32,6 +32,8 @@ struct handler_result {
   bool is_unknown = false;
   /// Another actor has delivered the result.
   bool is_external = false;
+  /// The error says that a request was shed or not delivered.
+  bool is_not_run = false;
 
   [[nodiscard]] bool is_error() const {
     return kind == result_kind::refusal || kind == result_kind::unhandled;

@@ -176,10 +176,17 @@ void work_table::take_result(const work_ref& work, const handler_result& result)
     take_durable_result(*work, result);
 }
 
+bool work_table::passes_on_doubt(const message_work& work, const handler_result& result) const {
+  if (result.is_unknown)
+    return work.has_unknown_outcome || result.is_external;
+  // The same request of an earlier run may have been delivered.
+  return result.is_not_run && work.status == work_status::tentative && work.is_repeatable()
+         && runs(work) && draft_.response.excuse == delay_reason::no_response;
+}
+
 /// The receipt would keep the unknown outcome for all repetitions.
 void work_table::take_keyed_result(message_work& work, const handler_result& result) {
-  if (!result.is_unknown || !(work.has_unknown_outcome || result.is_external)
-      || !work.is_repeatable())
+  if (!passes_on_doubt(work, result) || !work.is_repeatable())
     return;
   work.problem = passed_on_text(result);
   if (work.status == work_status::tentative && runs(work)) {
@@ -190,9 +197,9 @@ void work_table::take_keyed_result(message_work& work, const handler_result& res
 
 bool work_table::withholds_unknown(message_work& work, const handler_result& result) {
   const bool is_durable_request = is_request(work.delivery.message->payload);
-  const bool is_passed_on = result.is_unknown
-                            && (work.has_unknown_outcome || result.is_external
-                                || (is_durable_request && work.first_turn != turn_.number()));
+  const bool is_passed_on =
+      passes_on_doubt(work, result)
+      || (result.is_unknown && is_durable_request && work.first_turn != turn_.number());
   if (!is_passed_on) {
     if (result.is_error() && work.is_repeatable() && runs(work)
         && draft_.response.outcome == response_outcome::unknown)

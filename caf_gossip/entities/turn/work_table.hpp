@@ -112,6 +112,7 @@ private:
   [[nodiscard]] bool has_crashed() const;
   [[nodiscard]] bool has_new_result(const message_work& work) const;
 
+  [[nodiscard]] bool passes_on_doubt(const message_work& work, const handler_result& result) const;
   void take_keyed_result(message_work& work, const handler_result& result);
   void take_durable_result(message_work& work, const handler_result& result);
   /// Returns whether the sender must not get the error.

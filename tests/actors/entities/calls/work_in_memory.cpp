@@ -296,4 +296,25 @@ BOOST_AUTO_TEST_CASE(a_passed_on_timeout_is_no_refusal) {
   BOOST_TEST(inbox() == "uu");
 }
 
+BOOST_AUTO_TEST_CASE(an_undelivered_repetition_is_no_refusal) {
+  hide_payees();
+  delay = 25s;
+  int runs = 0;
+  on_work = [&](const payer& entity) {
+    if (++runs != 2)
+      return entity.charge([entity] { entity.finish(100); });
+    compat::request(entity.self, entity.payees, 60s, 1, idempotency_key(entity.self).value())
+        .then([](int) {},
+              [entity](const caf::error& failure) {
+                BOOST_TEST(not_delivered(failure));
+                entity.fail(failure);
+              });
+  };
+  start("message");
+  nodes.advance(2min);
+  BOOST_TEST(replies == "");
+  BOOST_TEST(balance("payer") == 100);
+  BOOST_TEST(charges.size() == 1U);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
