@@ -33,6 +33,8 @@ struct test_hooks {
 struct driven_config : caf::actor_system_config {
   std::function<void(const std::function<bool()>& condition, duration limit)> run_until;
   test_hooks hooks;
+  /// The node shuts down only to free its memory, so it prints no losses.
+  bool is_killed = false;
 };
 
 /// Returns null outside the test kit.

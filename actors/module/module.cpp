@@ -60,6 +60,10 @@ constexpr std::chrono::seconds end_limit{5};
 /// For the actors after one that was left behind: they may all wait for the same stuck workers.
 constexpr std::chrono::milliseconds end_limit_when_stuck{100};
 
+bool is_killed_by_test(const detail::driven_config* kit) {
+  return kit != nullptr && kit->is_killed;
+}
+
 std::uint64_t random_bits() {
   std::random_device device;
   return (std::uint64_t{device()} << 32U) | device();
@@ -343,8 +347,9 @@ void cluster_module::spawn_actors(const config& cfg) {
     wire =
         std::make_shared<remoting>(system_, factory_.make_letters(node), cfg.network_bytes_max / 4,
                                    cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
-  const auto print = [cfg](const std::string& text, bool is_closed) {
-    if (is_closed || cfg.log_file.empty())
+  const auto print = [cfg, kit = detail::test_kit_of(system_)](const std::string& text,
+                                                               bool is_closed) {
+    if ((is_closed || cfg.log_file.empty()) && !is_killed_by_test(kit))
       detail::write_loss(cfg, text);
   };
   directory_ =
@@ -436,7 +441,7 @@ void cluster_module::stop() {
                              std::exchange(events_thread_, nullptr)})
     if (thread)
       thread->stop();
-  if (directory_ && directory_->wire())
+  if (directory_ && directory_->wire() && !is_killed_by_test(detail::test_kit_of(system_)))
     if (const auto unreported = directory_->wire()->losses().take())
       detail::write_loss(*settings_, *unreported);
   topics_->detach();

@@ -96,7 +96,7 @@ time_point test_process::next_work() {
 }
 
 void test_process::kill() {
-  if (!std::exchange(is_running_, false))
+  if (std::exchange(config_.is_killed, true))
     return;
   world_.detach(*system_);
   if (const auto& transport = cluster_module::of(*system_)->network())

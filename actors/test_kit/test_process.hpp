@@ -26,7 +26,7 @@ public:
 
   [[nodiscard]] caf::actor_system& system() { return *system_; }
   [[nodiscard]] cluster facade() { return cluster::of(*system_); }
-  [[nodiscard]] bool is_running() const { return is_running_; }
+  [[nodiscard]] bool is_running() const { return !config_.is_killed; }
   [[nodiscard]] std::vector<std::shared_ptr<shard_region>> regions();
 
   /// Returns when this process has more to do than heartbeats and polls that find nothing.
@@ -40,7 +40,6 @@ private:
   virtual_world& world_;
   driven_config config_;
   std::optional<virtual_system> system_;
-  bool is_running_ = true;
 };
 
 } // namespace caf_gossip::detail
