@@ -21,6 +21,7 @@ namespace {
 constexpr char values_prefix = 'v';
 constexpr char error_prefix = 'e';
 constexpr char returned_prefix = 'r';
+constexpr char deferred_return_prefix = 't';
 
 expected<std::string> encode_as(char kind, caf::actor_system& sys, const caf::message& values) {
   const auto bytes = encode_reminder_message(sys, values);
@@ -36,7 +37,7 @@ expected<std::string_view> bytes_after_prefix(std::string_view bytes) {
     return request->values;
   if (bytes.empty() || detail::is_request(bytes) || bytes.front() < 'a' || bytes.front() > 'z')
     return fail(errc::invalid_argument, "its message is corrupt");
-  if (bytes.find_first_of(std::string{values_prefix, error_prefix, returned_prefix}) != 0)
+  if (bytes.front() != values_prefix && bytes.front() != error_prefix && !is_returned(bytes))
     return fail(errc::wrong_interface, "it has an unknown format; upgrade caf_gossip");
   return bytes.substr(1);
 }
@@ -198,7 +199,16 @@ std::string durable_kind(std::string_view payload) {
 }
 
 bool is_returned(std::string_view payload) {
-  return payload.starts_with(returned_prefix);
+  return payload.starts_with(returned_prefix) || is_deferred_return(payload);
+}
+
+bool is_deferred_return(std::string_view payload) {
+  return payload.starts_with(deferred_return_prefix);
+}
+
+std::string as_deferred_return(std::string payload) {
+  payload.front() = deferred_return_prefix;
+  return payload;
 }
 
 std::string as_returned(std::string payload) {

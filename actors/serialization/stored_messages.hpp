@@ -42,5 +42,8 @@ inline constexpr std::size_t stored_message_bytes_max = std::size_t{4} << 20U;
 [[nodiscard]] std::string durable_kind(std::string_view payload);
 [[nodiscard]] bool is_returned(std::string_view payload);
 [[nodiscard]] std::string as_returned(std::string payload);
+/// A returned message that has waited in a reply token, where no deletion or rename has found it.
+[[nodiscard]] bool is_deferred_return(std::string_view payload);
+[[nodiscard]] std::string as_deferred_return(std::string payload);
 
 } // namespace caf_gossip

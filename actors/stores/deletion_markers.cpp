@@ -122,7 +122,8 @@ private:
 } // namespace
 
 expected<std::set<row_id>> find_deleted(transactional_store& store,
-                                        const std::set<row_id>& entities) {
+                                        const std::set<row_id>& entities,
+                                        const std::set<row_id>& presumed) {
   std::set<row_id> deleted;
   if (entities.empty())
     return deleted;
@@ -135,7 +136,7 @@ expected<std::set<row_id>> find_deleted(transactional_store& store,
     return tl::unexpected<error>{markers.error()};
   std::map<std::string, std::vector<std::string>> marked;
   for (std::size_t index = 0; index < lookups.size(); ++index)
-    if ((*markers)[index])
+    if ((*markers)[index] || presumed.contains(lookups[index].entity))
       marked[lookups[index].entity.type].push_back(lookups[index].entity.key);
   for (const auto& [type, keys] : marked) {
     const auto rows = with_count(store.load_rows(type, keys), keys.size());
@@ -152,10 +153,15 @@ expected<void> park_returns_to_deleted(transactional_store& store,
                                        std::span<const inbox_query> queries,
                                        std::span<inbox_page> pages) {
   std::set<row_id> receivers;
+  std::set<row_id> presumed;
   for (std::size_t index = 0; index < pages.size(); ++index)
-    if (std::ranges::any_of(pages[index].messages, is_new_return))
-      receivers.insert(queries[index].receiver);
-  const auto deleted = find_deleted(store, receivers);
+    for (const auto& message : pages[index].messages)
+      if (is_new_return(message)) {
+        receivers.insert(queries[index].receiver);
+        if (is_deferred_return(message.payload))
+          presumed.insert(queries[index].receiver);
+      }
+  const auto deleted = find_deleted(store, receivers, presumed);
   if (!deleted || deleted->empty())
     return deleted.map([](const auto&) {});
   std::vector<mark_change> marks;

@@ -21,8 +21,10 @@
 namespace caf_gossip::detail {
 
 /// Returns the entities that have a marker and no state.
+/// The entities in `presumed` count as marked.
 [[nodiscard]] expected<std::set<row_id>> find_deleted(transactional_store& store,
-                                                      const std::set<row_id>& entities);
+                                                      const std::set<row_id>& entities,
+                                                      const std::set<row_id>& presumed = {});
 
 /// Parks the returned messages of deleted entities, in the store and in `pages`, which are the
 /// results of `queries`. Without a returned message it does not call the store.

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/serialization/stored_messages.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 
@@ -12,7 +13,8 @@ expected<void> renamed_callers::redirect(conditional_store& store, std::span<com
   for (auto& group : groups)
     for (auto& change : group)
       for (auto& message : change.sent) {
-        if (message.receiver.type == change.type || !is_response(message.payload))
+        if (message.receiver.type == change.type
+            || (!is_response(message.payload) && !is_deferred_return(message.payload)))
           continue;
         auto name = present_name(store, message.receiver.type);
         if (!name)

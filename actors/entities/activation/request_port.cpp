@@ -59,12 +59,11 @@ public:
   }
 
   expected<void> defer(caf::scheduled_actor& self, detail::call_number& token) const {
-    const auto open = [&] { return activation_.machine().defer(now(), random_call_seed()); };
     const auto keep = [&](detail::call_number opened) { return add_waiter(self, token = opened); };
     return checked("cannot defer the response: ",
                    activation_.check_effects_allowed()
                        .and_then([&] { return check_deferral(token); })
-                       .and_then(open)
+                       .and_then([this] { return add_token(); })
                        .and_then(keep));
   }
 
@@ -117,6 +116,16 @@ private:
                                        "is_open(), or keep a token for each caller");
     return region_->config().require_effects("it").and_then(
         [this] { return check_request_hosts(*region_, region_->name()); });
+  }
+
+  [[nodiscard]] expected<detail::call_number> add_token() const {
+    auto token = activation_.machine().defer(now(), random_call_seed());
+    const auto* message = activation_.machine().handled_message();
+    if (!token || message == nullptr || detail::is_request(message->payload)
+        || detail::is_response(message->payload) || is_returned(message->payload))
+      return token;
+    return detail::return_if_refused(activation_.turn(), *token, message->sender,
+                                     as_deferred_return(message->payload));
   }
 
   /// The request leaves the activation, which can then be passivated.

@@ -76,6 +76,13 @@ expected<row_id> request_receiver(shard_region& senders, detail::durable_send& r
   return durable_receiver(senders, request);
 }
 
+/// A type without a host gets a code of its own, so that the handled message waits for a host.
+error as_missing_host(error failure) {
+  if (failure.code == errc::invalid_state)
+    failure.code = errc::actor_not_found;
+  return failure;
+}
+
 std::string request_label(const caf::actor_system& sys, const caf::message& content) {
   std::string label;
   for (std::size_t index = 1; index < content.size(); ++index)
@@ -116,7 +123,7 @@ make_outgoing_request(shard_region& senders, const std::string& key, detail::dur
   return senders.config()
       .require_effects("it")
       .and_then([&] { return check_request_hosts(senders, senders.name()); })
-      .and_then([&] { return request_receiver(senders, request); })
+      .and_then([&] { return request_receiver(senders, request).map_error(as_missing_host); })
       .and_then([&](row_id receiver) {
         result.receiver = std::move(receiver);
         return check_request_hosts(senders, result.receiver.type);

@@ -308,10 +308,14 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
   // Only a retry that names a deleted entity may create it.
   if (action == inbox_edit::action::retry && !query_.id) {
     std::set<row_id> receivers;
-    for (const auto& row : rows)
+    std::set<row_id> presumed;
+    for (const auto& row : rows) {
       if (is_returned(row.payload))
         receivers.insert({query_.type, row.key});
-    const auto deleted = find_deleted(store_, receivers).map_error(as_store_error);
+      if (is_deferred_return(row.payload))
+        presumed.insert({query_.type, row.key});
+    }
+    const auto deleted = find_deleted(store_, receivers, presumed).map_error(as_store_error);
     if (!deleted)
       return tl::unexpected<error>{deleted.error()};
     std::erase_if(rows, [&](const inbox_row& row) {

@@ -6,6 +6,7 @@
 
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/serialization/stored_messages.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/stored_call.hpp"
@@ -18,7 +19,7 @@ namespace {
 bool is_parked_by_rollback(const inbox_row& row) {
   return row.age_ms && row.last_error.empty()
          && (is_request(row.payload) || is_response(row.payload) || is_stored_call(row.payload)
-             || decode_dismissal(row.payload));
+             || is_deferred_return(row.payload) || decode_dismissal(row.payload));
 }
 
 expected<void> resume_rolled_back(shard_region& region, inbox_range& range) {

@@ -22,10 +22,10 @@ outbox_message reply_message(waiting_caller caller, const std::string& response)
 expected<call_number> add_checked_token(entity_turn& turn, waiting_caller caller,
                                         std::uint64_t seed) {
   if (!turn.header().calls.has_room_for(caller))
-    return fail(errc::limit_reached, "an entity has at most "
-                                         + std::to_string(open_calls::tokens_max)
-                                         + " open reply tokens and promises, whose contexts have "
-                                         + std::to_string(open_calls::token_bytes_max) + " bytes");
+    return fail(errc::limit_reached,
+                "an entity has at most " + std::to_string(open_calls::tokens_max)
+                    + " open reply tokens and promises, whose contexts and messages have "
+                    + std::to_string(open_calls::token_bytes_max) + " bytes");
   return turn.edit_calls().add_token(std::move(caller), seed);
 }
 
@@ -97,17 +97,30 @@ expected<call_number> open_token(entity_turn& turn, const keyed_call* call, wake
   return add_checked_token(turn, std::move(caller), seed);
 }
 
+expected<call_number> return_if_refused(entity_turn& turn, call_number token, row_id sender,
+                                        std::string returned) {
+  auto caller = turn.edit_calls().remove_token(token);
+  assert(caller.kind == caller_kind::ordinary);
+  caller.entity = std::move(sender);
+  caller.context = std::move(returned);
+  return add_checked_token(turn, std::move(caller), token);
+}
+
 void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
                     wake_time now) {
   auto caller = turn.edit_calls().remove_token(token);
   if (caller.kind == caller_kind::keyed) {
-    // The key's lifetime starts again, unless a message holds the receipt.
-    const bool is_held = caller.expires_at >= receipt_hold::first;
-    const auto waited = is_held ? 0 : std::max<wake_time>(now - caller.since, 0);
+    // The key's lifetime starts again. A hold counts it in minutes, and keeps its message.
+    auto waited = std::max<wake_time>(now - caller.since, 0);
+    if (caller.expires_at >= receipt_hold::first)
+      waited = receipt_hold::due_at(waited + receipt_hold::minute_ms - 1) - receipt_hold::first;
     turn.effects().update_receipt(caller.receipt_id,
                                   {caller.receipt_prefix + response, caller.expires_at + waited});
   } else if (caller.kind != caller_kind::ordinary) {
     turn.effects().send(reply_message(std::move(caller), response));
+  } else if (!caller.context.empty() && decode_refusal(response)) {
+    const auto shard = shard_of(caller.entity.key, shard_count);
+    turn.effects().send({std::move(caller.entity), shard, std::move(caller.context)});
   }
 }
 

@@ -43,6 +43,10 @@ void consume_without_handler(entity_turn& turn, const inbox_message& message);
 /// For a keyed request, or without `call` for an ordinary message.
 [[nodiscard]] expected<call_number> open_token(entity_turn& turn, const keyed_call* call,
                                                wake_time now, std::uint64_t seed);
+/// Replaces the token of a durable message by a token whose refusal sends the payload `returned`.
+/// Its `waiting_caller` is ordinary, with that payload as the context.
+[[nodiscard]] expected<call_number> return_if_refused(entity_turn& turn, call_number token,
+                                                      row_id sender, std::string returned);
 /// The token must be open.
 void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
                     wake_time now);
@@ -55,8 +59,8 @@ std::vector<call_number> refuse_tokens_if_deleted(entity_turn& turn, wake_time n
 
 /// One attempt to handle an inbox message. For a request:
 ///
-///     open -> settled             by `respond` or `defer`, or by `conclude` after `lose` in the
-///     first turn open -> promised            by `conclude`; `respond` then closes the token
+///     open -> settled     by `respond`, `defer`, or the first turn's `conclude` after `lose`
+///     open -> promised    by `conclude`; `respond` then closes the token
 ///
 /// Other messages start as settled. Drop the object if the attempt fails.
 class call_handling {

@@ -21,6 +21,7 @@
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/service.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
@@ -113,6 +114,7 @@ struct market {
             [&log](const price_quote& context, const price_quote& quote) {
               log += context.currency + std::to_string(quote.cents) + quote.currency + ';';
             },
+            [&log](returned, int, const std::string& order) { log += "returned " + order + ';'; },
             [&log](float) { log += "void;"; },
             [&log](float, int value) { log += std::to_string(value) + ';'; },
             [&log](float, int first, int second) { log += std::to_string(first * second) + ';'; },
@@ -409,6 +411,70 @@ BOOST_FIXTURE_TEST_CASE(a_receipt_expires_only_after_the_reply, market) {
   BOOST_TEST(sold(1) == "defer;");
   nodes.advance(1h);
   BOOST_TEST(nodes.query("SELECT id FROM caf_gossip_receipts").empty());
+}
+
+BOOST_FIXTURE_TEST_CASE(a_reply_restarts_the_lifetime_of_a_held_receipt, market) {
+  any_result = [](clerk_actor* self) {
+    compat::request(self, once(sellers_of(self), "key", {.retry_for = 1s, .key_lifetime = 24h}),
+                    caf::infinite, 2, std::string{"defer"})
+        .then([](int) {}, [](const caf::error&) {});
+    return caf::make_message();
+  };
+  run_in(buyers, 1, [](clerk_actor* self) { send_durable(self, sellers_of(self), 1, 0.0); });
+  nodes.advance(5s);
+  const auto skip = [this](caf::timespan span) {
+    nodes.crash_all();
+    for (const caf::timespan step : {span, caf::timespan{1h}}) {
+      nodes.advance(step);
+      BOOST_REQUIRE(database->delete_expired_receipts(100));
+    }
+    restart();
+  };
+  skip(48h);
+  reply(2, 5);
+  skip(20h);
+  BOOST_TEST(nodes.request<int>(once(sellers, "key"), 2, "defer").error_text() == "");
+  BOOST_TEST(sold(2) == "defer;");
+  skip(5h);
+  BOOST_TEST(nodes.query("SELECT id FROM caf_gossip_receipts").empty());
+}
+
+BOOST_FIXTURE_TEST_CASE(a_token_returns_a_refused_durable_message, market) {
+  for (int id = 1; id <= 4; ++id)
+    run_in(buyers, id, [id](clerk_actor* self) {
+      compat::state_of(self).log = "sent;";
+      send_durable(self, sellers_of(self), id, std::string{"defer"});
+    });
+  erase("buyer", 4);
+  restart();
+  reply(1, 5);
+  for (const int id : {2, 4})
+    run_in(sellers, id,
+           [](clerk_actor* self) { compat::state_of(self).caller.reply(self, refused{"no"}); });
+  erase("seller", 3);
+  BOOST_TEST(bought(1) == "sent;");
+  for (const int id : {2, 3})
+    BOOST_TEST(bought(id) == "sent;returned defer;");
+  BOOST_TEST(value_or_throw(console.retry_messages({"buyer"})).retried == 0U);
+  nodes.advance(10s);
+  BOOST_TEST(bought(4) == "");
+  BOOST_TEST(value_or_throw(console.retry_messages({.type = "buyer", .id = "4"})).retried == 1U);
+  nodes.advance(10s);
+  BOOST_TEST(bought(4) == "returned defer;");
+}
+
+BOOST_FIXTURE_TEST_CASE(a_step_waits_until_its_service_has_a_host, market) {
+  any_result = [](clerk_actor* self) {
+    request_durable(self, service(cluster::of(self->system()), "card").value(), std::tuple{0.5F});
+    return caf::make_message(1);
+  };
+  ask(1, 0.0);
+  nodes.advance(1min);
+  expect_text(inbox("seller").at(0).last_error, "no member hosts");
+  const auto charge = [](const std::string&) { return 7; };
+  BOOST_REQUIRE(service(nodes.node("host-1"), "card", charge, {.store = nodes.store()}));
+  nodes.advance(1min);
+  BOOST_TEST(bought(1) + sold(1) == "1;any;7;");
 }
 
 BOOST_FIXTURE_TEST_CASE(a_leaving_host_fails_only_ordinary_waiters, market) {
