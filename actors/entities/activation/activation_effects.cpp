@@ -98,7 +98,8 @@ detail::call_ref entity_activation::hold_call(const caf::mailbox_element& reques
                                               detail::stored_call call) {
   has_held_calls_ = true;
   const bool is_own = request.mid.is_request() && request.sender.get() == actor_.get();
-  return machine_.hold_call(is_own ? actor_control::number_of(request.mid) : 0, std::move(call));
+  return machine_.hold_call(is_own ? actor_control::number_of(request.mid) : 0, std::move(call),
+                            request.mid.is_request() && !is_own);
 }
 
 row_id entity_activation::original_id() const {

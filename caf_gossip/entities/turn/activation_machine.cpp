@@ -372,9 +372,11 @@ expected<std::string> activation_machine::read_idempotency_key(const row_id& ent
   return key;
 }
 
-call_ref activation_machine::hold_call(request_number request, stored_call call) {
-  return config_.has_effects() && turn_.is_live() ? work().hold_call(request, std::move(call))
-                                                  : nullptr;
+call_ref activation_machine::hold_call(request_number request, stored_call call,
+                                       bool is_delegated) {
+  return config_.has_effects() && turn_.is_live()
+             ? work().hold_call(request, std::move(call), is_delegated)
+             : nullptr;
 }
 
 expected<std::optional<std::string>> activation_machine::derive_key(const row_id& entity,

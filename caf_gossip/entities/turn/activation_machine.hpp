@@ -208,7 +208,9 @@ public:
   [[nodiscard]] expected<std::string> read_idempotency_key(const row_id& entity);
   /// The entity makes a keyed call, which must not leave before the turn is durable. `request` is 0
   /// without a continuation. Returns null if no commit can store the call.
-  [[nodiscard]] call_ref hold_call(request_number request, stored_call call);
+  /// `is_delegated`: the requester of the present message gets the response.
+  [[nodiscard]] call_ref hold_call(request_number request, stored_call call,
+                                   bool is_delegated = false);
   /// Returns the key for the handler's next keyed call to `target`, if the handler may run again.
   /// Errors: invalid_state, if the next run could give the call another key.
   [[nodiscard]] expected<std::optional<std::string>> derive_key(const row_id& entity,

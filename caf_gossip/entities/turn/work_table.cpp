@@ -261,7 +261,7 @@ expected<std::optional<unsigned>> work_table::number_call(const std::string& tar
   return number;
 }
 
-call_ref work_table::hold_call(request_number request, stored_call call) {
+call_ref work_table::hold_call(request_number request, stored_call call, bool is_delegated) {
   if (!draft_.work)
     begin(work_origin::call)->description =
         "the work after a keyed call to " + in_quotes(call.type.empty() ? call.target : call.type);
@@ -272,6 +272,8 @@ call_ref work_table::hold_call(request_number request, stored_call call) {
   work.has_keyed_calls = true;
   work.calls.push_back(held);
   ++work.new_effects;
+  if (is_delegated)
+    draft_.delegated = held;
   if (request != 0) {
     work.requests.emplace(request, held);
     requests_.emplace(request, draft_.work);
@@ -429,6 +431,9 @@ void work_table::decide_keyed(message_work& work, bool changes) {
       turn_.defer_receipt(work.key);
     return;
   }
+  // No change depends on that call, so its failure is final for the requester.
+  if (!changes)
+    std::erase(work.calls, draft_.delegated);
   if (is_first_turn)
     turn_.add_receipt(work.key);
   else

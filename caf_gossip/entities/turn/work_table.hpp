@@ -64,7 +64,7 @@ public:
   void note_key_read() { draft_.work->has_read_key = true; }
   /// Returns nothing if the call needs a generated key.
   [[nodiscard]] expected<std::optional<unsigned>> number_call(const std::string& target);
-  [[nodiscard]] call_ref hold_call(request_number request, stored_call call);
+  [[nodiscard]] call_ref hold_call(request_number request, stored_call call, bool is_delegated);
 
   // -- after the handler --------------------------------------------------------------------------
 
@@ -89,6 +89,8 @@ private:
   struct draft : turn_facts {
     /// The work whose code runs.
     work_ref work;
+    /// The call to which it has delegated its request.
+    call_ref delegated;
     /// Of a continuation.
     response_facts response;
     call_ref continued;

@@ -278,6 +278,22 @@ BOOST_AUTO_TEST_CASE(a_failed_call_is_repeated_only_if_no_continuation_has_handl
   BOOST_TEST(inbox() == "");
 }
 
+BOOST_AUTO_TEST_CASE(a_delegated_call_is_repeated_only_if_a_change_depends_on_it) {
+  is_payee_broken = true;
+  int debit = 0;
+  on_work = [&](const payer& entity) {
+    entity.balance() -= debit;
+    promise{entity.result}.delegate(once(entity.payees), 1, 10);
+  };
+  BOOST_TEST(work("routed").error_code() == errc::entity_failed);
+  BOOST_TEST(nodes.request(payers, 1, true).error_code() == errc::entity_failed);
+  debit = 10;
+  BOOST_TEST(work("paid").error_code() == errc::timeout);
+  is_payee_broken = false;
+  nodes.advance(1min);
+  BOOST_TEST(balance("payee") == 10);
+}
+
 BOOST_AUTO_TEST_CASE(a_passed_on_timeout_is_no_refusal) {
   delay = 25s;
   int early_change = 0;
