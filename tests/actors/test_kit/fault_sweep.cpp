@@ -163,7 +163,7 @@ BOOST_AUTO_TEST_CASE(a_crash_can_come_between_a_commit_and_its_acknowledgment) {
   };
   crash_after_each_step(setup, test, {.hosts = 1}, {.steps_max = 3});
   const std::vector<std::string> wanted{"ok 11", "failed 10", "failed 11", "ok 11"};
-  BOOST_TEST(outcomes == wanted, boost::test_tools::per_element());
+  BOOST_CHECK_EQUAL_COLLECTIONS(outcomes.begin(), outcomes.end(), wanted.begin(), wanted.end());
   check_throws("has 3 steps; expected at most",
                [&] { crash_after_each_step(setup, test, {.hosts = 1}, {.steps_max = 2}); });
 }

@@ -338,7 +338,7 @@ BOOST_AUTO_TEST_CASE(a_deletion_on_an_earlier_release_leaves_the_inbox) {
   const int id = wallet_on("host-2");
   pay(9, id);
   nodes.call<void>(wallets, id, 0.5);
-  pose_as_older("host-2");
+  pose_as_older(nodes, "host-2");
   const auto refusal = error_text(
       console.delete_with_inbox({select_entity<int>("wallet", id)}, inbox_disposal::discard));
   BOOST_TEST((mentions(refusal, "0.5.0 or earlier") && balance(id) == 1), refusal);
