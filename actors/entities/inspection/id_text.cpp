@@ -17,8 +17,8 @@ namespace caf_gossip {
 
 namespace {
 
-/// The name of a transaction may follow.
-constexpr std::string_view queue_id_prefix = "caf.calls:";
+/// The name of a transaction may follow. No entity has such a text, because it is invalid hex.
+constexpr std::string_view queue_id_prefix = "hex:calls:";
 
 template <class Key>
 expected<std::string> serialize_id(const Key& id) {

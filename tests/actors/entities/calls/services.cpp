@@ -187,7 +187,7 @@ BOOST_AUTO_TEST_CASE(the_concurrency_holds_while_hosts_join) {
   for (int id = -1; id < 20; ++id)
     order(nodes, id, id);
   const auto owner = [&] {
-    return nodes.node().describe_entity({{"service:card", "", "caf.calls:"}}).value().owner;
+    return nodes.node().describe_entity({{"service:card", "", "hex:calls:"}}).value().owner;
   };
   while (owner() == "host-1")
     nodes.add_host();
@@ -205,6 +205,24 @@ BOOST_AUTO_TEST_CASE(a_timeout_is_no_refusal) {
   order(nodes, 1, 5);
   nodes.advance(1min);
   BOOST_TEST((log_of(nodes, 1) == "5;" && provider.started == 3));
+}
+
+BOOST_AUTO_TEST_CASE(a_terminated_actor_is_named_and_refuses_nothing) {
+  add_service = [&](cluster& node) {
+    const auto make = [](caf::event_based_actor*, int) -> caf::behavior {
+      return {[](const std::string&, int) -> int { throw std::runtime_error{"reset"}; }};
+    };
+    BOOST_REQUIRE(service<card_handle>(node, "card", detail::system_access::of(node).spawn(make, 0),
+                                       options));
+  };
+  test_cluster nodes{setup(), {.hosts = 1}};
+  order(nodes, 1, 5);
+  nodes.advance(1min);
+  check_contains(open_calls(nodes).at(0).last_error, "the service's actor has terminated");
+  add_service = nullptr;
+  nodes.restart_all();
+  nodes.advance(5s);
+  BOOST_TEST(log_of(nodes, 1) == "6;");
 }
 
 BOOST_AUTO_TEST_CASE(an_operator_refuses_only_calls_that_do_not_run) {

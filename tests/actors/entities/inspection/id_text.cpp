@@ -48,6 +48,8 @@ BOOST_AUTO_TEST_CASE(invalid_texts_name_no_entity) {
   BOOST_TEST(parse_entity_id("int8", "x").error().text
              == "invalid id 'x'; expected an integer from -128 to 127");
   BOOST_TEST(!parse_entity_id("string", "").has_value());
+  BOOST_TEST(parse_entity_id("string", "caf.calls:x").value() == "\13caf.calls:x");
+  BOOST_TEST(format_entity_id("string", "\12hex:calls:") == "hex:0a6865783a63616c6c733a");
   BOOST_TEST(!parse_entity_id("string+int16", "a").has_value());
 }
 
