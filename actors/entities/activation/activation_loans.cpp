@@ -19,6 +19,7 @@ void entity_activation::note_transaction(entity_body& body, caf::message_id requ
   std::erase_if(transactions_,
                 [&](auto id) { return !actor_control::awaits(body.as_actor(), id); });
   transactions_.push_back(request);
+  renewal_.note_own_transaction();
 }
 
 void entity_activation::suspend(entity_body& body) {

@@ -26,15 +26,6 @@ std::size_t count_ties(caf::scheduled_actor& self) {
          + actor_control::checkpoint_of(self).last_request;
 }
 
-int count_continuations(const caf::scheduled_actor& self) {
-  int count = 0;
-  (void)actor_control::has_continuation(self, [&](detail::request_number) {
-    ++count;
-    return false;
-  });
-  return count;
-}
-
 bool is_bound_to_actor(const caf::mailbox_element& element) {
   return compat::is_stream_message(element) || compat::is_action(element);
 }
@@ -88,7 +79,8 @@ void actor_renewal::end_factory(caf::scheduled_actor& self) {
 
 void actor_renewal::note_change(caf::scheduled_actor& self) {
   refresh_.note_change();
-  if (activation_.region().config().remember) // It is meant to run without a message.
+  has_rerun_failed_ = false;
+  if (is_inert_ && activation_.region().config().remember) // It is meant to run without a message.
     send_empty_input(self.ctrl(), self.context());
 }
 
@@ -98,15 +90,17 @@ actor_renewal::verdict actor_renewal::check(entity_body& body, caf::mailbox_elem
   auto& self = body.as_actor();
   if (factory_behavior_ == nullptr)
     factory_behavior_ = actor_control::checkpoint_of(self).behavior;
-  // CAF 0.17 terminates an actor only after it has consumed a message.
-  if (is_restarting_)
-    return kind == wakeup && element.content().get_as<wakeup_signal>(0).now == no_wake
-               ? verdict::drop
-               : verdict::skip;
-  if (kind == direct && lineage_ && !accept(self, element))
-    return verdict::drop;
   if (refresh_.is_waiting() && !element.mid.is_urgent_message())
     compat::retry_urgent_messages(self);
+  const bool is_marker =
+      kind == wakeup && element.content().get_as<wakeup_signal>(0).now == no_wake;
+  if (is_marker)
+    refresh_.note_marker();
+  // CAF 0.17 terminates an actor only after it has consumed a message.
+  if (is_restarting_)
+    return is_marker ? verdict::drop : verdict::skip;
+  if (kind == direct && lineage_ && !accept(self, element))
+    return verdict::drop;
   const bool needs_behavior = kind == request || kind == wakeup || kind == durable
                               || kind == suspect || (kind == direct && !is_bound_to_actor(element))
                               || (kind == deletion && refresh_.is_waiting());
@@ -115,21 +109,24 @@ actor_renewal::verdict actor_renewal::check(entity_body& body, caf::mailbox_elem
       || !activation_.turn().is_live() || actor_control::is_awaiting(self)
       || actor_control::has_called_quit(self))
     return verdict::run;
-  return refresh(body, open_requests);
+  return refresh(body, open_requests,
+                 {.drops_timers = !is_inert_,
+                  .is_timer = kind == direct && (!element.sender || element.sender == self.ctrl()),
+                  .is_marker = is_marker});
 }
 
-actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_requests) {
+actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_requests,
+                                              detail::refresh_facts facts) {
   using step = detail::behavior_refresh::step;
   auto& self = body.as_actor();
   std::erase_if(retired_, [&](const retired_behavior& retired) {
     return !actor_control::has_continuation(
         self, [&](auto request) { return request > retired.after && request <= retired.last; });
   });
-  const detail::refresh_facts facts{
-      .has_continuations = body.waits_for_answers(),
-      .has_other_work = open_requests > 0 || activation_.turn().has_open_work() || has_flows(self),
-      .may_rerun_factory = is_inert_ && factory_behavior_ != nullptr
-                           && actor_control::checkpoint_of(self).behavior == factory_behavior_};
+  facts.has_continuations = body.waits_for_answers();
+  facts.has_other_work = open_requests > 0 || activation_.turn().has_open_work() || has_flows(self);
+  facts.may_rerun_factory = is_inert_ && !has_rerun_failed_ && factory_behavior_ != nullptr
+                            && actor_control::checkpoint_of(self).behavior == factory_behavior_;
   switch (refresh_.next(facts, activation_.region().now())) {
     case step::restart:
       is_restarting_ = true;
@@ -143,8 +140,15 @@ actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_reques
       [[fallthrough]];
     case step::wait:
       return verdict::skip;
+    case step::send_marker:
+      send_empty_input(self.ctrl(), self.context());
+      return verdict::skip;
+    case step::run_timer:
+      if (!calls_transactions_)
+        send_empty_input(self.ctrl(), self.context());
+      [[fallthrough]];
     case step::report_and_run:
-      report_stale("it has used `become`, or its factory cannot run twice");
+      report_stale();
       break;
     case step::run:
       break;
@@ -152,12 +156,12 @@ actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_reques
   return verdict::run;
 }
 
-void actor_renewal::rerun_factory(entity_body& body, int open_requests) {
+void actor_renewal::rerun_factory(entity_body& body, const std::function<void()>& prepare) {
   auto& self = body.as_actor();
   auto& turn = activation_.turn();
-  const auto continuations = count_continuations(self);
   const bool keeps_promise =
-      open_requests > continuations || std::cmp_greater(turn.work().at_risk(), continuations);
+      keeps_promise_
+      || std::cmp_greater(turn.work().at_risk(), actor_control::count_continuations(self));
   retired_behavior previous{self.bhvr_stack().back(), retired_.empty() ? 0 : retired_.back().last,
                             actor_control::checkpoint_of(self).last_request};
   caf::behavior made;
@@ -166,29 +170,34 @@ void actor_renewal::rerun_factory(entity_body& body, int open_requests) {
       thrown || actor_control::has_called_quit(self))
     turn.fail({errc::entity_failed,
                "after a transaction, its factory has " + (thrown ? "thrown: " + *thrown : "quit")});
-  if (turn.failure() != nullptr) {
-    is_in_factory_ = is_inert_ = false;
-    return refresh_.note_change();
-  }
-  if (!made) // The factory has called `become`.
+  is_in_factory_ = false;
+  prepare();
+  if (actor_control::has_called_quit(self))
+    return;
+  if (!turn.keeps_baseline() || actor_control::checkpoint_of(self).last_request != previous.last)
+    turn.fail(
+        {errc::entity_failed,
+         "after a transaction, its factory has made a change or a request beside open requests"});
+  if (!made && !self.bhvr_stack().empty()) // The factory has called `become`.
     made = self.bhvr_stack().back();
-  if (keeps_promise && have_same_handlers(made, previous.behavior)) {
-    report_stale("its captured variables may hold a promise");
-    made = previous.behavior;
-  } else {
-    retired_.push_back(std::move(previous));
-  }
-  self.do_become(std::move(made), true);
+  // The captured variables may hold the promise.
+  has_rerun_failed_ = turn.failure() != nullptr || !made
+                      || (keeps_promise && have_same_handlers(made, previous.behavior));
+  self.do_become(has_rerun_failed_ ? previous.behavior : made, true);
   factory_behavior_ = actor_control::checkpoint_of(self).behavior;
+  if (has_rerun_failed_)
+    refresh_.note_change();
+  else
+    retired_.push_back(std::move(previous));
 }
 
-void actor_renewal::report_stale(const std::string& reason) {
+void actor_renewal::report_stale() {
   if (refresh_.note_report())
     activation_.reports().report_missed(
         activation_.key(), 0,
-        "a transaction has changed its state, but it keeps its earlier behavior until its open "
-        "requests end, because "
-            + reason + "; read the state in each handler, or use request_durable and reply_token");
+        "a transaction has changed its state, but a message meets its earlier behavior, because a "
+        "restart would lose a continuation, a promise or a timer; read the state in each handler, "
+        "or use request_durable, reply_token and reminders");
 }
 
 // -- the successor --------------------------------------------------------------------------------

@@ -11,8 +11,10 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <caf/behavior.hpp>
@@ -38,6 +40,14 @@ public:
   /// A transaction has changed the state.
   void note_change(caf::scheduled_actor& self);
 
+  /// Its timers may then cause changes, so a restart after each timer could loop.
+  void note_own_transaction() { calls_transactions_ = true; }
+  /// Before each input. A promise that appears without a continuation, or outlasts one, is kept.
+  void track_promises(int promises, int continuations) {
+    const auto surplus = std::exchange(promise_surplus_, promises - continuations);
+    keeps_promise_ = promises > 0 && (keeps_promise_ || promise_surplus_ > surplus);
+  }
+
   /// If this is false, the verdict is `run`.
   [[nodiscard]] bool needs_check() const {
     return !refresh_.is_fresh() || lineage_ || factory_behavior_ == nullptr;
@@ -45,8 +55,9 @@ public:
   /// Before the machine admits the input. After `restart`, stop the actor and skip the input.
   [[nodiscard]] verdict check(entity_body& body, caf::mailbox_element& element,
                               detail::input_kind kind, int open_requests);
-  /// In a turn of its own, which fails if the factory does.
-  void rerun_factory(entity_body& body, int open_requests);
+  /// In a turn of its own, which `prepare` prepares. The turn fails unless the factory has done
+  /// nothing: it may take the open work for interrupted, and compensate it.
+  void rerun_factory(entity_body& body, const std::function<void()>& prepare);
 
   [[nodiscard]] bool is_restarting() const { return is_restarting_; }
   /// Before the successor runs.
@@ -67,17 +78,22 @@ private:
     detail::request_number last = 0;
   };
 
-  [[nodiscard]] verdict refresh(entity_body& body, int open_requests);
+  [[nodiscard]] verdict refresh(entity_body& body, int open_requests, detail::refresh_facts facts);
   /// Returns whether a direct message may go to the successor.
   [[nodiscard]] bool pass_on(const caf::mailbox_element& element, bool was_in_mailbox);
   /// Returns false for a predecessor's timer that the factory may have started again.
   [[nodiscard]] bool accept(caf::scheduled_actor& self, caf::mailbox_element& element);
-  void report_stale(const std::string& reason);
+  void report_stale();
 
   entity_activation& activation_;
   detail::behavior_refresh refresh_;
   bool is_in_factory_ = false;
   bool is_inert_ = true;
+  /// Until the next change.
+  bool has_rerun_failed_ = false;
+  bool calls_transactions_ = false;
+  bool keeps_promise_ = false;
+  int promise_surplus_ = 0;
   bool is_restarting_ = false;
   /// From then on, only the content of `lineage_` changes.
   std::atomic<bool> is_replaced_ = false;

@@ -163,6 +163,7 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   using verdict = detail::input_verdict;
   auto result = caf::invoke_message_result::skipped;
   note_worker(self.context());
+  renewal_.track_promises(open_requests_, actor_control::count_continuations(self));
   if (const auto outcome = renewal_.needs_check() ? renew(body, element) : std::nullopt)
     return *outcome;
   auto input = classify(self, element);
@@ -234,9 +235,10 @@ std::optional<caf::invoke_message_result> entity_activation::renew(entity_body& 
     return verdict == drop ? caf::invoke_message_result::consumed
                            : caf::invoke_message_result::skipped;
   const invocation call{actor_control::checkpoint_of(body.as_actor())};
+  const auto prepare = [&] { turn().prepare(turn_end::returned, [&] { return serialize(body); }); };
   begin_turn();
-  enter_factory(body, [&] { renewal_.rerun_factory(body, open_requests_); });
-  turn().prepare(turn_end::returned, [&] { return serialize(body); });
+  turn().set_baseline(serialize(body));
+  enter_factory(body, [&] { renewal_.rerun_factory(body, prepare); });
   finish_turn(body, call);
   if (turn().is_live())
     return renew(body, element);

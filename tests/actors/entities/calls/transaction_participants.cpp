@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -189,10 +190,15 @@ BOOST_AUTO_TEST_CASE(a_continuation_survives_and_other_messages_meet_the_new_beh
 
 BOOST_AUTO_TEST_CASE(a_captured_promise_survives) {
   const auto response = nodes.request<int>(cards, card_id{1}, caf::join_atom{});
-  state();
+  on_put = [](card_actor* self) {
+    compat::request(self, sleeper(self), 600s, caf::timespan{5s}).then([](int) {});
+    return 0;
+  };
+  nodes.call(cards, card_id{1}, caf::put_atom{});
   add({1}, 5);
   nodes.send(cards, card_id{1}, caf::leave_atom{});
   BOOST_TEST(response.value() == 5);
+  nodes.advance(5s);
   BOOST_TEST(captured() == 5);
   (void)nodes.request(cards, card_id{1}, caf::join_atom{});
   state();
@@ -215,6 +221,39 @@ BOOST_AUTO_TEST_CASE(a_timer_survives_unless_the_factory_starts_it_again) {
     BOOST_TEST(state() == total);
     in_factory = [this](card_actor* self, int) { (void)on_put(self); };
   }
+}
+
+BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_timer,
+                        remembered_cards) {
+  int ticks = 0;
+  bool pays_interest = false;
+  on_put = [&](card_actor* self) {
+    if (++ticks < 50 && pays_interest)
+      compat::request(self, transaction(cluster::of(self->system()), "scale").value(), 60s,
+                      card_id{1})
+          .then([](int) {});
+    compat::tell_after(caf::actor{self}, 1s, caf::put_atom{});
+    return 0;
+  };
+  in_factory = [&](card_actor* self, int) {
+    compat::tell_after(caf::actor{self}, pays_interest ? 1ms : 1000ms, caf::put_atom{});
+  };
+  state();
+  for (int count = 0; count < 11; ++count, nodes.advance(500ms))
+    add({1}, 1);
+  BOOST_TEST(std::exchange(ticks, 0) == 5);
+  pays_interest = true;
+  state();
+  nodes.advance(4500ms);
+  BOOST_TEST(ticks == 5);
+}
+
+BOOST_AUTO_TEST_CASE(a_factory_does_not_compensate_work_that_is_still_open) {
+  const auto response = continue_after(20s);
+  in_factory = [](card_actor* self, int) { compat::state_of(self) += 100; };
+  add({1}, 5);
+  BOOST_TEST(state() == 5);
+  BOOST_TEST(response.value() == 5);
 }
 
 BOOST_AUTO_TEST_CASE(messages_wait_briefly_if_the_factory_cannot_run_twice) {
