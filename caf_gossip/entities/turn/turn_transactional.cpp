@@ -130,7 +130,9 @@ void entity_turn::commit_work(turn_result& result) {
   auto changes = marks.take_changes();
   if (changes.marks != header_.unfinished)
     record_marks(std::move(changes.marks), result);
-  if (draft_.end != turn_end::stopped) // What a stop interrupts counts as cut off.
+  // What a stop interrupts counts as cut off.
+  const auto is_fallback = [](const auto& report) { return report.work.receiver.has_value(); };
+  if (draft_.end != turn_end::stopped || std::ranges::all_of(changes.interrupted, is_fallback))
     result.open_work = marks.at_risk();
   if (changes.interrupted.empty())
     return;

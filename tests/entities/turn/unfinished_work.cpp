@@ -1,6 +1,7 @@
 /// Which commits set, remove and report the marks of unfinished work.
 #include "caf_gossip/entities/turn/unfinished_work.hpp"
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <variant>
@@ -29,6 +30,7 @@ struct marked_turns {
     turn->begin(false);
     turn->prepare(end, []() -> serialized_state { return typed_bytes{{}, "state"}; });
     const auto result = turn->finish();
+    open_work = result.open_work.value_or(open_work);
     if (const auto* replaced = std::get_if<record_change::replaced>(&result.record))
       record = replaced->bytes;
     else if (std::holds_alternative<record_change::deleted>(result.record))
@@ -46,6 +48,7 @@ struct marked_turns {
 
   entity_config settings{.store = store_kind::conditional, .has_groups = true};
   std::string record = "state";
+  std::size_t open_work = 0;
   std::optional<caf_gossip::entity_turn> turn;
 };
 
@@ -90,6 +93,20 @@ BOOST_AUTO_TEST_CASE(is_reported_by_a_rollback_of_its_last_turn_and_by_a_deletio
   BOOST_TEST(run() == "ended;");
   BOOST_TEST(run(turn_end::quit) == "open;");
   BOOST_TEST(record.empty());
+}
+
+BOOST_AUTO_TEST_CASE(counts_as_cut_off_unless_the_last_turn_ends_it) {
+  for (const bool is_ended : {true, false}) {
+    activate();
+    turn->work().begin(1, work_mark::of("promise"));
+    turn->work().begin(2, fallback("call"));
+    run();
+    if (is_ended)
+      turn->work().end(1);
+    turn->work().interrupt_all("stopped");
+    run(turn_end::stopped);
+    BOOST_TEST(open_work == (is_ended ? 0U : 1U));
+  }
 }
 
 BOOST_AUTO_TEST_CASE(is_counted_beyond_the_limit) {
