@@ -1,6 +1,7 @@
 // `crash_after_each_step` finds the faults of multi-step work, and passes correct programs.
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
 #include <functional>
 #include <memory>
@@ -184,19 +185,22 @@ BOOST_AUTO_TEST_CASE(each_fault_restarts_its_hosts) {
 }
 
 BOOST_AUTO_TEST_CASE(a_seed_repeats_the_timing_of_a_failover) {
-  const auto response_times = [&] {
-    test_cluster nodes{setup, {.hosts = 1, .seed = 7}};
+  const auto timers_with = [&](std::uint64_t seed) {
+    test_cluster nodes{setup, {.seed = seed}};
     const auto start = nodes.now();
-    nodes.crash_all();
-    const auto added = nodes.request(once(nodes.entities<int>("trip")), 1, 1);
-    nodes.advance(7s);
-    nodes.fail_store();
-    nodes.restart_all();
-    nodes.heal_store();
-    added.value();
-    return (nodes.now() - start).count();
+    const auto trips = nodes.entities<int>("trip");
+    const auto added = nodes.request(once(trips), 1, 1);
+    nodes.partition({nodes.owner(trips, 1)});
+    std::vector<caf::timespan> times;
+    BOOST_TEST(nodes.advance_until([&] {
+      times.emplace_back(nodes.now() - start);
+      return added.is_ready();
+    }));
+    return times;
   };
-  BOOST_TEST(response_times() == response_times());
+  const auto first = timers_with(7);
+  BOOST_CHECK(timers_with(7) == first);
+  BOOST_CHECK(timers_with(8) != first);
 }
 
 BOOST_AUTO_TEST_CASE(wrong_uses_are_named) {
