@@ -74,7 +74,7 @@ BOOST_AUTO_TEST_CASE(examples_are_the_oldest_messages_that_are_still_delayed) {
   const auto& summary = delayed(detail::delay_reason::unknown_message);
   BOOST_REQUIRE(summary.count == 2 * limit && summary.examples.size() == limit);
   BOOST_TEST(summary.examples.begin()->second.key == "0");
-  stored.at("0").begin()->second.payload = "u";
+  stored.at("0").begin()->second.payload = "k";
   pass(10s);
   BOOST_TEST(summary.examples.begin()->second.key == "1");
   BOOST_TEST((!table->has_work("0") && table->has_work("1")));
@@ -93,8 +93,8 @@ BOOST_AUTO_TEST_CASE(an_unknown_message_keeps_its_place_and_its_attempts) {
   first().payload = "T";
   BOOST_TEST(pass(1min) == "TT");
   BOOST_TEST((table->report().deferred == 24U && table->report().failed == 2U));
-  first().payload = "u";
-  BOOST_TEST(pass(30s) == "ux");
+  first().payload = "k";
+  BOOST_TEST(pass(30s) == "kx");
   BOOST_TEST(summary.count == 0U);
 }
 

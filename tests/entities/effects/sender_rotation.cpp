@@ -190,7 +190,7 @@ BOOST_AUTO_TEST_CASE(lagging_senders_are_limited) {
   add("x", "x");
   BOOST_TEST(!delivers('x', 2s));
   BOOST_TEST(table->report().overflows > 0U);
-  first().payload = "u";
+  first().payload = "k";
   BOOST_TEST(delivers('x', 2s));
 }
 
@@ -223,7 +223,7 @@ BOOST_AUTO_TEST_CASE(the_order_holds_with_late_commits_failures_conflicts_and_re
       pass(10ms * (1 + random.below(20)));
       for (auto& [place, message] : stored["a"])
         if (message.payload == "U" && (step == 199 || random.below(15) == 0))
-          message.payload = "u";
+          message.payload = "k";
     }
     unsettled.reset();
     conflicts = is_store_down = false;
