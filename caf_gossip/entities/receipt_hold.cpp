@@ -14,8 +14,10 @@ expected<wake_time> receipt_expiry(const key_facts& key, wake_time now) {
     const bool may_outlive = key.is_chosen || key.outer->id.starts_with(generated_key_prefix);
     return may_outlive ? std::max(own, inherited) : inherited;
   }
+  // A new hold is never due, so a running check of an earlier message at its position excludes it.
+  const auto held_until = std::max(own, now + receipt_hold::grace_ms);
   if (key.can_hold && key.message != nullptr)
-    return receipt_hold::by_message(key.message->id.position, own);
+    return receipt_hold::by_message(key.message->id.position, held_until);
   if (key.can_hold)
     return key.is_derived && !key.is_chosen
                ? inherited

@@ -32,6 +32,12 @@ BOOST_AUTO_TEST_CASE(passes_from_a_message_to_nested_calls) {
   BOOST_TEST(receipt_expiry(key, now).value() == now + 30 * day);
 }
 
+BOOST_AUTO_TEST_CASE(is_not_due_when_it_is_made) {
+  const inbox_message message{{1}, {}, {}, message_mark::none, now};
+  const detail::key_facts key{std::chrono::minutes{1}, false, true, &message, nullptr, true};
+  BOOST_TEST(receipt_expiry(key, now).value() >= hold::due_at(now));
+}
+
 BOOST_AUTO_TEST_CASE(is_replaced_by_an_error_if_another_database_may_have_forgotten) {
   const inbox_message message{{1}, {}, {}, message_mark::none, now};
   detail::key_facts key{std::chrono::days{1}, false, true, &message};

@@ -1,9 +1,11 @@
 // Inboxes on servers as operators run them: with backups, poolers, restores and other defaults.
+#include <cstddef>
 #include <string>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/stores/postgres/hold_sweep.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"
@@ -59,6 +61,25 @@ struct inbox_server : primary_server {
         + table + "'"));
   }
 
+  /// Adds a due hold for each `position` of the query.
+  void add_holds(const std::string& positions) const {
+    server.sql("INSERT INTO caf_gossip_receipts SELECT '', '', int8send(row_number() OVER ()), "
+               "(1::bigint << 61) + position % (1::bigint << 34), '' FROM ("
+               + positions + ") AS held(position)");
+  }
+  std::size_t expire(int calls = 1) const {
+    std::size_t count = 0;
+    for (; calls > 0; --calls)
+      count = probe.transactional().delete_expired_receipts(1000).value();
+    return count;
+  }
+  /// Counts the released, the due and the postponed holds.
+  [[nodiscard]] std::string hold_counts() const {
+    return server.sql(
+        "SELECT concat_ws(' ', sum((due < 0)::int), sum((due = 0)::int), sum((due > 0)::int)) FROM "
+        "(SELECT (expires_at >> 34) - (1 << 27) AS due FROM caf_gossip_receipts) r");
+  }
+
   [[nodiscard]] auto begin_backup() const {
     return begin("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; LOCK caf_gossip_inbox IN ACCESS "
                  "SHARE MODE; SELECT pg_current_xact_id(), last_value FROM pg_sequences");
@@ -73,6 +94,59 @@ BOOST_FIXTURE_TEST_SUITE(postgres_inboxes, inbox_server)
 
 BOOST_AUTO_TEST_CASE(hold_receipts_and_count_reports) {
   check_holds_and_reports(probe);
+}
+
+BOOST_AUTO_TEST_CASE(holds_are_checked_in_pages_and_read_the_backlog_once) {
+  const pgbouncer pooler{server};
+  probe = connect_probe(pooler.connection_string());
+  server.sql(insert_sql(10'000)
+             + "; SELECT setval('caf_gossip_inbox_position_seq', (5::bigint << 34) + 20000);"
+             + insert_sql(10'000) + "; ANALYZE");
+  add_holds(
+      "SELECT generate_series(10, 30000, 10) UNION ALL SELECT 15000 FROM generate_series(1, 1500)");
+  const auto backup = begin_backup();
+  BOOST_TEST(expire(4) == 1000U);
+  BOOST_TEST(rows_read("inbox") < 1100);
+  BOOST_TEST(expire(30) == 0U);
+  BOOST_TEST(rows_read("inbox") < 20'200);
+  BOOST_TEST(hold_counts() == "2500 0 2000");
+  const auto before = rows_read("receipts");
+  expire();
+  BOOST_TEST(rows_read("receipts") - before < 20);
+}
+
+BOOST_AUTO_TEST_CASE(few_holds_search_slowly_and_pass_a_growing_inbox) {
+  add_holds("VALUES (2000), (999999)");
+  for (const unsigned checked : {0U, 0U, 2U}) {
+    server.sql(insert_sql(2000));
+    BOOST_TEST(expire() == checked);
+  }
+  BOOST_TEST(hold_counts() == "1 0 1");
+}
+
+BOOST_AUTO_TEST_CASE(a_rename_or_a_restore_during_a_search_releases_no_hold) {
+  server.sql(insert_sql(3000));
+  // Both put the message before the cursor.
+  for (const auto* change :
+       {"UPDATE caf_gossip_inbox SET type = 'b'; INSERT INTO caf_gossip_key_types VALUES ('user', "
+        "'renamed to b')",
+        "UPDATE caf_gossip_inbox SET type = 'a'; UPDATE caf_gossip_group_meta SET format = 1"}) {
+    server.sql("DELETE FROM caf_gossip_receipts");
+    probe = connect_probe(server.connection_string());
+    add_holds("VALUES (3000), (3001)");
+    expire();
+    server.sql(change);
+    expire(4);
+    BOOST_TEST(hold_counts() == "1 0 1");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_full_pass_collects_no_more_holds) {
+  using sweep = postgres::hold_sweep;
+  server.sql("ALTER TABLE caf_gossip_receipts DROP CONSTRAINT caf_gossip_receipts_pkey"); // Faster.
+  add_holds("SELECT generate_series(0, " + std::to_string(sweep::holds_max) + ")");
+  expire(sweep::holds_max / sweep::page_rows);
+  BOOST_TEST(hold_counts().starts_with("1000 "));
 }
 
 BOOST_AUTO_TEST_CASE(calls_are_bounded_and_resume) {

@@ -71,6 +71,12 @@ BOOST_AUTO_TEST_CASE(migrates_tables_without_marks_and_with_plain_keys) {
   BOOST_TEST(probe.has_effects("c"));
 }
 
+BOOST_AUTO_TEST_CASE(a_position_beyond_the_bits_of_a_hold_keeps_its_receipts) {
+  probe.send("sender", "other", {"early"});
+  BOOST_TEST(sql.run_script("UPDATE sqlite_sequence SET seq = (5 << 34) + 7"));
+  check_holds_and_reports(probe);
+}
+
 BOOST_AUTO_TEST_CASE(inboxes_hold_receipts_and_count_reports) {
   check_holds_and_reports(probe);
 }

@@ -58,8 +58,8 @@ inline void check_holds_and_reports(const conformance::group_probe& probe) {
   for (const unsigned checked : {1U, 1U, 0U})
     BOOST_TEST(probe.transactional().delete_expired_receipts(1).value() == checked);
   const auto expiry = [&](const char* id) { return probe.receipt("b", id).value().expires_at; };
-  BOOST_TEST(
-      (expiry("held") > hold::due_at(now) && (expiry("held") & hold::position_mask) == position));
+  BOOST_TEST((expiry("held") > hold::due_at(now)
+              && (expiry("held") & hold::position_mask) == (position & hold::position_mask)));
   BOOST_TEST((expiry("released") >= now + hold::grace_ms && expiry("released") < hold::first));
   BOOST_TEST(expiry("later") == later);
 }

@@ -4,7 +4,6 @@
 
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
-#include "caf_gossip/entities/receipt_hold.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -30,24 +29,9 @@ deleted AS (
   DELETE FROM caf_gossip_receipts WHERE ${address_in:expired} RETURNING expires_at)
 SELECT count(*), CASE WHEN count(*) < $1 THEN ${statement_ms} ELSE max(expires_at) END,
        set_config('synchronous_commit', 'off', true), ${statement_ms},
-       (SELECT min(expires_at) FROM caf_gossip_receipts WHERE expires_at >= $3::bigint)
+       coalesce((SELECT expires_at FROM caf_gossip_receipts WHERE expires_at >= $3::bigint
+                 ORDER BY expires_at LIMIT 1), 9223372036854775807)
 FROM deleted)"};
-
-// No index has the positions alone, so it reads the inbox once.
-constexpr sql_template check_holds_sql{R"(
-WITH due AS MATERIALIZED (
-  SELECT ${row_address}, expires_at & $4::bigint AS holder FROM caf_gossip_receipts
-  WHERE expires_at >= $1::bigint AND expires_at < $2::bigint
-  ORDER BY expires_at LIMIT $3::bigint FOR UPDATE SKIP LOCKED),
-waiting AS MATERIALIZED (
-  SELECT ARRAY(SELECT position & $4 FROM caf_gossip_inbox
-               WHERE ((position & $4) IN (SELECT holder FROM due)) IS TRUE) AS holders),
-checked AS (
-  UPDATE caf_gossip_receipts
-  SET expires_at = CASE WHEN (expires_at & $4) IN (SELECT unnest(holders) FROM waiting)
-                        THEN $5::bigint + (expires_at & $4) ELSE $6::bigint END
-  WHERE ${address_in:due} RETURNING 1)
-SELECT count(*), set_config('synchronous_commit', 'off', true) FROM checked)"};
 
 // No item is newer than its entity's row, so the row's `xmin` stands for all.
 constexpr sql_template entities_sql{R"(
@@ -72,19 +56,10 @@ statement receipts_statement(std::span<const receipt_key> keys) {
            binary_array(keys, &receipt_key::id)}};
 }
 
-statement expire_receipts_statement(std::size_t limit, std::int64_t floor) {
+statement expire_receipts_statement(std::size_t limit, std::int64_t floor,
+                                    std::int64_t hold_floor) {
   return {build_sql(expire_receipts_sql),
-          {binary_bigint(bigint_limit(limit)), binary_bigint(floor),
-           binary_bigint(detail::receipt_hold::first)}};
-}
-
-statement check_holds_statement(std::size_t limit, std::int64_t now) {
-  using hold = detail::receipt_hold;
-  return {build_sql(check_holds_sql),
-          {binary_bigint(hold::first), binary_bigint(hold::due_at(now)),
-           binary_bigint(bigint_limit(limit)), binary_bigint(hold::position_mask),
-           binary_bigint(hold::due_at(now + hold::recheck_ms)),
-           binary_bigint(now + hold::grace_ms)}};
+          {binary_bigint(bigint_limit(limit)), binary_bigint(floor), binary_bigint(hold_floor)}};
 }
 
 statement entities_statement(std::span<const row_id> entities) {

@@ -14,10 +14,9 @@ namespace caf_gossip::postgres {
 [[nodiscard]] statement receipts_statement(std::span<const receipt_key> keys);
 
 /// Returns the number of deleted receipts, and the next `floor`.
-/// Columns 3 and 4 are the database's time and the first `receipt_hold`.
-[[nodiscard]] statement expire_receipts_statement(std::size_t limit, std::int64_t floor);
-/// Releases or postpones the holds that are due at `now`, and returns their number.
-[[nodiscard]] statement check_holds_statement(std::size_t limit, std::int64_t now);
+/// Columns 3 and 4 are the database's time and the first `expires_at` from `hold_floor` on.
+[[nodiscard]] statement expire_receipts_statement(std::size_t limit, std::int64_t floor,
+                                                  std::int64_t hold_floor);
 
 /// Has the columns of `load_statement`, then the index of the entity and NULL. An item has its
 /// value for the state, and its name in the last column. The rows are in no order.

@@ -16,6 +16,7 @@
 #include "actors/stores/postgres/connection_string.hpp"
 #include "actors/stores/postgres/connector.hpp"
 #include "actors/stores/postgres/expiry_floor.hpp"
+#include "actors/stores/postgres/hold_sweep.hpp"
 #include "actors/stores/postgres/inbox_floors.hpp"
 #include "actors/stores/postgres/long_statements.hpp"
 #include "actors/stores/postgres/replication_horizon.hpp"
@@ -85,6 +86,7 @@ public:
   [[nodiscard]] inbox_floors& floors() { return floors_; }
   [[nodiscard]] std::uint64_t deadline_evictions() const { return long_statements_.evictions(); }
   [[nodiscard]] expiry_floor& receipt_floor() { return receipt_floor_; }
+  [[nodiscard]] hold_sweep& holds() { return holds_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
   [[nodiscard]] std::string description() const { return connector_.target().description(); }
   [[nodiscard]] replication_horizon& horizon() { return horizon_; }
@@ -132,6 +134,7 @@ private:
   std::atomic<bool> has_inbox_details_ = false;
   inbox_floors floors_{limits_.first_lock};
   expiry_floor receipt_floor_;
+  hold_sweep holds_;
 
   std::mutex mutex_;
   std::condition_variable released_;

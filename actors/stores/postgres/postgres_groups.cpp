@@ -13,7 +13,6 @@
 #include "actors/stores/postgres/effect_statements.hpp"
 #include "actors/stores/postgres/group_tables.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/group_support.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
@@ -76,21 +75,18 @@ expected<std::size_t> postgres_store::delete_expired_receipts(std::size_t limit)
   if (const auto found = poll_group_tables(*pool_); !found.value_or(false))
     return found.map([](bool) { return std::size_t{0}; });
   const auto floor = pool_->receipt_floor().get(postgres::deadline_clock::now());
-  return run_statement(*pool_, postgres::expire_receipts_statement(limit, floor),
+  return run_statement(*pool_,
+                       postgres::expire_receipts_statement(limit, floor, pool_->holds().floor()),
                        postgres::access::claim, group_error)
       .and_then([&](const row_set& rows) -> expected<std::size_t> {
         pool_->receipt_floor().advance(rows.number(0, 0),
                                        static_cast<std::int64_t>(rows.number(0, 1)));
         const std::size_t deleted = rows.number(0, 0);
         const auto now = static_cast<std::int64_t>(rows.number(0, 3));
-        if (deleted >= limit || rows.is_null(0, 4)
-            || static_cast<std::int64_t>(rows.number(0, 4)) >= detail::receipt_hold::due_at(now))
-          return deleted;
-        return run_statement(*pool_, postgres::check_holds_statement(limit - deleted, now),
-                             postgres::access::claim, group_error)
-            .map([&](const row_set& checked) -> std::size_t {
-              return deleted + checked.number(0, 0);
-            });
+        const auto first_hold = static_cast<std::int64_t>(rows.number(0, 4));
+        return pool_->holds()
+            .step(*pool_, limit - deleted, first_hold, now)
+            .map([&](std::size_t checked) { return deleted + checked; });
       });
 }
 

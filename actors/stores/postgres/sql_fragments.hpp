@@ -122,11 +122,17 @@ EXECUTE coalesce('GRANT SELECT ON SEQUENCE ' || ${inbox_sequence} || ' TO PUBLIC
     {"sequence_behind",
      "the sequence of caf_gossip_inbox is behind its messages; grant this role SELECT, UPDATE on "
      "it, or call setval with the highest position; it is at "},
-    // The last CTE and the first three `inbox_column`s. A restore rewrites the row of the format.
+    // Hashes the server, the tables and the argument. A restore rewrites the row of the format.
+    {"origin_hash",
+     R"(hashtextextended(concat_ws(' ', date_part('epoch', pg_postmaster_start_time()),
+           pg_relation_filenode('caf_gossip_inbox'), @,
+           (SELECT xmin FROM caf_gossip_group_meta LIMIT 1)), 0))"},
+    // Each rename of a type changes it too.
+    {"sweep_origin", "(SELECT ${origin_hash:sum(xmin::text::bigint)} FROM caf_gossip_key_types "
+                     "WHERE key_type LIKE 'renamed to %')"},
+    // The last CTE and the first three `inbox_column`s.
     {"inbox_origin", R"(origin AS MATERIALIZED (
-  SELECT hashtextextended(concat_ws(' ', date_part('epoch', pg_postmaster_start_time()),
-           pg_relation_filenode('caf_gossip_inbox'), pg_relation_filenode(id),
-           (SELECT xmin FROM caf_gossip_group_meta LIMIT 1)), 0) AS hash,
+  SELECT ${origin_hash:pg_relation_filenode(id)} AS hash,
          CASE WHEN has_sequence_privilege(id, 'SELECT, USAGE')
               THEN CASE WHEN (pg_sequence_parameters(id)).cache_size = 1
                         THEN coalesce(pg_sequence_last_value(id), 0) END END AS drawn

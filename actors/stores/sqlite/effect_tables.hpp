@@ -172,10 +172,15 @@ public:
 private:
   using hold = detail::receipt_hold;
 
+  /// `bases` has the distinct upper bits of the positions, which a hold lacks.
   static constexpr const char* check_holds_sql = R"(
+WITH RECURSIVE bases(base) AS (
+  SELECT (SELECT min(position) FROM caf_gossip_inbox) & ~?4
+  UNION ALL
+  SELECT (SELECT min(position) FROM caf_gossip_inbox WHERE position > base + ?4) & ~?4
+  FROM bases WHERE base IS NOT NULL)
 UPDATE caf_gossip_receipts SET expires_at = iif(
-  EXISTS (SELECT 1 FROM caf_gossip_inbox WHERE position = (expires_at & ?4))
-    OR (expires_at & ?4) IN (SELECT position & ?4 FROM caf_gossip_inbox WHERE position > ?4),
+  EXISTS (SELECT 1 FROM bases CROSS JOIN caf_gossip_inbox ON position = base + (expires_at & ?4)),
   ?5 + (expires_at & ?4), ?6)
 WHERE rowid IN (SELECT rowid FROM caf_gossip_receipts WHERE expires_at >= ?1 AND expires_at < ?2
                 ORDER BY expires_at LIMIT ?3))";
