@@ -218,7 +218,7 @@ bool json_builder::end_object() {
 bool json_builder::end_array(std::size_t elements) {
   const auto first = scopes_.back();
   const auto count = items_.size() - first;
-  const auto share = elements > 0 && count % elements == 0 ? count / elements : 1;
+  const auto share = has_equal_shares(elements) ? count / elements : 1;
   std::string json{'['};
   for (auto index = first; index < items_.size(); index += share)
     json.append(index == first ? "" : ",").append(join(index, index + share));

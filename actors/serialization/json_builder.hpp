@@ -49,6 +49,9 @@ public:
   bool end_object();
   /// If the number of values is a multiple of `elements`, each element gets an equal share.
   bool end_array(std::size_t elements = 0);
+  [[nodiscard]] bool has_equal_shares(std::size_t elements) const {
+    return elements > 0 && (items_.size() - scopes_.back()) % elements == 0;
+  }
 
   /// Ends the outermost scope, which is implicit, like `end_value`. Errors: invalid_argument.
   [[nodiscard]] expected<std::string> finish();

@@ -11,10 +11,10 @@
 #include "actors/serialization/json_writer.hpp"
 #include "actors/serialization/message_schemas.hpp"
 #include "actors/serialization/reminder_codec.hpp"
+#include "actors/serialization/state_codec.hpp"
 #include "actors/serialization/unordered_hash.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
-#include "caf_gossip/entities/byte_codec.hpp"
 #include "seam/messages.hpp"
 
 namespace caf_gossip {
@@ -63,60 +63,83 @@ detail::keyed_call with_other_layouts(caf::actor_system& sys, detail::keyed_call
 }
 
 struct reloaded_value {
+  /// Empty if the value can have no hash table, or is unreadable.
   caf::message value;
   stored_value saved;
 };
 
-/// Returns nothing unless reloading changes the bytes.
-std::optional<reloaded_value> changed_by_reload(caf::actor_system& sys,
-                                                const stored_value& stored) {
-  const auto& [label, fingerprint, bytes] = stored;
+reloaded_value reload_value(caf::actor_system& sys, const stored_value& stored) {
   // CAF's own types have no fingerprint and no hash table.
-  if (fingerprint == 0 || bytes.empty())
-    return std::nullopt;
-  auto value = load_message_value(sys, stored);
-  auto saved =
-      value.and_then([&](const auto& loaded) { return save_message_value(sys, loaded, 0); });
-  if (!saved || *saved == stored)
-    return std::nullopt;
-  return reloaded_value{std::move(*value), std::move(*saved)};
+  if (std::get<1>(stored) != 0)
+    if (auto value = load_message_value(sys, stored))
+      if (auto saved = save_message_value(sys, *value, 0))
+        return {std::move(*value), std::move(*saved)};
+  return {{}, stored};
 }
 
-std::optional<std::uint64_t> hash_by_structure(const caf::message& value,
-                                               const caf::message& reloaded) {
-  const auto to_json = [](const caf::message& source) {
-    return detail::write_json(
-        [&](caf::serializer& sink) { return compat::save_at(source, 0, sink); });
+/// Uses the earliest layout that loses no added field, which all releases have in common.
+std::uint64_t hash_content(const reloaded_value& first, const reloaded_value& second) {
+  if (first.value.empty() || second.value.empty())
+    return detail::hash_with_reloaded(std::get<2>(first.saved), std::get<2>(second.saved));
+  detail::field_pass pass;
+  const auto writer_of = [&pass](const reloaded_value& source) {
+    return [&pass, &source](caf::serializer& sink) {
+      const field_pass_scope scope{&sink, &pass};
+      return compat::save_at(source.value, 0, sink);
+    };
   };
-  const auto first = to_json(value);
-  const auto second = to_json(reloaded);
-  return first && second ? detail::hash_without_table_order(*first, *second) : std::nullopt;
+  const auto bytes_of = [&](const reloaded_value& source) {
+    auto saved = save_state(writer_of(source));
+    return saved ? std::move(saved->bytes) : std::string{std::get<2>(source.saved)};
+  };
+  std::string bytes;
+  do {
+    pass = {pass.highest_changed};
+    bytes = bytes_of(first);
+  } while (pass.highest_changed > 0);
+  std::optional<std::uint64_t> hash;
+  if (first.saved != second.saved)
+    if (const auto json = detail::write_json(writer_of(first), true))
+      if (const auto reloaded = detail::write_json(writer_of(second), true))
+        hash = detail::hash_without_table_order(*json, *reloaded);
+  return (hash ? *hash : detail::hash_with_reloaded(bytes, bytes_of(second))) + pass.version;
+}
+
+void add_encoding(caf::actor_system& sys, detail::keyed_call& call,
+                  const std::vector<reloaded_value>& values) {
+  std::vector<stored_value> saved(values.size());
+  std::ranges::transform(values, saved.begin(), &reloaded_value::saved);
+  const auto bytes = join_stored_values(std::move(saved)).value_or("");
+  const auto other = with_other_layouts(
+      sys, {{}, hash_bytes(bytes.data(), bytes.size()), 0, call.needs_lookup}, bytes);
+  auto& hashes = call.equivalent_hashes;
+  hashes.push_back(other.request_hash);
+  hashes.insert(hashes.end(), other.equivalent_hashes.begin(), other.equivalent_hashes.end());
 }
 
 void ignore_table_order(caf::actor_system& sys, detail::keyed_call& call,
                         std::string_view message) {
-  std::string content;
-  bool has_table = false;
+  std::vector<reloaded_value> first;
+  std::vector<reloaded_value> second;
   for (const auto& stored : split_stored_values(message).value_or(std::vector<stored_value>{})) {
     // The first reload may only have upgraded the value.
-    const auto first = changed_by_reload(sys, stored);
-    const auto second = first ? changed_by_reload(sys, first->saved) : std::nullopt;
-    const auto& [label, fingerprint, bytes] = first ? first->saved : stored;
-    const auto hash = second ? hash_by_structure(first->value, second->value)
-                             : hash_bytes(bytes.data(), bytes.size());
-    detail::append_text(content, label);
-    detail::append_number(content, hash ? *hash : detail::hash_without_byte_order(bytes));
-    has_table |= second.has_value();
+    const auto& reloaded = first.emplace_back(reload_value(sys, stored));
+    second.push_back(reloaded.saved == stored ? reloaded : reload_value(sys, reloaded.saved));
   }
-  if (!has_table)
+  if (std::ranges::equal(first, second, {}, &reloaded_value::saved, &reloaded_value::saved))
     return;
-  // The JSON depends on the version of CAF and on the program's types.
-  const auto dialect = (message_schemas::instance().generation() + highest_field_version()) << 1U
-                       | (detail::json_has_names() ? 1U : 0U);
+  content_hash content;
+  for (std::size_t index = 0; index < first.size(); ++index) {
+    const std::string_view label = std::get<0>(first[index].saved);
+    content.add(label.substr(0, label.rfind("+version=")))
+        .add(hash_content(first[index], second[index]));
+  }
+  // Reloading reverses a small table, so this finds the order from before the caller's own reload.
+  add_encoding(sys, call, first);
+  add_encoding(sys, call, second);
   call.has_hash_table = true;
   call.equivalent_hashes.push_back(call.request_hash);
-  call.request_hash = detail::unordered_request_hash(hash_bytes(content.data(), content.size()),
-                                                     static_cast<std::uint8_t>(dialect));
+  call.request_hash = content.finish() << 32U | (call.request_hash & UINT32_MAX);
 }
 
 } // namespace

@@ -25,7 +25,6 @@ struct json_outline {
   std::uint64_t name_hash = 0;
   /// Ignores the order of all lists.
   std::uint64_t loose_hash = 0;
-  std::size_t scalars = 0;
 };
 
 std::uint64_t take_json_scalar(std::string_view& rest) {
@@ -52,13 +51,12 @@ json_outline take_json_outline(std::string_view& rest) {
     for (; !rest.empty() && !take(']') && !take('}'); take(',')) {
       const auto& element = node.elements.emplace_back(take_json_outline(rest));
       node.loose_hash += element.loose_hash;
-      node.scalars += element.scalars;
     }
   } else if (const auto scalar = take_json_scalar(rest); take(':')) {
     node = take_json_outline(rest);
     node.name_hash = scalar;
   } else {
-    node = {.loose_hash = scalar, .scalars = 1};
+    node = {.loose_hash = scalar};
   }
   node.loose_hash = rehashed(node.loose_hash + node.name_hash);
   node.text = start.substr(0, start.size() - rest.size());
@@ -77,25 +75,28 @@ std::vector<const json_outline*> sorted_elements(const json_outline& list) {
 std::uint64_t hash_outline(const json_outline& node, const json_outline& reloaded) {
   if (node.text == reloaded.text || node.elements.size() != reloaded.elements.size())
     return hash_bytes(node.text.data(), node.text.size());
+  // Only a table moves an element.
+  const bool is_table = !std::ranges::equal(node.elements, reloaded.elements, {},
+                                            &json_outline::loose_hash, &json_outline::loose_hash);
+  if (is_table && node.elements.back().text.substr(1).starts_with(flat_list_mark))
+    return hash_with_reloaded(node.text, reloaded.text);
   const auto own = sorted_elements(node);
   const auto others = sorted_elements(reloaded);
-  bool keeps_order = true;
-  std::uint64_t ordered = 0;
-  std::uint64_t unordered = 0;
-  for (std::size_t rank = 0; rank < own.size(); ++rank) {
-    const auto& element = *own[rank];
-    const auto resembles = [&](std::size_t other) {
-      return other < own.size() && own[other]->loose_hash == element.loose_hash;
-    };
-    // Such an element cannot be paired with its copy.
-    const bool is_ambiguous = element.scalars > 1 && (resembles(rank - 1) || resembles(rank + 1));
-    const auto hash = is_ambiguous ? element.loose_hash : hash_outline(element, *others[rank]);
-    const auto index = &element - node.elements.data();
-    keeps_order &= !is_ambiguous && index == others[rank] - reloaded.elements.data();
-    ordered += rehashed(hash + static_cast<std::uint64_t>(index));
-    unordered += hash;
+  auto sum = node.name_hash;
+  for (std::size_t rank = 0; rank < own.size();) {
+    // Elements such as (1, 2) and (2, 1) cannot be paired with their copies.
+    bool is_ambiguous = false;
+    auto end = rank + 1;
+    for (; end < own.size() && own[end]->loose_hash == own[rank]->loose_hash; ++end)
+      is_ambiguous |= own[end]->text != own[rank]->text;
+    for (; rank < end; ++rank) {
+      const auto hash = is_ambiguous ? hash_with_reloaded(own[rank]->text, others[rank]->text)
+                                     : hash_outline(*own[rank], *others[rank]);
+      const auto index = static_cast<std::uint64_t>(own[rank] - node.elements.data());
+      sum += is_table ? hash : rehashed(hash + index);
+    }
   }
-  return rehashed(node.name_hash + (keeps_order ? ordered : unordered));
+  return rehashed(sum);
 }
 
 } // namespace
@@ -109,11 +110,8 @@ std::optional<std::uint64_t> hash_without_table_order(std::string_view json,
   return hash_outline(original, copy);
 }
 
-std::uint64_t hash_without_byte_order(std::string_view bytes) {
-  std::uint64_t sum = 0;
-  for (const char& byte : bytes)
-    sum += hash_bytes(&byte, 1);
-  return sum;
+std::uint64_t hash_with_reloaded(std::string_view bytes, std::string_view reloaded) {
+  return hash_bytes(bytes.data(), bytes.size()) + hash_bytes(reloaded.data(), reloaded.size());
 }
 
 } // namespace caf_gossip::detail

@@ -11,12 +11,15 @@
 
 namespace caf_gossip::detail {
 
-/// Both texts come from `write_json`. Where two elements of a list consist of the same values, it
-/// ignores more of the order. Returns nothing if the texts differ in more than order.
+inline constexpr std::string_view flat_list_mark = "caf.flat";
+
+/// Both texts come from `write_json`, with marks. Different values get different hashes: where a
+/// table cannot be told from a list, the order counts. Returns nothing if the texts differ in more
+/// than order.
 [[nodiscard]] std::optional<std::uint64_t> hash_without_table_order(std::string_view json,
                                                                     std::string_view reloaded);
 
-/// The last resort.
-[[nodiscard]] std::uint64_t hash_without_byte_order(std::string_view bytes);
+/// Ignores only which of the two encodings is the reloaded one.
+[[nodiscard]] std::uint64_t hash_with_reloaded(std::string_view bytes, std::string_view reloaded);
 
 } // namespace caf_gossip::detail

@@ -14,6 +14,7 @@
 #include "actors/caf_0_17/serialization/bit_vector_finder.hpp"
 #include "actors/serialization/json_builder.hpp"
 #include "actors/serialization/state_codec.hpp"
+#include "actors/serialization/unordered_hash.hpp"
 #include "caf_gossip/for_each_value.hpp"
 #include "caf_gossip/std_optional.hpp"
 #include "seam/errors.hpp"
@@ -69,8 +70,9 @@ public:
 /// Fails for a value with a bit vector that it was not given.
 class positional_writer final : public for_each_value<json_sink, positional_writer> {
 public:
-  explicit positional_writer(bit_vector_finder::list_numbers bit_vectors = {})
-      : bit_vectors_(std::move(bit_vectors)) {}
+  explicit positional_writer(bool marks_flat_lists,
+                             bit_vector_finder::list_numbers bit_vectors = {})
+      : marks_flat_lists_(marks_flat_lists), bit_vectors_(std::move(bit_vectors)) {}
 
   expected<std::string> run(const value_writer& write) {
     json_.begin();
@@ -95,7 +97,12 @@ public:
   }
 
   caf::error end_sequence() override {
-    json_.end_array(sizes_.empty() ? 0 : sizes_.back());
+    const auto size = sizes_.empty() ? 0 : sizes_.back();
+    const bool is_marked =
+        marks_flat_lists_ && size > 0 && !json_.has_failed() && !json_.has_equal_shares(size);
+    if (is_marked)
+      json_.add(flat_list_mark);
+    json_.end_array(is_marked ? 0 : size);
     if (!sizes_.empty())
       sizes_.pop_back();
     return end_call(!json_.has_failed());
@@ -124,6 +131,7 @@ private:
     return is_done ? caf::error{} : caf::error{caf::sec::end_of_stream};
   }
 
+  const bool marks_flat_lists_;
   const bit_vector_finder::list_numbers bit_vectors_;
   json_builder json_;
   /// Of the open lists.
@@ -144,8 +152,8 @@ bool json_has_names() {
   return false;
 }
 
-expected<std::string> write_json(const value_writer& write) {
-  auto json = positional_writer{}.run(write);
+expected<std::string> write_json(const value_writer& write, bool marks_flat_lists) {
+  auto json = positional_writer{marks_flat_lists}.run(write);
   if (json)
     return json;
   // The recorder has no limits of its own for the size and the depth.
@@ -155,7 +163,9 @@ expected<std::string> write_json(const value_writer& write) {
   if (write(recorder))
     return json;
   if (auto bit_vectors = recorder.finder.find())
-    return bit_vectors->empty() ? json : positional_writer{std::move(*bit_vectors)}.run(write);
+    return bit_vectors->empty()
+               ? json
+               : positional_writer{marks_flat_lists, std::move(*bit_vectors)}.run(write);
   return fail(errc::invalid_argument,
               "CAF 0.17 does not mark the end of a std::vector<bool>, which makes this state "
               "ambiguous; use std::vector<std::uint8_t>");

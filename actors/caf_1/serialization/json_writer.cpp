@@ -10,7 +10,7 @@ bool json_has_names() {
   return true;
 }
 
-expected<std::string> write_json(const value_writer& write) {
+expected<std::string> write_json(const value_writer& write, bool) {
   json_builder json;
   named_writer sink{json};
   if (const auto failure = write(sink); failure && !json.has_failed())

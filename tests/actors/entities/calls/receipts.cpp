@@ -6,12 +6,14 @@
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
 #include "actors/entities/calls/call_identity.hpp"
 #include "actors/serialization/reminder_codec.hpp"
+#include "caf_gossip/added_field.hpp"
 #include "caf_gossip/transactional_store.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/entities/calls/scripted_payers.hpp"
@@ -32,6 +34,39 @@ struct basket {
 CAF_GOSSIP_TEST_FIELDS(basket, x.buyer, x.seller, x.route, x.counts, x.bundles)
 CAF_GOSSIP_TEST_TYPE("receipts_basket", basket)
 
+/// Writes its amount only if it has one, as a variant does.
+struct rebate {
+  int amount = 0;
+};
+
+template <class Inspector>
+compat::inspect_result<Inspector> inspect(Inspector& f, rebate& value) {
+  bool is_set = value.amount != 0;
+  (void)compat::fields(f, value, "is_set", is_set);
+  return is_set ? compat::fields(f, value, "amount", value.amount) : compat::fields(f, value);
+}
+
+bool shipment_has_tip = false;
+
+struct shipment {
+  std::vector<int> outward{1, 2};
+  std::vector<int> back{2, 1};
+  std::unordered_map<int, int> swaps{{1, 2}, {2, 1}};
+  std::unordered_map<int, rebate> rebates{};
+  std::string note{};
+  int tip = 0;
+};
+
+template <class Inspector>
+compat::inspect_result<Inspector> inspect(Inspector& f, shipment& value) {
+  const auto with = [&](auto&&... added) {
+    return compat::fields(f, value, "outward", value.outward, "back", value.back, "swaps",
+                          value.swaps, "rebates", value.rebates, "note", value.note, added...);
+  };
+  return shipment_has_tip ? with(added_in<1>("tip", value.tip, 0)) : with();
+}
+CAF_GOSSIP_TEST_TYPE("receipts_shipment", shipment)
+
 /// Each item is bundled with the others, or else with two numbers of its own.
 basket basket_of(const std::vector<int>& items, bool is_symmetric = false) {
   basket result;
@@ -45,11 +80,13 @@ basket basket_of(const std::vector<int>& items, bool is_symmetric = false) {
 }
 
 struct keyed_payers : scripted_payers {
-  keyed_request request_of(const basket& value) {
+  template <class T>
+  keyed_request request_of(const T& value) {
     return {"key", 0, true,
             encode_reminder_message(nodes.system(), caf::make_message(7, value)).value()};
   }
-  detail::keyed_call call_of(const basket& value) {
+  template <class T>
+  detail::keyed_call call_of(const T& value) {
     return identify_call(nodes.system(), request_of(value));
   }
   int credited(int id) { return nodes.call<int>(payees, id, 0); }
@@ -61,7 +98,7 @@ struct keyed_payers : scripted_payers {
     }
   }
 
-  test_cluster nodes{setup(), {.hosts = 1, .configure = add_type<basket>}};
+  test_cluster nodes{setup(), {.hosts = 1, .configure = add_type<basket, shipment>}};
   caf::actor payers = nodes.entities<int>("payer");
   caf::actor payees = nodes.entities<int>("payee");
 };
@@ -126,15 +163,59 @@ BOOST_AUTO_TEST_CASE(match_equal_hash_tables_in_any_order) {
   for (const bool is_symmetric : {false, true})
     for (std::vector items : {std::vector{1, 2}, std::vector{1, 2, 14, 27}}) {
       const auto first = basket_of(items, is_symmetric);
-      auto legacy = call_of(first);
-      legacy.legacy_hash = request_of(first).call().request_hash;
-      BOOST_CHECK(read_receipt(request_of(first).call(), encode_receipt(legacy, "done")));
-      BOOST_TEST(encode_receipt(legacy, "done").substr(8) == "=done");
       while (std::ranges::next_permutation(items).found)
-        for (const auto& stored : {call_of(first), legacy})
-          BOOST_CHECK(read_receipt(call_of(basket_of(items, is_symmetric)),
-                                   encode_receipt(stored, "done")));
+        BOOST_CHECK(read_receipt(call_of(basket_of(items, is_symmetric)),
+                                 encode_receipt(call_of(first), "done")));
     }
+}
+
+BOOST_AUTO_TEST_CASE(of_another_release_match_a_reloaded_table_but_no_different_one) {
+  const auto first = basket_of({1, 2, 14, 27});
+  const auto reloaded = decode_reminder_message(nodes.system(), request_of(first).message).value();
+  auto legacy = call_of(first);
+  legacy.legacy_hash = request_of(first).call().request_hash;
+  BOOST_CHECK(read_receipt(request_of(first).call(), encode_receipt(legacy, "done")));
+  BOOST_TEST(encode_receipt(legacy, "done").substr(8) == "=done");
+  auto other_caf = call_of(first);
+  other_caf.request_hash ^= 1ULL << 40U;
+  for (const auto& stored : {legacy, other_caf}) {
+    for (const auto& equal : {first, reloaded.get_as<basket>(1)})
+      BOOST_CHECK(read_receipt(call_of(equal), encode_receipt(stored, "done")));
+    const auto different = call_of(basket_of({1, 2, 14, 28}));
+    BOOST_CHECK(!read_receipt(different, encode_receipt(stored, "done")));
+    BOOST_CHECK(!is_pending(different, encode_receipt(stored, std::nullopt)));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(compare_a_large_table_exactly_after_a_field_was_added) {
+  shipment first;
+  shipment second;
+  for (int item = 3; item < 100; ++item) {
+    first.swaps[item] = 102 - item;
+    second.swaps[102 - item] = item;
+  }
+  const auto receipt = encode_receipt(call_of(first), "");
+  shipment_has_tip = true;
+  BOOST_CHECK(read_receipt(call_of(second), receipt));
+  second.tip = 1;
+  BOOST_CHECK(!read_receipt(call_of(second), receipt));
+  shipment_has_tip = false;
+}
+
+BOOST_AUTO_TEST_CASE(tell_rearranged_values_apart) {
+  // JSON has six bytes for each of these.
+  const std::string too_long(800'000, '\1');
+  const std::vector<std::pair<shipment, shipment>> pairs{
+      {{}, {.outward = {2, 1}, .back = {1, 2}}},
+      {{}, {.back = {1, 2}}},
+      {{.rebates = {{5, {10}}, {6, {20}}, {7, {}}}}, {.rebates = {{5, {20}}, {6, {10}}, {7, {}}}}},
+      {{.note = too_long + "ab"}, {.note = too_long + "ba"}}};
+  for (auto [first, second] : pairs) {
+    const auto receipt = encode_receipt(call_of(first), "");
+    BOOST_CHECK(!read_receipt(call_of(second), receipt));
+    first.swaps = {{2, 1}, {1, 2}};
+    BOOST_CHECK(read_receipt(call_of(first), receipt));
+  }
 }
 
 BOOST_AUTO_TEST_CASE(still_tell_different_hash_tables_apart) {
