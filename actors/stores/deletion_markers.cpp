@@ -12,6 +12,7 @@
 
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/stores/monitored_call.hpp"
+#include "caf_gossip/entities/work_report.hpp"
 #include "caf_gossip/group_support.hpp"
 
 namespace caf_gossip::detail {
@@ -71,7 +72,7 @@ private:
 
   expected<void> find_senders(const std::vector<inbox_row>& rows) {
     for (const auto& row : rows)
-      if (row.sender.type == type_)
+      if (row.sender.type == type_ && !is_work_report(row.payload))
         if (const auto marker = is_needed_.find(key_hash(row.sender.key));
             marker != is_needed_.end()) {
           marker->second = true;
@@ -84,7 +85,9 @@ private:
     std::vector<inbox_edit> edits;
     std::optional<std::string> checked_key;
     for (const auto& row : rows) {
-      if (!is_returned(row.payload) || !is_needed_.contains(key_hash(row.key)))
+      // A response that arrives after the deletion becomes a report.
+      if ((!is_returned(row.payload) && !is_work_report(row.payload))
+          || !is_needed_.contains(key_hash(row.key)))
         continue;
       // Each page checks again, because the entity may have been recreated meanwhile.
       if ((row.is_parked || purged_key_ == row.key)

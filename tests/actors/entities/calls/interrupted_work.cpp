@@ -1,10 +1,14 @@
 /// How work that was lost with its activation is reported and dismissed.
 #include <chrono>
+#include <cstddef>
+#include <stdexcept>
 #include <string>
+#include <tuple>
 
 #include <boost/test/unit_test.hpp>
 
 #include "actors/entities/region/published_stats.hpp"
+#include "caf_gossip/transactional_store.hpp"
 #include "tests/actors/entities/calls/scripted_payers.hpp"
 #include "tests/support/conditional_stores.hpp"
 
@@ -20,9 +24,13 @@ struct charging_payers : scripted_payers {
     script = [this](payer_actor* self, int id, const std::string& command) {
       if (command == "place")
         (void)send_durable(self, entities_handle_of(self), id, "charge");
+      else if (command == "order")
+        (void)request_durable(self, payees_of(self), std::tuple{true}, id, std::string{"ship"});
+      else if (command == "ship" && is_broken)
+        throw std::runtime_error{"broken"};
       else if (command == "quit")
         self->quit();
-      else
+      else if (command == "charge")
         ask(self, slow_actor(self, delay), 0, [self] { compat::state_of(self) += confirmed; });
       return compat::state_of(self) += command == "charge" ? 1 : 0;
     };
@@ -42,7 +50,20 @@ struct charging_payers : scripted_payers {
       text += found.what + '\n';
     return text;
   }
+  /// Checks that no payer remains, and returns the number of discarded messages.
+  std::size_t purge() {
+    auto& store = dynamic_cast<transactional_store&>(*nodes.store());
+    BOOST_REQUIRE(store.enable_erasure("payer"));
+    std::size_t discarded = 0;
+    for (int run = 0; run < 3; ++run)
+      discarded += store.purge_tombstones("payer", {}).value().discarded_messages;
+    for (const std::string table : {"inbox", "receipts"})
+      BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_" + table).empty(), table);
+    BOOST_TEST(store.list_keys("payer", {}, 1).value().empty());
+    return discarded;
+  }
 
+  bool is_broken = true;
   std::chrono::milliseconds delay = 10min;
   test_cluster nodes{setup(), {.hosts = 1}};
   caf::actor payers = nodes.entities<int>("payer");
@@ -105,6 +126,15 @@ BOOST_AUTO_TEST_CASE(outlives_quit_but_not_an_operators_deletion) {
     BOOST_TEST(!nodes.node().describe_entity<int>("payer", id).value().exists);
   BOOST_CHECK(nodes.node().delete_entity<int>("payer", 1));
   BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_inbox").empty());
+}
+
+BOOST_AUTO_TEST_CASE(is_purged_if_a_response_has_followed_the_deletion) {
+  command(1, "order");
+  BOOST_CHECK(nodes.node().delete_entity<int>("payer", 1));
+  is_broken = false;
+  nodes.advance(1min);
+  BOOST_TEST(reports(nodes).size() == 1U);
+  BOOST_TEST(purge() == 1U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
