@@ -273,7 +273,8 @@ http_response remove_entity(cluster& node, const admin_request& request) {
   if (changes)
     return json_answer({{"returned", changes->returned},
                         {"parked", changes->parked},
-                        {"discarded", changes->discarded}});
+                        {"discarded", changes->discarded},
+                        {"discarded_reports", changes->discarded_reports}});
   const auto& reason = changes.error();
   if (inbox != "default" || (reason.code != errc::wrong_protocol && reason.code != errc::disabled))
     return error_response(reason);

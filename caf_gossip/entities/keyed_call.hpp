@@ -29,15 +29,12 @@ struct keyed_call {
   bool has_upgrades = false;
   /// Of the same request, as other releases encode it.
   std::vector<std::uint64_t> equivalent_hashes{};
-  /// Equal requests can have different bytes, so `request_hash` comes from
-  /// `unordered_request_hash`.
+  /// Equal requests can have different bytes, so the upper half of `request_hash` covers the
+  /// content, and the lower half the bytes. Either proves a match.
   bool has_hash_table = false;
   /// The receipt is written as by 0.5.0, with this hash of the bytes, for a member that runs it.
   std::optional<std::uint64_t> legacy_hash{};
 };
-
-/// Hashes of different `dialect` cannot be compared, so the key then decides alone.
-[[nodiscard]] std::uint64_t unordered_request_hash(std::uint64_t content, std::uint8_t dialect);
 
 /// Without a response the receipt says that the handler has returned a promise.
 [[nodiscard]] std::string encode_receipt(const keyed_call& call,

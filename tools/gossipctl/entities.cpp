@@ -91,6 +91,10 @@ std::string delete_while_progressing(const node& at, const entity_arguments& arg
 void print_disposal(const node& at, const json& inbox) {
   if (inbox.contains("warning"))
     std::cerr << "gossipctl: " << text_of(inbox["warning"]) << '\n';
+  if (const auto reports = inbox.value("discarded_reports", 0); reports > 0)
+    std::cerr << "gossipctl: discarded " << reports
+              << " reports of interrupted work; finish or undo that work, which the hosts have "
+                 "logged as gossip_input_refused\n";
   if (inbox.value("returned", 0) + inbox.value("parked", 0) + inbox.value("discarded", 0) == 0)
     return;
   if (at.as_json)

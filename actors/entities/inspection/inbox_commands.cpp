@@ -30,7 +30,11 @@ std::string disposal_text(const message_changes& changes) {
     return {};
   return "of its durable messages, " + std::to_string(changes.returned) + " were returned, "
          + std::to_string(changes.parked) + " parked at deleted senders, and "
-         + std::to_string(changes.discarded) + " discarded";
+         + std::to_string(changes.discarded) + " discarded"
+         + (changes.discarded_reports == 0
+                ? ""
+                : ", including " + std::to_string(changes.discarded_reports)
+                      + " reports of interrupted work");
 }
 
 std::set<std::string> receivers_of(const std::vector<inbox_edit>& edits) {

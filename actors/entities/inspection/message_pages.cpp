@@ -112,6 +112,8 @@ void count_edit(message_changes& changes, const inbox_edit& edit, inbox_operatio
     ++(changes.*counters.at(static_cast<std::size_t>(edit.change)));
   if (edit.goes_back() && is_response(edit.row.payload))
     ++changes.refused_requests;
+  if (inbox_request{operation}.is_deletion() && is_work_report(edit.row.payload))
+    ++changes.discarded_reports;
 }
 
 } // namespace

@@ -92,6 +92,9 @@ struct message_changes {
   std::string next{};
   /// The durable requests among the discarded and returned messages. Their callers get `refused`.
   std::uint64_t refused_requests = 0;
+  /// The reports of interrupted work that a deletion has discarded, also of the work that it has
+  /// interrupted itself. `discarded` includes them.
+  std::uint64_t discarded_reports = 0;
 };
 
 /// What a deletion does with the messages from other entities in the entity's inbox.
@@ -107,10 +110,11 @@ CAF_GOSSIP_FIELDS(message_type_count, message_type, waiting, parked, reminders)
 /// With `CAF_GOSSIP_FIELDS`, a variable would shadow the type `returned`.
 template <class Inspector>
 compat::inspect_result<Inspector> inspect(Inspector& f, message_changes& changes) {
-  return inspect_fields(f, "message_changes",
-                        "retried, discarded, returned, parked, next, refused_requests",
-                        changes.retried, changes.discarded, changes.returned, changes.parked,
-                        changes.next, changes.refused_requests);
+  return inspect_fields(
+      f, "message_changes",
+      "retried, discarded, returned, parked, next, refused_requests, discarded_reports",
+      changes.retried, changes.discarded, changes.returned, changes.parked, changes.next,
+      changes.refused_requests, changes.discarded_reports);
 }
 
 } // namespace caf_gossip

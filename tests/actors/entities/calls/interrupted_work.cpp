@@ -128,6 +128,24 @@ BOOST_AUTO_TEST_CASE(outlives_quit_but_not_an_operators_deletion) {
   BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_inbox").empty());
 }
 
+BOOST_AUTO_TEST_CASE(is_counted_by_the_deletion_that_discards_or_causes_it) {
+  const auto erase = [this](int id, inbox_disposal inbox) {
+    return nodes.node()
+        .delete_with_inbox({select_entity<int>("payer", id)}, inbox)
+        .value()
+        .discarded_reports;
+  };
+  command(1, "place");
+  restart();
+  command(1, "place");
+  BOOST_TEST(erase(1, inbox_disposal::return_to_senders) == 2U);
+  command(2, "place");
+  nodes.restart("host-1");
+  BOOST_TEST(erase(2, inbox_disposal::discard) == 1U);
+  nodes.advance(20min);
+  BOOST_TEST(purge() == 0U);
+}
+
 BOOST_AUTO_TEST_CASE(is_purged_if_a_response_has_followed_the_deletion) {
   command(1, "order");
   BOOST_CHECK(nodes.node().delete_entity<int>("payer", 1));
