@@ -1,5 +1,6 @@
 #include "caf_gossip/entities/request_format.hpp"
 
+#include <cassert>
 #include <cstdint>
 #include <utility>
 
@@ -11,6 +12,7 @@ namespace {
 
 constexpr char request_prefix = 'q';
 constexpr char reply_prefix = 'a';
+constexpr char withheld_prefix = 'w';
 constexpr char refusal_prefix = 'x';
 constexpr char dismissal_prefix = 'd';
 constexpr std::size_t refusal_text_bytes_max = std::size_t{64} << 10U;
@@ -69,7 +71,7 @@ bool is_request(std::string_view payload) {
 }
 
 bool is_response(std::string_view payload) {
-  return payload.starts_with(reply_prefix)
+  return payload.starts_with(reply_prefix) || is_withheld(payload)
          || (payload.size() > 2 && payload.front() == message_prefix
              && payload.substr(2).starts_with(reply_label));
 }
@@ -106,6 +108,16 @@ std::optional<stored_reply> decode_reply(std::string_view payload) {
 std::string response_to(std::string_view request_payload, std::string response) {
   const auto request = decode_request(request_payload).value_or(stored_request{});
   return encode_reply({request.number, std::string{request.context}, std::move(response)});
+}
+
+std::string as_withheld(std::string refusal_payload) {
+  assert(refusal_payload.starts_with(reply_prefix));
+  refusal_payload.front() = withheld_prefix;
+  return refusal_payload;
+}
+
+bool is_withheld(std::string_view payload) {
+  return payload.starts_with(withheld_prefix);
 }
 
 std::string encode_dismissal(call_number request) {

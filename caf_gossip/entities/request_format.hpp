@@ -46,8 +46,12 @@ struct stored_reply {
 /// Returns the payload for the request's sender. No caller awaits the reply to a corrupt request.
 [[nodiscard]] std::string response_to(std::string_view request_payload, std::string response);
 
+/// Turns the payload of a refusal into a response that is parked until an operator retries it.
+[[nodiscard]] std::string as_withheld(std::string refusal_payload);
+[[nodiscard]] bool is_withheld(std::string_view payload);
+
 /// A message from an entity to itself: an operator has given up on the promise for this request, or
-/// with 0 on all lost promises.
+/// with 0 on all lost promises. The number can also be that of a dropped reply token.
 [[nodiscard]] std::string encode_dismissal(call_number request);
 [[nodiscard]] std::optional<call_number> decode_dismissal(std::string_view payload);
 /// Stands for a request in a `work_mark` that has no room for its values.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
@@ -122,6 +123,22 @@ void reply_to_token(entity_turn& turn, call_number token, const std::string& res
     const auto shard = shard_of(caller.entity.key, shard_count);
     turn.effects().send({std::move(caller.entity), shard, std::move(caller.context)});
   }
+  if (const auto fits = turn.check_effect_bytes(); !fits)
+    turn.fail(fits.error());
+}
+
+void report_dropped_tokens(entity_turn& turn) {
+  for (const auto token : turn.dropped_tokens()) {
+    const auto& caller = turn.header().calls.tokens.at(token);
+    auto mark = caller.kind == caller_kind::keyed
+                    ? work_mark::of(keyed_call{caller.receipt_id}, {})
+                    : work_mark::of(caller.entity.type.empty()
+                                        ? "a request"
+                                        : "a request from type " + in_quotes(caller.entity.type));
+    turn.work().report({std::move(mark.origin), request_without_values(token), true},
+                       "its open reply token is no longer stored; keep a token in the state or in "
+                       "a stored_map until its reply");
+  }
 }
 
 error second_response_error() {
@@ -135,8 +152,18 @@ error deleted_receiver_error() {
 std::vector<call_number> refuse_tokens_if_deleted(entity_turn& turn, wake_time now) {
   if (!turn.is_deleting())
     return {};
-  return refuse_tokens(turn, deleted_receiver_error(), now,
-                       [](const waiting_caller&) { return true; });
+  auto tokens =
+      refuse_tokens(turn, deleted_receiver_error(), now, [](const waiting_caller& caller) {
+        return caller.kind != caller_kind::promised;
+      });
+  while (!turn.header().calls.tokens.empty()) {
+    const auto token = tokens.emplace_back(turn.header().calls.tokens.begin()->first);
+    auto message = reply_message(turn.edit_calls().remove_token(token),
+                                 encode_refusal(deleted_receiver_error()));
+    message.payload = as_withheld(std::move(message.payload));
+    turn.effects().send(std::move(message));
+  }
+  return tokens;
 }
 
 // -- inbox messages -------------------------------------------------------------------------------
@@ -181,7 +208,7 @@ void call_handling::conclude(entity_turn& turn, wake_time now) {
     turn.edit_calls().remove_request(std::exchange(request_, 0));
   if (!is_open())
     return;
-  // `quit()` drops the promises in continuations, and the deletion refuses them.
+  // `quit()` drops the promises in continuations, whose requests have left.
   const bool is_dropped_by_quit = loss_ && loss_->code == errc::entity_failed && turn.is_deleting();
   if (loss_ && turn.number() == first_turn_ && !is_dropped_by_quit)
     return turn.fail_and_refuse(*loss_, message_,

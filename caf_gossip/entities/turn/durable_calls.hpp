@@ -47,14 +47,17 @@ void consume_without_handler(entity_turn& turn, const inbox_message& message);
 /// Its `waiting_caller` is ordinary, with that payload as the context.
 [[nodiscard]] expected<call_number> return_if_refused(entity_turn& turn, call_number token,
                                                       row_id sender, std::string returned);
-/// The token must be open.
+/// The token must be open. Fails the turn if its effects become too large.
 void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
                     wake_time now);
+/// Reports each of `entity_turn::dropped_tokens` as interrupted work. The token stays open, and the
+/// dismissal of that report has the token's number.
+void report_dropped_tokens(entity_turn& turn);
 
 [[nodiscard]] error second_response_error();
 [[nodiscard]] error deleted_receiver_error();
 /// Call it before each `finish`. If the turn deletes the entity, it refuses all tokens, and returns
-/// their numbers.
+/// their numbers. The refusal of a promise is withheld, because its work may still take effect.
 std::vector<call_number> refuse_tokens_if_deleted(entity_turn& turn, wake_time now);
 
 /// One attempt to handle an inbox message. For a request:

@@ -4,6 +4,7 @@
 #include <cassert>
 #include <utility>
 
+#include "caf_gossip/entities/token_search.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 
 namespace caf_gossip {
@@ -42,7 +43,11 @@ entity_turn::entity_turn(const entity_config& config, std::string record,
 void entity_turn::start(const std::optional<typed_bytes>& reproducible) {
   assert(number_ == 1);
   draft_.has_run_factory = true;
-  if (reproducible)
+  // An upgrade that drops a reply token counts as a change by the first turn.
+  if (reproducible
+      && (header_.calls.tokens.empty()
+          || !detail::drops_token(decode_record(committed_.bytes).value_or(entity_record{}),
+                                  reproducible->bytes)))
     committed_.bytes = encode(*reproducible);
   if (header_.is_remembered != config_.remember)
     edit_header().is_remembered = config_.remember;

@@ -106,6 +106,7 @@ public:
   [[nodiscard]] expected<void> send(outbox_message message);
   /// Without the limit of `send`.
   [[nodiscard]] detail::turn_effects& effects();
+  [[nodiscard]] expected<void> check_effect_bytes() const;
 
   /// Also after `prepare`. It needs a store with effects.
   [[nodiscard]] detail::unfinished_work& work();
@@ -133,6 +134,8 @@ public:
   [[nodiscard]] bool is_deleting() const {
     return is_live() && !draft_.failure && draft_.end == turn_end::quit;
   }
+  /// The open reply tokens whose last stored copy the prepared turn removes, or never stores.
+  [[nodiscard]] std::set<detail::call_number> dropped_tokens() const;
   /// The prepared state is the reproducible one of a new entity.
   void omit_default_record();
   /// The size of the prepared record, if its shard might no longer fit into a message.

@@ -46,6 +46,8 @@ public:
   }
 
   [[nodiscard]] const item_map& all() const { return items_; }
+  /// The earlier values of the items that the running turn has changed.
+  [[nodiscard]] const auto& replaced() const { return undo_; }
   /// Returns nullptr if there is none.
   [[nodiscard]] const std::string* find(const std::string& name) const {
     const auto found = items_.find(name);

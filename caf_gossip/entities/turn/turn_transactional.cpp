@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/entities/token_search.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 
 namespace caf_gossip {
@@ -79,11 +80,44 @@ void entity_turn::add_late_receipts(turn_result& result) {
 
 expected<void> entity_turn::send(outbox_message message) {
   effects().send(std::move(message));
-  if (effects().bytes <= detail::turn_effects::bytes_max)
+  return check_effect_bytes();
+}
+
+expected<void> entity_turn::check_effect_bytes() const {
+  if (!draft_.effects || draft_.effects->bytes <= detail::turn_effects::bytes_max)
     return {};
   return caf_gossip::fail(errc::limit_reached, "the durable messages of one turn are limited to "
                                                    + std::to_string(detail::turn_effects::bytes_max)
                                                    + " bytes");
+}
+
+std::set<detail::call_number> entity_turn::dropped_tokens() const {
+  if (header_.calls.tokens.empty() || !is_live() || draft_.failure || !draft_.has_state
+      || draft_.record == committed_.bytes)
+    return {};
+  detail::token_search after{header_.calls};
+  after.scan(decode_record(*draft_.record).value_or(entity_record{}));
+  if (after.missing().empty())
+    return {};
+  if (draft_.effects) {
+    for (const auto& message : draft_.effects->change.sent) // A context comes back.
+      after.scan(message.payload);
+    for (const auto& [name, value] : draft_.effects->change.items)
+      if (value)
+        after.scan(*value);
+  }
+  const auto previous = decode_record(committed_.bytes).value_or(entity_record{});
+  detail::token_search before{previous.calls};
+  before.scan(previous);
+  if (items_)
+    for (const auto& [name, value] : items_->replaced())
+      if (value)
+        before.scan(*value);
+  after.ignore(before.missing());
+  if (items_ && !after.missing().empty()) // Only a likely loss pays for a scan of all items.
+    for (const auto& [name, value] : items_->all())
+      after.scan(value);
+  return after.missing();
 }
 
 const detail::item_table* entity_turn::items() {
