@@ -12,6 +12,7 @@
 
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/stores/monitored_call.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 #include "caf_gossip/group_support.hpp"
 
@@ -152,9 +153,9 @@ expected<std::set<row_id>> find_deleted(transactional_store& store,
   return deleted;
 }
 
-expected<void> park_returns_to_deleted(transactional_store& store,
-                                       std::span<const inbox_query> queries,
-                                       std::span<inbox_page> pages) {
+expected<void> park_after_deletions(transactional_store& store,
+                                    std::span<const inbox_query> queries,
+                                    std::span<inbox_page> pages) {
   std::set<row_id> receivers;
   std::set<row_id> presumed;
   for (std::size_t index = 0; index < pages.size(); ++index)
@@ -165,24 +166,27 @@ expected<void> park_returns_to_deleted(transactional_store& store,
           presumed.insert(queries[index].receiver);
       }
   const auto deleted = find_deleted(store, receivers, presumed);
-  if (!deleted || deleted->empty())
-    return deleted.map([](const auto&) {});
+  if (!deleted)
+    return tl::unexpected<error>{deleted.error()};
   std::vector<mark_change> marks;
   for (std::size_t index = 0; index < pages.size(); ++index) {
-    if (!deleted->contains(queries[index].receiver))
-      continue;
+    const bool is_deleted = deleted->contains(queries[index].receiver);
     for (auto& message : pages[index].messages)
-      if (is_new_return(message)) {
+      if (const bool is_refusal = is_withheld(message.payload) && message.last_error.empty();
+          is_refusal || (is_deleted && is_new_return(message))) {
         message.mark = message_mark::parked;
-        message.last_error = "returned to a deleted entity; a retry creates the entity";
+        message.last_error = is_refusal
+                                 ? "the receiver was deleted with an open promise, so the request "
+                                   "may have taken effect; a retry delivers this refusal"
+                                 : "returned to a deleted entity; a retry creates the entity";
         marks.push_back({queries[index].receiver, message.id, message.mark,
                          message_failure{.text = message.last_error}});
       }
-    if (!queries[index].with_parked)
+    if (!marks.empty() && !queries[index].with_parked)
       std::erase_if(pages[index].messages,
                     [](const auto& message) { return message.mark == message_mark::parked; });
   }
-  return store.mark_messages(marks);
+  return marks.empty() ? expected<void>{} : store.mark_messages(marks);
 }
 
 expected<void> purge_markers(transactional_store& store, inbox_admin& inboxes,

@@ -26,11 +26,11 @@ namespace caf_gossip::detail {
                                                       const std::set<row_id>& entities,
                                                       const std::set<row_id>& presumed = {});
 
-/// Parks the returned messages of deleted entities, in the store and in `pages`, which are the
-/// results of `queries`. Without a returned message it does not call the store.
-[[nodiscard]] expected<void> park_returns_to_deleted(transactional_store& store,
-                                                     std::span<const inbox_query> queries,
-                                                     std::span<inbox_page> pages);
+/// Parks the returned messages of deleted entities and their withheld refusals, in the store and in
+/// `pages`, which are the results of `queries`. Without such a message it does not call the store.
+[[nodiscard]] expected<void> park_after_deletions(transactional_store& store,
+                                                  std::span<const inbox_query> queries,
+                                                  std::span<inbox_page> pages);
 
 /// A step of a purge: discards those messages, and removes the markers that no message needs.
 [[nodiscard]] expected<void> purge_markers(transactional_store& store, inbox_admin& inboxes,

@@ -62,7 +62,7 @@ private:
   expected<std::vector<inbox_page>> read_inboxes(std::span<const inbox_query> inboxes) {
     return with_count(store_.read_inboxes(inboxes, {}), inboxes.size())
         .and_then([&](std::vector<inbox_page> pages) {
-          return detail::park_returns_to_deleted(store_, inboxes, pages).map([&] {
+          return detail::park_after_deletions(store_, inboxes, pages).map([&] {
             return std::move(pages);
           });
         });

@@ -55,6 +55,8 @@ using counter = caf::typed_actor<caf_gossip::compat::signature<int, int>>;
 void serve(caf_gossip::cluster& node) {
   using namespace caf_gossip;
   (void)service<counter>(node, "a", entities_handle<std::string, counter>{});
+  (void)service<counter>(
+      node, "a", [](caf::actor_system&) { return entities_handle<std::string, counter>{}; });
   (void)service<counter>(node, "a", [](std::string_view, int&&) { return expected<int>{}; });
   (void)service(node, "a", [](std::string) -> service_result<> { return {}; });
   (void)service(node, "a", [](std::string) -> service_result<std::string> { return "text"; });

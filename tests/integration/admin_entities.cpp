@@ -9,6 +9,7 @@
 #include <string>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include <sys/wait.h>
 
@@ -27,6 +28,9 @@
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
+#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/portable.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/service.hpp"
@@ -613,6 +617,27 @@ BOOST_AUTO_TEST_CASE(have_their_open_calls_managed_through_gossipd) {
   BOOST_TEST(console.run("calls retry card --all") == "retried 1\n");
   *is_down = false;
   BOOST_TEST(second.get().value() == 6);
+}
+
+BOOST_AUTO_TEST_CASE(show_their_calls_to_a_service_without_a_host) {
+  const auto queue = detail::call_queue_key();
+  entity_change change{"order", {"1234", "state", no_row, 77}};
+  change.sent = {
+      {{"service:card", queue}, shard_of(queue, shard_count), detail::request_without_values(1)}};
+  BOOST_REQUIRE(store_traits::of(store.get())
+                    .transactional->commit(std::vector<commit_group>{{change}})
+                    .at(0)
+                    .status
+                == write_status::done);
+  create<int>("order", {1});
+  const auto run = [&](const char* command) {
+    return operator_console::run_at(node.facade().admin_address().value(), command, 0);
+  };
+  BOOST_REQUIRE(eventually([&] { return mentions(run("calls"), "no member hosts the service"); }));
+  const auto row = json::parse(run("-j calls")).at("calls").at(0);
+  BOOST_TEST((row.at("name") == "card" && row.at("host") == "" && row.at("open") == 1));
+  BOOST_TEST(mentions(run("calls list card"), "order"));
+  BOOST_TEST(run("calls refuse card --all") == "refused 1\n");
 }
 
 BOOST_AUTO_TEST_CASE(have_their_messages_managed_through_gossipd) {

@@ -199,7 +199,7 @@ inline void check_purged_returns(const conformance::group_probe& probe) {
   payees.apply(refusal);
   purge(probe); // It keeps waiting returns, and their markers.
   auto pages = value_or_throw(store.read_inboxes(senders, {}));
-  BOOST_TEST(error_text(detail::park_returns_to_deleted(store, senders, pages)) == "");
+  BOOST_TEST(error_text(detail::park_after_deletions(store, senders, pages)) == "");
   BOOST_TEST(pages[0].messages.at(0).payload == "value");
   for (const auto index : {1U, 2U})
     probe.mark({{senders[index].receiver, pages[index].messages.at(0).id, message_mark::parked}});

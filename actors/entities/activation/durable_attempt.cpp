@@ -5,6 +5,7 @@
 #include <caf/sec.hpp>
 
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/request_port.hpp"
 #include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
@@ -62,7 +63,7 @@ void durable_attempt::run(entity_activation& activation, caf::scheduled_actor& s
   auto& machine = activation.machine();
   const auto work = machine.begin_durable(delivery);
   if (!work)
-    return;
+    return refuse_dismissed_token(activation, delivery.message->payload);
   const auto& payload = delivery.message->payload;
   auto message = decode_durable(self.system(), payload);
   if (!message)

@@ -499,8 +499,7 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
 
 turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
                                       compat::execution_unit* ctx, response_interceptor* request) {
-  if (turn().is_deleting())
-    refuse_open_tokens(*this);
+  conclude_tokens(*this);
   handler_thread_.store({}, std::memory_order_relaxed);
   // A subscription is in effect before its acknowledgment leaves.
   const auto topics = machine_.is_abandoned() ? std::nullopt : turn().prepared_topics();

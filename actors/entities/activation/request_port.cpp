@@ -80,8 +80,17 @@ public:
     const auto commit = [&](const std::string& encoded) {
       notify_waiter(token, encoded);
       detail::reply_to_token(activation_.turn(), std::exchange(token, 0), encoded, now());
+      return activation_.turn().check_effect_bytes();
     };
-    return checked("cannot reply: ", encode_outcome(region_->system(), response).map(commit));
+    return checked("cannot reply: ", encode_outcome(region_->system(), response).and_then(commit));
+  }
+
+  void dismiss(detail::call_number token) const {
+    if (!is_open(token))
+      return;
+    const auto refusal = detail::encode_refusal(detail::dismissal_error());
+    notify_waiter(token, refusal);
+    detail::reply_to_token(activation_.turn(), token, refusal, now());
   }
 
   void refuse_all() const {
@@ -179,8 +188,16 @@ private:
 
 } // namespace
 
-void refuse_open_tokens(entity_activation& activation) {
-  request_port{activation}.refuse_all();
+void conclude_tokens(entity_activation& activation) {
+  if (activation.turn().is_deleting())
+    request_port{activation}.refuse_all();
+  else
+    detail::report_dropped_tokens(activation.turn());
+}
+
+void refuse_dismissed_token(entity_activation& activation, std::string_view payload) {
+  if (const auto token = detail::decode_dismissal(payload))
+    request_port{activation}.dismiss(*token);
 }
 
 expected<void> detail::request_from_entity(caf::scheduled_actor* self, const durable_send& request,

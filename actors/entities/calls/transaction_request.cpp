@@ -22,6 +22,7 @@
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/calls/transaction_coordinator.hpp"
 #include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/token_search.hpp"
 #include "seam/message_signature.hpp"
 
 namespace caf_gossip {
@@ -221,6 +222,14 @@ transaction_request::run(std::span<const std::optional<entity_record>> records) 
     auto change = copy.save();
     if (!change)
       return copy.blame(change.error());
+    if (const auto& record = records[output.changes.size()];
+        record && change->state && detail::drops_token(*record, change->state->bytes)) {
+      auto failure = copy.blame(
+          {errc::invalid_state,
+           "a transaction must not drop an open reply token; only its entity can reply"});
+      detail::report_test_defect(system(), failure.value().text);
+      return failure;
+    }
     output.changes.push_back(std::move(*change));
   }
   return output;

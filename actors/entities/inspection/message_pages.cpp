@@ -307,7 +307,7 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
     std::erase_if(rows, [](const inbox_row& row) {
       return is_work_report(row.payload) && !row.last_error.empty();
     });
-  // Only a retry that names a deleted entity may create it.
+  // Only a retry that names an entity may create it, or give it a withheld refusal.
   if (action == inbox_edit::action::retry && !query_.id) {
     std::set<row_id> receivers;
     std::set<row_id> presumed;
@@ -321,7 +321,8 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
     if (!deleted)
       return tl::unexpected<error>{deleted.error()};
     std::erase_if(rows, [&](const inbox_row& row) {
-      return is_returned(row.payload) && deleted->contains({query_.type, row.key});
+      return is_withheld(row.payload)
+             || (is_returned(row.payload) && deleted->contains({query_.type, row.key}));
     });
   }
   std::vector<inbox_edit> edits;

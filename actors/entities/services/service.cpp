@@ -29,24 +29,30 @@ constexpr const char* service_misuse =
 
 class actor_provider final : public detail::service_provider {
 public:
-  actor_provider(const detail::call_settings& chosen, caf::strong_actor_ptr actor)
-      : service_provider(chosen), actor_(std::move(actor)) {}
+  actor_provider(const detail::call_settings& chosen, detail::service_spawner spawn)
+      : service_provider(chosen), spawn_(std::move(spawn)) {}
 
   void call(shard_region& region, caf::message request, completion finish) override {
+    caf::strong_actor_ptr actor;
+    const auto thrown = thrown_by([&] { actor = spawn_(region.system()); });
+    if (!actor)
+      return finish(caf::make_message(
+          to_caf({errc::entity_failed,
+                  "its actor cannot be spawned: " + thrown.value_or("the handle is null")})));
     auto receive = [finish = std::move(finish)](caf::mailbox_element& element) {
       if (element.mid.is_response())
         finish(compat::take_content(element));
     };
-    compat::enqueue(actor_, function_actor::make(region.system(), std::move(receive)),
+    compat::enqueue(actor, function_actor::make(region.system(), std::move(receive)),
                     caf::make_message_id(1), std::move(request), nullptr);
   }
   std::size_t close() override {
-    actor_ = nullptr;
+    spawn_ = nullptr;
     return 0;
   }
 
 private:
-  caf::strong_actor_ptr actor_;
+  detail::service_spawner spawn_;
 };
 
 class function_provider final : public detail::service_provider {
@@ -183,9 +189,12 @@ expected<caf::strong_actor_ptr> detail::add_service(caf::actor_system& sys, cons
   service_declaration declared{std::move(interface)};
   if (function != nullptr)
     declared.provider = std::make_shared<function_provider>(settings, std::move(*function));
+  else if (auto* const spawn = std::get_if<service_spawner>(&code))
+    declared.provider = std::make_shared<actor_provider>(settings, std::move(*spawn));
   else
-    declared.provider =
-        std::make_shared<actor_provider>(settings, std::get<caf::strong_actor_ptr>(code));
+    declared.provider = std::make_shared<actor_provider>(
+        settings,
+        [actor = std::get<caf::strong_actor_ptr>(code)](caf::actor_system&) { return actor; });
   entity_options hosting{.store = options.store};
   hosting.handoff_timeout = clamp_limit(options.timeout) + hosting.wait;
   return declare_service(sys, name, std::move(declared), hosting);

@@ -65,7 +65,8 @@ namespace detail {
 
 /// Gets the key and the values. Returns nothing if they do not match its parameters, and may throw.
 using service_function = std::function<std::optional<caf::message>(caf::message&)>;
-using service_code = std::variant<caf::strong_actor_ptr, service_function>;
+using service_spawner = std::function<caf::strong_actor_ptr(caf::actor_system&)>;
+using service_code = std::variant<caf::strong_actor_ptr, service_function, service_spawner>;
 
 expected<caf::strong_actor_ptr> find_service(caf::actor_system& sys, const std::string& name,
                                              actor_interface interface);
@@ -132,6 +133,18 @@ requires std::is_convertible_v<const std::string&, Key>
 }
 
 template <class Handle, class Provider>
+service_code erase_service(const Provider& provider);
+
+template <class Handle, class Actor, class = typename Actor::signatures>
+service_code erase_service_function(const std::function<Actor(caf::actor_system&)>& spawn) {
+  if (!spawn)
+    return {};
+  return service_spawner{[spawn](caf::actor_system& sys) {
+    return std::get<caf::strong_actor_ptr>(erase_service<Handle>(spawn(sys)));
+  }};
+}
+
+template <class Handle, class Provider>
 service_code erase_service(const Provider& provider) {
   if constexpr (requires { typename Provider::signatures; }) {
     if constexpr (!std::is_same_v<Handle, caf::actor> && !std::is_same_v<Provider, caf::actor>)
@@ -167,6 +180,9 @@ template <class Handle = caf::actor>
 /// `provider` is an actor or a function, and gets an idempotency key and the values of a call. A
 /// function may block, and runs on up to `concurrency` threads at once. Only `refused` refuses a
 /// call: errors, exceptions and timeouts are retried without a limit, with the same key.
+///
+/// CAF terminates an actor that throws. So instead of one actor, pass a function that takes a
+/// `caf::actor_system&`, and spawns and returns the actor for one attempt. It must not block.
 ///
 /// Errors: those above, and already_started.
 template <class Handle = caf::actor, class Provider>

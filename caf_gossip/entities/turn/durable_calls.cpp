@@ -75,12 +75,10 @@ void consume_without_handler(entity_turn& turn, const inbox_message& message) {
                               "it is the response to a request of a deleted entity");
   if (*dismissed == 0 && turn.work().has_open())
     return turn.fail({errc::entity_failed, "a dismissal waits for the entity's open promises"});
-  refuse_tokens(turn,
-                {errc::invalid_state, "an operator has discarded the receiver's interrupted work"},
-                0, [&](const waiting_caller& caller) {
-                  return caller.kind == caller_kind::promised
-                         && (*dismissed == 0 || caller.request == *dismissed);
-                });
+  refuse_tokens(turn, dismissal_error(), 0, [&](const waiting_caller& caller) {
+    return caller.kind == caller_kind::promised
+           && (*dismissed == 0 || caller.request == *dismissed);
+  });
 }
 
 // -- tokens ---------------------------------------------------------------------------------------
@@ -143,6 +141,10 @@ void report_dropped_tokens(entity_turn& turn) {
 
 error second_response_error() {
   return {errc::invalid_state, "the request already has a response or a reply token"};
+}
+
+error dismissal_error() {
+  return {errc::invalid_state, "an operator has discarded the receiver's interrupted work"};
 }
 
 error deleted_receiver_error() {

@@ -55,6 +55,7 @@ void reply_to_token(entity_turn& turn, call_number token, const std::string& res
 void report_dropped_tokens(entity_turn& turn);
 
 [[nodiscard]] error second_response_error();
+[[nodiscard]] error dismissal_error();
 [[nodiscard]] error deleted_receiver_error();
 /// Call it before each `finish`. If the turn deletes the entity, it refuses all tokens, and returns
 /// their numbers. The refusal of a promise is withheld, because its work may still take effect.

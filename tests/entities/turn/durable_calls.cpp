@@ -50,6 +50,8 @@ BOOST_AUTO_TEST_CASE(the_formats_are_stable) {
              == "v\4\14caf.response" + number + "\5\1\1\0\0\0CRS"s);
   BOOST_TEST(detail::response_to(request, detail::encode_refusal({errc::timeout, "no"}))
              == "a" + number + "\2\0\0\0\1Cx\6no"s);
+  BOOST_TEST(detail::as_withheld(detail::response_to(request, "x\6no"))
+             == "w" + number + "\2\0\0\0\1Cx\6no"s);
   BOOST_TEST(detail::encode_dismissal(7) == "d" + number);
   for (const auto& response : {"v\0"s, "v\175R"s, "v\176R"s, "v\200\1R"s, "v"s, "other"s}) {
     const detail::stored_reply reply{7, "\1C", response};
@@ -100,6 +102,31 @@ BOOST_AUTO_TEST_CASE(tokens_are_limited_in_number_and_bytes) {
   open_calls calls;
   calls.add_token({.context = std::string(open_calls::token_bytes_max - 1, 'x')}, 1);
   BOOST_TEST((calls.has_room_for({.context = "x"}) && !calls.has_room_for({.context = "xx"})));
+}
+
+BOOST_AUTO_TEST_CASE(replies_count_towards_the_limit_of_a_turn) {
+  const std::string response(detail::turn_effects::bytes_max / 2, 'x');
+  for (const auto kind : {detail::caller_kind::keyed, detail::caller_kind::durable}) {
+    BOOST_CHECK(turn.failure() == nullptr);
+    detail::reply_to_token(turn, turn.edit_calls().add_token({kind}, 1), response, 0);
+  }
+  prepare();
+  const auto result = finish();
+  BOOST_CHECK(!result.effects && result.failure && result.failure->code == errc::limit_reached);
+}
+
+BOOST_AUTO_TEST_CASE(an_upgrade_can_drop_a_token_and_a_context_keeps_it) {
+  record_header header;
+  const auto token = header.calls.add_token({}, 6);
+  const auto bytes = "\0\0\0\0\0\0\0\7"s;
+  caf_gossip::entity_turn upgraded{settings, encode_record(header, bytes)};
+  upgraded.start(typed_bytes{{}, "state"});
+  upgraded.prepare(turn_end::returned, []() -> serialized_state {
+    return typed_bytes{{}, "state"};
+  });
+  BOOST_TEST(upgraded.dropped_tokens().contains(token));
+  BOOST_REQUIRE(detail::send_request(upgraded, {{"t", "k"}, "values", bytes}, 1));
+  BOOST_TEST(upgraded.dropped_tokens().empty());
 }
 
 BOOST_AUTO_TEST_CASE(a_reply_releases_a_receipt_that_is_not_committed_yet) {

@@ -22,10 +22,12 @@
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/service.hpp"
+#include "caf_gossip/stored_map.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/entities/older_host.hpp"
+#include "tests/actors/test_kit/failure_text.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
@@ -91,6 +93,10 @@ struct market {
     for (const auto* type : {"buyer", "seller"})
       BOOST_REQUIRE(
           node.entities<int>(type, make, {.store = store, .inbox_max = 32, .message_attempts = 2}));
+    const auto clear = [](participant<clerk, int> seller, bool with_token) {
+      *seller = {"", with_token ? reply_token<int>{} : seller->caller};
+    };
+    BOOST_REQUIRE(transaction(node, "clear", clear, node.entities<int>("seller").value()));
   }
 
   caf::behavior behavior_of(clerk_actor* self) {
@@ -133,6 +139,8 @@ struct market {
       self->quit();
       return 1;
     }
+    if (order == "forget")
+      return reply_token<int>{}.defer(self);
     if (order == "drop" || order == "throw" || order.starts_with("delegate")) {
       auto local = self->make_response_promise();
       throws += order == "throw" ? 1 : 0;
@@ -140,6 +148,8 @@ struct market {
         throw std::runtime_error{"out of order"};
       if (order != "drop")
         local.delegate(entities_handle_of(self), std::stoi(order.substr(8)), 4);
+      if (order.ends_with("quit"))
+        self->quit();
       return local;
     }
     auto deferred = caller.defer(self);
@@ -506,6 +516,81 @@ BOOST_FIXTURE_TEST_CASE(a_deletion_refuses_open_tokens, market) {
   for (const auto& response :
        {keyed, ordinary, nodes.request<int>(once(sellers, "key"), 3, "defer")})
     BOOST_TEST(response.error_text() == "the receiver was deleted before it responded");
+}
+
+BOOST_FIXTURE_TEST_CASE(a_deletion_withholds_the_refusal_of_a_promise, market) {
+  ask(1, "delegate10 and quit");
+  BOOST_TEST(sold(10) == "4;");
+  ask(2, "keep");
+  erase("seller", 2);
+  promise = {};
+  BOOST_TEST(value_or_throw(console.retry_messages({"buyer"})).retried == 0U);
+  restart();
+  BOOST_TEST(bought(1) + bought(2) == "");
+  const auto refusals = inbox("buyer");
+  BOOST_TEST(refusals.size() == 2U);
+  for (const auto& refusal : refusals) {
+    BOOST_TEST((refusal.is_parked && refusal.kind == "refusal"));
+    expect_text(refusal.last_error, "may have taken effect");
+  }
+  BOOST_TEST(value_or_throw(console.retry_messages({.type = "buyer", .id = "2"})).retried == 1U);
+  nodes.advance(10s);
+  BOOST_TEST(bought(1) + bought(2) == deleted);
+}
+
+BOOST_FIXTURE_TEST_CASE(a_dropped_token_is_reported_once_and_only_an_operator_refuses_it, market) {
+  using token_map = stored_map<int, reply_token<int>>;
+  ask(1, "defer");
+  ask(2, "defer");
+  run_in(sellers, 1, [](clerk_actor* self) {
+    compat::state_of(self) = {};
+    throw std::runtime_error{"rolled back"};
+  });
+  run_in(sellers, 2, [](clerk_actor* self) {
+    for (const int key : {1, 2})
+      BOOST_CHECK(token_map(self, "callers").set(key, compat::state_of(self).caller));
+    compat::state_of(self) = {};
+  });
+  run_in(sellers, 2, [](clerk_actor* self) { BOOST_CHECK(token_map(self, "callers").erase(1)); });
+  BOOST_TEST(inbox("seller").empty());
+  run_in(sellers, 1, [](clerk_actor* self) { compat::state_of(self) = {}; });
+  run_in(sellers, 2, [](clerk_actor* self) { BOOST_CHECK(token_map(self, "callers").clear()); });
+  const auto keyed = nodes.request<int>(once(sellers, "key"), 3, "forget");
+  nodes.run();
+  for (int id = 1; id <= 3; ++id) {
+    nodes.passivate(sellers, id);
+    nodes.call<int>(sellers, id, 1);
+  }
+  BOOST_TEST((bought(1) + bought(2) == "" && !keyed.is_ready()));
+  expect_text(inbox("seller").at(2).last_error, "'key' was not finished: its open reply token");
+  BOOST_TEST(value_or_throw(console.discard_messages({"seller"})).discarded == 3U);
+  nodes.advance(10s);
+  for (const auto& outcome : {bought(1), bought(2), keyed.error_text()})
+    expect_text(outcome, "an operator has discarded");
+}
+
+BOOST_FIXTURE_TEST_CASE(a_transaction_cannot_drop_a_token, market) {
+  ask(1, "defer");
+  const auto clear = transaction(console, "clear").value();
+  nodes.call<void>(clear, 1, false);
+  nodes.passivate(sellers, 1);
+  expect_text(nodes.request<void>(clear, 1, true).error_text(),
+              "must not drop an open reply token");
+  reply(1, 5);
+  BOOST_TEST(bought(1) + sold(1) == "5;");
+}
+
+BOOST_FIXTURE_TEST_CASE(strict_mode_fails_on_a_dropped_token, market) {
+  test_cluster strict{
+      [this](cluster& node, const std::shared_ptr<entity_store>& store) { host(node, store); },
+      {.hosts = 1, .strict = true}};
+  const auto send = [&](const caf::actor& target, auto value) {
+    (void)strict.request<int>(target, 1, value);
+    strict.advance(1s);
+  };
+  send(strict.entities<int>("seller"), "defer");
+  check_throws("must not drop", [&] { send(transaction(strict.node(), "clear").value(), true); });
+  check_throws("no longer stored", [&] { send(strict.entities<int>("seller"), "forget"); });
 }
 
 BOOST_FIXTURE_TEST_CASE(wrong_uses_get_a_sentence, market) {

@@ -14,11 +14,13 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "caf_gossip/transactional_store.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/standard_types.hpp"
 #include "tests/actors/test_kit/failure_text.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 using namespace caf_gossip;
 using namespace std::chrono_literals;
@@ -33,7 +35,7 @@ using account = participant<int, double>;
 /// An order's state is the log of its responses.
 struct store_front {
   void host(cluster& node, const std::shared_ptr<entity_store>& store) {
-    options.store = store;
+    options.store = bank_store ? bank_store : store;
     const auto run = [this](const std::string& key, int cents) {
       ++attempts[key];
       return charge(cents);
@@ -46,7 +48,9 @@ struct store_front {
     const auto make_account = [](caf::stateful_actor<int>* self, double) {
       return caf::behavior{[self](bool) { return compat::state_of(self); }};
     };
-    const auto accounts = node.entities<double>("account", make_account, {.store = store}).value();
+    const auto accounts =
+        node.entities<double>("account", make_account, {.store = bank_store ? bank_store : store})
+            .value();
     const auto credit = [this](const std::vector<account>& payees, int cents) -> expected<int> {
       if (is_bank_closed)
         throw std::runtime_error{"closed"};
@@ -84,6 +88,8 @@ struct store_front {
     return [this](cluster& node, const host_setup::store_ptr& store) { host(node, store); };
   }
 
+  /// Of the service and the accounts, if they have a database of their own.
+  std::shared_ptr<entity_store> bank_store;
   service_options options;
   std::size_t inbox_max = 1000;
   std::function<void(cluster&)> add_service;
@@ -223,6 +229,47 @@ BOOST_AUTO_TEST_CASE(a_terminated_actor_is_named_and_refuses_nothing) {
   nodes.restart_all();
   nodes.advance(5s);
   BOOST_TEST(log_of(nodes, 1) == "6;");
+}
+
+BOOST_AUTO_TEST_CASE(a_spawned_actor_that_throws_fails_only_its_attempt) {
+  const auto make = [this](caf::event_based_actor*, int) -> caf::behavior {
+    return {[this](const std::string& key, int cents) {
+      if (++attempts[key] == 1 || cents < 0)
+        throw std::runtime_error{"reset"};
+      return cents;
+    }};
+  };
+  int spawns = 0;
+  const auto spawn = [&](caf::actor_system& sys) {
+    if (++spawns == 1)
+      throw std::runtime_error{"no socket"};
+    return spawns == 2 ? caf::actor{} : sys.spawn(make, 0);
+  };
+  add_service = [&](cluster& node) {
+    BOOST_REQUIRE(service<card_handle>(node, "card", spawn, options));
+  };
+  test_cluster nodes{setup(), {.hosts = 2, .strict = true}};
+  order(nodes, 1, -1);
+  nodes.advance(100ms);
+  BOOST_TEST(open_calls(nodes).at(0).last_error == "its actor cannot be spawned: no socket");
+  for (const int cents : {5, 6}) {
+    order(nodes, 1, cents);
+    nodes.advance(20s);
+  }
+  BOOST_TEST(log_of(nodes, 1) == "5;6;");
+  BOOST_TEST((attempts.size() == 3U && open_calls(nodes).size() == 1U));
+}
+
+BOOST_AUTO_TEST_CASE(a_request_to_another_database_takes_no_effect) {
+  const test::temporary_folder folder;
+  bank_store = sqlite_store::open(folder.file("bank")).value();
+  test_cluster nodes{setup(), {.hosts = 1, .configure = test::add_number_lists}};
+  test::check_throws("must use the sender's database", [&] { order(nodes, 1, 5); });
+  order(nodes, 1, 1, 5);
+  nodes.advance(10s);
+  BOOST_TEST(log_of(nodes, 1)
+             == "transaction 'credit': its participants must use the database of its caller;");
+  BOOST_TEST((attempts.empty() && balance(nodes) == 0 && open_calls(nodes, "order").empty()));
 }
 
 BOOST_AUTO_TEST_CASE(an_operator_refuses_only_calls_that_do_not_run) {
