@@ -182,8 +182,9 @@ private:
   }
 
   void expect_full_rate() {
-    const duration window = 5s + 20 * store().latency_max;
     const auto period = shape_.service_time + 2 * store().latency_max;
+    // Receivers that share their commits finish together, so the window has whole periods.
+    const duration window = (5s + 20 * store().latency_max + period / 2) / period * period;
     duration work{};
     for (const auto& receiver : receivers_)
       work += std::min(
