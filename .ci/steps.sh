@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154  # .ci/run reads the lists, and sets root, logs and full
 
 quick_steps=(bootstrap lint decoders test format scripts layers seam links recipes declarations api-docs)
-slow_steps=(sanitize release chaos entities effects install deployment soak includes core-only purity
+slow_steps=(sanitize release chaos entities effects sagas install deployment soak includes core-only purity
             tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing rollout durability patroni
             reminders)
 
@@ -104,6 +104,10 @@ step_entities() { simulate entities 10000; }
 step_effects() {
   simulate effects 10000
   simulate backlog 216
+}
+step_sagas() {
+  simulate sagas 10000
+  tests/simulation/planted_faults.py build/release
 }
 
 step_soak() {

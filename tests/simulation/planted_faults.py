@@ -1,0 +1,93 @@
+#!/usr/bin/env python3
+"""Plants faults in a copy of the core, and requires that seeds of `sagas` catch each of them.
+
+Usage: planted_faults.py BUILD, where BUILD is a Ninja directory with a static gossip_sim.
+One binary has all faults, and the environment variable PLANTED selects one.
+"""
+import collections
+import os
+import pathlib
+import shlex
+import subprocess
+import sys
+import tempfile
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+ENTITIES = ROOT / "caf_gossip/entities"
+SEEDS_MAX = 1000
+
+# `code` goes before the first statement of `function`. `symptom` is a part of the violation.
+Fault = collections.namedtuple("Fault", "name function code symptom")
+FAULTS = [
+    Fault("a dropped step without a report", "bool unfinished_work::begin(",
+          "if (!mark.receiver) return true;", "has dropped a step without a report"),
+    Fault("a call before its commit", "std::optional<turn_result> entity_turn::add_output(",
+          "if (output.is_barrier) { turn_result early; early.outputs.push_back(std::move(output)); return early; }",
+          "has made a call before its commit"),
+    Fault("a committed call only in memory", "void nested_call::store(",
+          "return;", "has lost a committed call"),
+    Fault("a stuck key", "void work_table::decide_keyed(",
+          "if (!changes) work.mark = mark_status::reported; changes = true;", "has a key that no retry can finish"),
+    Fault("a timeout passed on as a refusal", "bool work_table::withholds_unknown(",
+          "return false;", "is refused after an unknown outcome"),
+    Fault("a loan during an ordinary await", "bool may_suspend(",
+          "return true;", "has seen its state change during an await"),
+    Fault("another derived key in a repetition", " work_table::number_call(",
+          "static unsigned calls = 0; return ++calls;", "has repeated"),
+    Fault("another key for each attempt of a service", "std::string key_of_call(",
+          "static unsigned calls = 0; return std::to_string(++calls);", "should have 'card' once"),
+    Fault("an undelivered repetition taken for a refusal", " nested_call::end(",
+          "is_repeatable_ = false;", "had no effect"),
+    Fault("a loan after a factory's failed commit", "void loan_table::forget_factory(",
+          "return;", "whose factory has not run"),
+]
+
+
+def planted_source():
+    """The callers are compiled again too, because the library may have inlined these functions."""
+    patterns = ["turn/*.cpp", "services/call_queue.cpp", "activation/loan_table.cpp", "activation/shard_host.cpp"]
+    text = "".join(source.read_text() for pattern in patterns for source in sorted(ENTITIES.glob(pattern)))
+    for number, fault in enumerate(FAULTS, 1):
+        if text.count(fault.function) != 1:
+            sys.exit(f"cannot plant {fault.name}: expected '{fault.function}' once")
+        body = text.index("{\n", text.index(fault.function)) + 2
+        text = f"{text[:body]}if (planted == {number}) {{ {fault.code} }}\n{text[body:]}"
+    return '#include <cstdlib>\nstatic const int planted = std::atoi(std::getenv("PLANTED"));\n' + text
+
+
+def build(tree, scratch):
+    commands = subprocess.check_output(["ninja", "-t", "commands", "gossip_sim"], cwd=tree, text=True).splitlines()
+    source, unit, program = (str(scratch / name) for name in ("planted.cpp", "planted.o", "gossip_sim"))
+    pathlib.Path(source).write_text(planted_source())
+    compile_core = shlex.split(next(line for line in commands if "caf_gossip_core.dir" in line and " -c " in line))
+    subprocess.run([*compile_core[:compile_core.index("-MD")], "-O0", "-w", "-o", unit, "-c", source],
+                   cwd=tree, check=True)
+    link = shlex.split(commands[-1].split("&&")[1])
+    link[link.index("-o") + 1] = program
+    link.insert(next(index for index, word in enumerate(link) if word.endswith((".o", ".a"))), unit)
+    subprocess.run([*link, "-Wl,--allow-multiple-definition"], cwd=tree, check=True)
+    return program
+
+
+def run_seed(program, fault_number, seed):
+    return subprocess.run([program, "--scenario", "sagas", "--seed", str(seed)], text=True,
+                          env={**os.environ, "PLANTED": str(fault_number)},
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+
+def check(program):
+    for number, fault in enumerate(FAULTS, 1):
+        failing = (seed for seed in range(1, SEEDS_MAX + 1) if fault.symptom in run_seed(program, number, seed).stdout)
+        seed = next(failing, None)
+        if seed is None:
+            sys.exit(f"{SEEDS_MAX} seeds do not catch {fault.name}")
+        if run_seed(program, 0, seed).returncode != 0:
+            sys.exit(f"seed {seed} also fails without {fault.name}")
+        print(f"seed {seed} catches {fault.name}", flush=True)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    with tempfile.TemporaryDirectory() as directory:
+        check(build(pathlib.Path(sys.argv[1]), pathlib.Path(directory)))
