@@ -1,7 +1,6 @@
 #include "actors/entities/activation/response_path.hpp"
 
 #include <caf/actor_config.hpp>
-#include <caf/local_actor.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
@@ -50,12 +49,12 @@ void replace_content(caf::mailbox_element_ptr& response, caf::message content) {
 }
 
 /// For an error that the running handler responds with.
-void remove_false_cause(caf::mailbox_element_ptr& response) {
-  auto* const self =
-      response->sender ? dynamic_cast<caf::local_actor*>(response->sender->get()) : nullptr;
-  const auto* input = self != nullptr ? self->current_mailbox_element() : nullptr;
-  const bool is_passed_on = input != nullptr && error_in(*input) != nullptr;
+void remove_false_cause(caf::mailbox_element_ptr& response, const caf::mailbox_element* input) {
+  const auto* received = input != nullptr ? error_in(*input) : nullptr;
   const auto& failure = *error_in(*response);
+  // The handler may have moved from the received error.
+  const bool is_passed_on =
+      received != nullptr && (!*received || cause_of(*received) == cause_of(failure));
   replace_content(response,
                   caf::make_message(is_passed_on ? as_passed_on(failure) : as_own_error(failure)));
 }
@@ -162,7 +161,7 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
     if (is_dropped)
       response = compat::make_element(requester(), id_, caf::make_message(dropped_request()));
     else if (failure != nullptr && activation_->is_in_handler())
-      remove_false_cause(response);
+      remove_false_cause(response, activation_->running_message());
     const bool is_keyed = is_first && keyed_;
     auto receipt = is_keyed && !is_dropped ? store(response) : nullptr;
     auto held =

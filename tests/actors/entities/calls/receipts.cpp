@@ -282,6 +282,28 @@ BOOST_AUTO_TEST_CASE(keep_the_cause_of_an_error_that_quotes_a_customer) {
       }
 }
 
+BOOST_AUTO_TEST_CASE(keep_the_cause_only_of_an_error_that_is_passed_on) {
+  script = [](payer_actor* self, int, const std::string& text) -> caf::result<int> {
+    const auto worker = self->system().spawn([]() -> caf::behavior {
+      return {[](int) -> caf::result<int> {
+        return to_caf({errc::invalid_state, "down [store_unavailable]"});
+      }};
+    });
+    auto promise = self->make_response_promise<int>();
+    compat::request(self, worker, 1min, 0)
+        .then([](int) {},
+              [promise, text](const caf::error& failure) mutable {
+                promise.deliver(text.empty() ? failure : to_caf({errc::invalid_argument, text}));
+              });
+    return caf::delegated<int>{};
+  };
+  const auto cause_for = [this](const std::string& text) {
+    return cause_of(nodes.request(payers, 1, text).error());
+  };
+  BOOST_TEST(cause_for("") == errc::store_unavailable);
+  BOOST_TEST(cause_for("x [write_conflict]") == errc::invalid_argument);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
