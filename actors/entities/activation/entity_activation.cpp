@@ -248,8 +248,12 @@ std::optional<caf::invoke_message_result> entity_activation::renew(entity_body& 
 
 void entity_activation::resume_passivation(entity_body& body, bool has_skipped) {
   auto& self = body.as_actor();
-  if (self.alive() && machine_.has_marked_work())
+  if (machine_.has_marked_work() && self.alive()) {
+    if (const auto grace = machine_.begin_grace())
+      compat::tell_after(caf::strong_actor_ptr{self.ctrl()}, *grace,
+                         durable_signal{nullptr, false, &detail::activation_machine::end_grace});
     return;
+  }
   if (machine_.passivation().take_request() && self.alive() && !refuses_passivation(body)) {
     machine_.forget();
     stop(body, true);

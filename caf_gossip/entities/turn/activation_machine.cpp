@@ -262,9 +262,19 @@ void activation_machine::try_finish_reactivation(const actor_port& actor) {
     turn_.note_wakeup(std::move(*outcome));
 }
 
+std::optional<duration> activation_machine::begin_grace() {
+  if (grace_ != grace::unused || !passivation_.is_pending() || !has_marked_work())
+    return std::nullopt;
+  grace_ = grace::running;
+  return config_.wait / 4; // The buffered requests of its shard fail after `wait`.
+}
+
 passivation_state::step activation_machine::on_passivation(passivation_mode mode,
                                                            const actor_port& actor) {
-  return passivation_.on_signal(mode, actor.waits_for_responses() || has_marked_work()
+  const bool has_work =
+      has_marked_work()
+      && (mode != passivation_mode::if_idle || work().has_waiting_caller(actor.time_of_day()));
+  return passivation_.on_signal(mode, actor.waits_for_responses() || has_work
                                           || (!has(leaves_messages_unread) && actor.has_mail()));
 }
 

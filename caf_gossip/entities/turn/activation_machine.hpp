@@ -165,10 +165,14 @@ public:
   void begin_reminder(const reminder_entry& fired, wake_time now);
   /// No handler has taken the reminder, so it stays due.
   void keep_reminder(const reminder_entry& fired);
-  /// Would a passivation interrupt committed work?
+  /// Does a passivation wait for committed work?
   [[nodiscard]] bool has_marked_work() {
-    return turn_.has_open_work() && turn_.work().at_risk() > 0;
+    return turn_.has_open_work() && turn_.work().at_risk() > 0 && grace_ != grace::over;
   }
+  /// For an actor that waits for no response. The message that would fulfill a kept promise may be
+  /// buffered until the passivation, so call `end_grace` in a turn after the returned time.
+  [[nodiscard]] std::optional<duration> begin_grace();
+  void end_grace() { grace_ = grace::over; }
   [[nodiscard]] passivation_state::step on_passivation(passivation_mode mode,
                                                        const actor_port& actor);
 
@@ -224,6 +228,7 @@ private:
     forgotten = 4,
     abandoned = 8,
   };
+  enum class grace : std::uint8_t { unused, running, over };
   enum class turn_permit : std::uint8_t { granted, returned, requested };
 
   [[nodiscard]] bool has(executor_request request) const { return (requests_ & request) != 0; }
@@ -243,6 +248,7 @@ private:
   const entity_config& config_;
   std::atomic<unsigned> requests_ = 0;
   machine_phase phase_ = machine_phase::starting;
+  grace grace_ = grace::unused;
   turn_permit permit_ = turn_permit::granted;
   /// A request waits behind an awaited response, and a deletion must not overtake it.
   bool has_waiting_message_ = false;

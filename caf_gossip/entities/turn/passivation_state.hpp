@@ -37,6 +37,8 @@ public:
     return has_taken_input_ && std::exchange(is_requested_, false);
   }
 
+  [[nodiscard]] bool is_pending() const { return is_signal_deferred_ || is_requested_; }
+
   /// Otherwise a successor would do no better, so the unread messages are rejected.
   [[nodiscard]] bool has_taken_input() const { return has_taken_input_; }
 

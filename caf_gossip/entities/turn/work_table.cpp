@@ -30,6 +30,14 @@ const message_work* work_table::of_request(request_number request) const {
   return found != requests_.end() ? found->second.get() : nullptr;
 }
 
+bool work_table::has_waiting_caller(wake_time now) const {
+  return std::ranges::any_of(works_, [now](const auto& entry) {
+    const auto& work = *entry.second;
+    return work.key ? receipt_hold::earliest_end(work.key->expires_at) > now
+                    : work.reply && work.reply->promise() != 0;
+  });
+}
+
 bool work_table::runs(const message_work& work) const {
   return work.last_turn == turn_.number();
 }

@@ -39,6 +39,8 @@ public:
   work_table(const entity_config& config, entity_turn& turn) : config_(config), turn_(turn) {}
 
   [[nodiscard]] bool empty() const { return works_.empty(); }
+  /// Is a durable request open, or a keyed request that its caller can still repeat?
+  [[nodiscard]] bool has_waiting_caller(wake_time now) const;
   /// Each returns nullptr if there is no such work.
   [[nodiscard]] const message_work* of_request(request_number request) const;
   [[nodiscard]] const message_work* present() const { return draft_.work.get(); }

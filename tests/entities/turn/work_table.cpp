@@ -143,6 +143,22 @@ BOOST_AUTO_TEST_CASE(a_kept_promise_is_marked_and_delays_a_passivation) {
   BOOST_TEST(turn(respond & aborts) == "failed report");
 }
 
+BOOST_AUTO_TEST_CASE(a_kept_promise_delays_a_passivation_only_for_a_while) {
+  using step = passivation_state::step;
+  keyed(nothing);
+  BOOST_CHECK(machine.on_passivation(passivation_mode::if_idle, *this) == step::stay_active);
+  now = key->expires_at;
+  BOOST_CHECK(machine.on_passivation(passivation_mode::if_idle, *this) == step::stop);
+  message->payload = detail::encode_request({1, "context", "values"});
+  durable(nothing);
+  BOOST_CHECK(machine.on_passivation(passivation_mode::if_idle, *this) == step::stay_active);
+  BOOST_TEST(!machine.begin_grace());
+  BOOST_CHECK(machine.on_passivation(passivation_mode::drain, *this) == step::wait);
+  BOOST_CHECK(machine.begin_grace().value() < settings.wait);
+  machine.end_grace();
+  BOOST_CHECK(machine.on_passivation(passivation_mode::drain, *this) == step::stop);
+}
+
 BOOST_AUTO_TEST_CASE(a_cancelled_request_ends_its_work) {
   BOOST_TEST(keyed(request & respond) == "receipt +mark");
   BOOST_TEST(turn([&] { continuations.clear(); }) == "");

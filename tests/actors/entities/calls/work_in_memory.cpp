@@ -177,6 +177,25 @@ BOOST_AUTO_TEST_CASE(a_stop_waits_for_a_delegated_promise) {
   BOOST_TEST(inbox() == "");
 }
 
+BOOST_AUTO_TEST_CASE(an_open_promise_does_not_fail_the_requests_of_a_migrating_shard) {
+  constexpr int count = 12;
+  delay = 1h;
+  on_work = [](const payer& entity) {
+    promise{entity.result}.delegate(entity.provider, idempotency_key(entity.self).value());
+  };
+  for (int id = 0; id < count; ++id)
+    (void)nodes.request(once(payers), id, true);
+  nodes.advance(1s);
+  const auto added = nodes.add_host();
+  std::string reports;
+  for (int id = 0; id < count; ++id) {
+    BOOST_TEST(nodes.request(payers, id, 0).error_text() == "");
+    reports += nodes.owner(payers, id) == added ? "u" : "";
+  }
+  BOOST_TEST(reports != "");
+  BOOST_TEST(inbox() == reports);
+}
+
 BOOST_AUTO_TEST_CASE(a_failed_turn_sends_no_call) {
   on_work = [](const payer& entity) {
     entity.credit([] {});
