@@ -14,12 +14,13 @@
 namespace caf_gossip {
 
 void entity_activation::note_transaction(entity_body& body, caf::message_id request) {
+  if (running() == this && (is_in_factory() || (invocation_ != nullptr && invocation_->is_direct)))
+    renewal_.note_own_transaction();
   if (!is_in_handler())
     return;
   std::erase_if(transactions_,
                 [&](auto id) { return !actor_control::awaits(body.as_actor(), id); });
   transactions_.push_back(request);
-  renewal_.note_own_transaction();
 }
 
 void entity_activation::suspend(entity_body& body) {

@@ -124,7 +124,10 @@ actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_reques
         self, [&](auto request) { return request > retired.after && request <= retired.last; });
   });
   facts.has_continuations = body.waits_for_answers();
-  facts.has_other_work = open_requests > 0 || activation_.turn().has_open_work() || has_flows(self);
+  // Each restart would repeat the transaction that has caused it.
+  const bool would_loop = calls_transactions_ && !is_inert_;
+  facts.has_other_work =
+      would_loop || open_requests > 0 || activation_.turn().has_open_work() || has_flows(self);
   facts.may_rerun_factory = is_inert_ && !has_rerun_failed_ && factory_behavior_ != nullptr
                             && actor_control::checkpoint_of(self).behavior == factory_behavior_;
   switch (refresh_.next(facts, activation_.region().now())) {
@@ -144,7 +147,7 @@ actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_reques
       send_empty_input(self.ctrl(), self.context());
       return verdict::skip;
     case step::run_timer:
-      if (!calls_transactions_)
+      if (!would_loop)
         send_empty_input(self.ctrl(), self.context());
       [[fallthrough]];
     case step::report_and_run:

@@ -244,7 +244,8 @@ BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_time
   BOOST_TEST(std::exchange(ticks, 0) == 5);
   pays_interest = true;
   state();
-  nodes.advance(4500ms);
+  for (int count = 0; count < 9; ++count, nodes.advance(500ms))
+    state();
   BOOST_TEST(ticks == 5);
 }
 

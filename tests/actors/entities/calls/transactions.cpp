@@ -176,6 +176,7 @@ BOOST_FIXTURE_TEST_CASE(a_host_with_another_database_does_not_coordinate, bank_n
 BOOST_FIXTURE_TEST_CASE(a_refusal_keeps_an_upgraded_participant_active, bank_nodes) {
   add_host();
   call(accounts, 1, 5);
+  call(accounts, 2, 5);
   await(nodes[1]->stop());
   options.state_version = 1;
   options.upgrades = {upgrade(0, 1, [](ledger old) { return old; })};
