@@ -113,8 +113,13 @@ void model_actor::work() {
     start();
   self_->mailbox.consume_one(
       [this](const model_input& input) { return !turn_.is_closed() && consume(input); });
-  if (!machine_.is_lent() && !self_->waits_for_responses() && !machine_.has_marked_work()
-      && machine_.passivation().take_deferred_signal())
+  if (turn_.is_closed() || machine_.is_lent() || self_->waits_for_responses())
+    return;
+  if (const auto grace = machine_.begin_grace())
+    self_->after(*grace, [self = self_.get()] {
+      self->post({{input_kind::late_result}, [self] { self->machine.end_grace(); }});
+    });
+  if (!machine_.has_marked_work() && machine_.passivation().take_deferred_signal())
     self_->mailbox.push({{input_kind::passivate}, passivation_mode::drain});
 }
 

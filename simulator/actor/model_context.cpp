@@ -193,7 +193,8 @@ void model_context::deliver(const promise_ref& promise, const model_response& re
   if (!response.value)
     result = {.kind = detail::result_kind::refusal,
               .text = response.value.error().text,
-              .is_unknown = has_unknown_outcome(response)};
+              .is_unknown = has_unknown_outcome(response),
+              .is_not_run = !response.was_delivered};
   if (closed.request)
     send_response(closed, bytes);
   else if (closed.message && detail::is_request(closed.message->payload))

@@ -40,8 +40,9 @@ public:
         if (keys_.insert(key).second)
           history_.provider_journal += entry;
       });
-    const auto response = fails ? model_response{fail(errc::network_error, "the provider is down")}
-                                : model_response{encode_model_value(job.response_to(step))};
+    const auto response =
+        fails ? model_response{fail(errc::network_error, "the provider is down"), is_executed}
+              : model_response{encode_model_value(job.response_to(step))};
     if (!is_silent)
       caller.wires.later(caller.number, latency, [=] { respond(response); });
   }

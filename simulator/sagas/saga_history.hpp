@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -67,6 +68,8 @@ struct saga_job {
   /// A continuation has failed in a way that ends the retries of its key.
   bool has_failed_finally = false;
 
+  /// The last activation that has started the order.
+  std::weak_ptr<model_context> activation{};
   /// What the client has got for its key.
   std::optional<expected<std::string>> outcome{};
   std::size_t reports = 0;

@@ -153,6 +153,7 @@ expected<std::string> saga_program::respond(model_context& self, const saga_job&
 // -- orders ---------------------------------------------------------------------------------------
 
 void saga_program::start_order(model_context& self, saga_job& job, const promise_ref& promise) {
+  job.activation = self.weak_from_this();
   if (job.changes_first)
     self.state += job.entry("start");
   call_step(self, job, 0, promise);

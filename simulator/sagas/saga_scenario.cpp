@@ -156,6 +156,13 @@ private:
       add_client(any(), {job.desk, job.label("approval")}, up_to(800ms));
   }
 
+  /// A new owner replays "outcome unknown" while its predecessor's last commit is under way. That
+  /// commit or a report follows.
+  [[nodiscard]] bool may_commit_late(const saga_job& job) const {
+    return job.changes_first && job.reports == 0
+           && (job.activation.expired() || !disputed_.empty());
+  }
+
   /// The client repeats its key until it has an outcome.
   void add_client(host from, model_call call, duration delay) {
     const auto label = call.values;
@@ -163,9 +170,11 @@ private:
     call.retry_for = client_patience;
     call.on_end = [this, label](const model_response& response, detail::call_end end) {
       auto& job = history_.job_of(label);
-      if (end == detail::call_end::responded && label == job.label("start"))
+      const bool is_final =
+          end == detail::call_end::responded && (response.value || !may_commit_late(job));
+      if (is_final && label == job.label("start"))
         history_.set_outcome(job, response.value.and_then(decode_model_value));
-      if (end == detail::call_end::responded || job.aborts)
+      if (is_final || job.aborts)
         clients_.erase(label);
       else if (const auto client = clients_.find(label); client != clients_.end())
         client->second.repeats_at = world_.now();
