@@ -3,6 +3,7 @@
 
 #include <stdexcept>
 
+#include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/entity_services.hpp"
