@@ -184,16 +184,19 @@ void saga_program::call_step(model_context& self, saga_job& job, std::size_t ind
 
 void saga_program::continue_order(model_context& self, saga_job& job, std::size_t index,
                                   const promise_ref& promise, const model_response& response) {
-  const bool is_refused = !response.value && !has_unknown_outcome(response);
+  // The library cannot rewrite the error of a plain request, so the program only passes it on.
+  const bool is_refused = !response.value && !has_unknown_outcome(response)
+                          && (response.was_delivered || job.callee != job_callee::provider);
   if (response.value && index + 1 < order_steps.size()) {
     call_step(self, job, index + 1, promise);
   } else if (response.value) {
     self.state += job.entry("done");
     self.deliver(promise, {job.label("done")});
+  } else if (is_refused) {
+    self.state += job.entry(std::string{"refused "}.append(order_steps.at(index)));
+    self.deliver(promise, {fail(errc::application_error, "the order is declined")});
   } else {
-    if (is_refused)
-      self.state += job.entry(std::string{"refused "}.append(order_steps.at(index)));
-    else if (!job.has_key()) // No retry follows, so the program has to record the doubt.
+    if (!job.has_key()) // No retry follows, so the program has to record the doubt.
       self.state += job.entry("doubt");
     self.deliver(promise, response);
   }

@@ -38,6 +38,9 @@ FAULTS = [
           "static unsigned calls = 0; return std::to_string(++calls);", "should have 'card' once"),
     Fault("an undelivered repetition taken for a refusal", " nested_call::end(",
           "is_repeatable_ = false;", "had no effect"),
+    Fault("an undelivered plain request passed on after a commit", "bool work_table::passes_on_doubt(",
+          "if (result.is_not_run && work.status == work_status::committed) return false;",
+          "is refused after an unknown outcome"),
     Fault("a loan after a factory's failed commit", "void loan_table::forget_factory(",
           "return;", "whose factory has not run"),
 ]

@@ -187,9 +187,11 @@ void work_table::take_result(const work_ref& work, const handler_result& result)
 bool work_table::passes_on_doubt(const message_work& work, const handler_result& result) const {
   if (result.is_unknown)
     return work.has_unknown_outcome || result.is_external;
-  // The same request of an earlier run may have been delivered.
-  return result.is_not_run && work.status == work_status::tentative && work.is_repeatable()
-         && runs(work) && draft_.response.excuse == delay_reason::no_response;
+  // The same request of an earlier run may have been delivered. A plain request waits for no
+  // commit, so that also holds for work that has committed since.
+  return result.is_not_run && (work.status == work_status::tentative || work.has_plain_requests)
+         && work.is_repeatable() && runs(work)
+         && draft_.response.excuse == delay_reason::no_response;
 }
 
 /// The receipt would keep the unknown outcome for all repetitions.
