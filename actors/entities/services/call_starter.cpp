@@ -91,8 +91,9 @@ void call_provider(shard_region& region, const running_attempt& attempt) {
 
 /// `on_response` gets the bytes of the `keyed_response`.
 template <class OnResponse>
-std::shared_ptr<retried_call>
-make_keyed_attempt(shard_region& region, const running_attempt& attempt, OnResponse on_response) {
+std::shared_ptr<retried_call> make_keyed_attempt(shard_region& region,
+                                                 const running_attempt& attempt,
+                                                 const OnResponse& on_response) {
   auto call =
       std::make_shared<retried_call>(*compat::make_element(nullptr, caf::make_message_id(), {}),
                                      region.now() + keyed_attempt_time);

@@ -51,7 +51,8 @@ public:
     }
     if (!std::exchange(is_in_pass_, true)) {
       is_noted_ = has_lagged_ = false;
-      if ((is_whole_pass_ = std::exchange(needs_rewind_, false))) {
+      is_whole_pass_ = std::exchange(needs_rewind_, false);
+      if (is_whole_pass_) {
         cursor_ = {};
         ++generation_;
         generation_end_ = now + generation_length;
