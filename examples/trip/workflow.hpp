@@ -139,10 +139,11 @@ public:
     using result = caf_gossip::durable_result_t<Target, Values...>;
     static_assert(Responses::template contains<result>,
                   "the target must be typed, and its result must be in workflow::responses<...>");
-    const auto send = [self = self_, target, values...](const std::string& step_id) {
+    const command request{step_kind::call, type_name<result>(), {encode(values)...}};
+    const auto send = [self = self_, target,
+                       ... values = std::move(values)](const std::string& step_id) {
       caf_gossip::request_durable(self, target, std::tuple{call_ended{step_id}}, values...);
     };
-    const command request{step_kind::call, type_name<result>(), {encode(values)...}};
     return step<result>{replay_, replay_.add_step(name, request, send)};
   }
 
@@ -247,14 +248,14 @@ public:
     return state_.progress;
   }
 
-  caf::result<status> on_signal(stored_value value) const {
+  caf::result<status> on_signal(const stored_value& value) const {
     const auto is_alike = [&](const event& earlier) {
       return earlier.kind == event_kind::signal && earlier.value.type == value.type;
     };
     if (std::cmp_equal(std::ranges::count_if(state_.history.events, is_alike), steps_max))
       return to_caf({errc::application_error,
                      "a run takes at most " + std::to_string(steps_max) + " signals of one type"});
-    return accept({.kind = event_kind::signal, .value = std::move(value)});
+    return accept({.kind = event_kind::signal, .value = value});
   }
 
   caf::result<status> on_cancel() const {

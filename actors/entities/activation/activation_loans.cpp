@@ -14,8 +14,6 @@
 namespace caf_gossip {
 
 void entity_activation::note_transaction(entity_body& body, caf::message_id request) {
-  if (running() == this && (is_in_factory() || (invocation_ != nullptr && invocation_->is_direct)))
-    renewal_.note_own_transaction();
   if (!is_in_handler())
     return;
   std::erase_if(transactions_,

@@ -94,8 +94,6 @@ actor_renewal::verdict actor_renewal::check(entity_body& body, caf::mailbox_elem
     compat::retry_urgent_messages(self);
   const bool is_marker =
       kind == wakeup && element.content().get_as<wakeup_signal>(0).now == no_wake;
-  if (is_marker)
-    refresh_.note_marker();
   // CAF 0.17 terminates an actor only after it has consumed a message.
   if (is_restarting_)
     return is_marker ? verdict::drop : verdict::skip;
@@ -109,26 +107,20 @@ actor_renewal::verdict actor_renewal::check(entity_body& body, caf::mailbox_elem
       || !activation_.turn().is_live() || actor_control::is_awaiting(self)
       || actor_control::has_called_quit(self))
     return verdict::run;
-  return refresh(body, open_requests,
-                 {.drops_timers = !is_inert_,
-                  .is_timer = kind == direct && (!element.sender || element.sender == self.ctrl()),
-                  .is_marker = is_marker});
+  return refresh(body, open_requests);
 }
 
-actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_requests,
-                                              detail::refresh_facts facts) {
+actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_requests) {
   using step = detail::behavior_refresh::step;
   auto& self = body.as_actor();
   std::erase_if(retired_, [&](const retired_behavior& retired) {
     return !actor_control::has_continuation(
         self, [&](auto request) { return request > retired.after && request <= retired.last; });
   });
+  detail::refresh_facts facts{.is_inert = is_inert_};
   facts.has_continuations = body.waits_for_answers();
-  // Each restart would repeat the transaction that has caused it.
-  const bool would_loop = calls_transactions_ && !is_inert_;
-  facts.has_other_work =
-      would_loop || open_requests > 0 || activation_.turn().has_open_work() || has_flows(self);
-  facts.may_rerun_factory = is_inert_ && !has_rerun_failed_ && factory_behavior_ != nullptr
+  facts.has_other_work = open_requests > 0 || activation_.turn().has_open_work() || has_flows(self);
+  facts.may_rerun_factory = !has_rerun_failed_ && factory_behavior_ != nullptr
                             && actor_control::checkpoint_of(self).behavior == factory_behavior_;
   switch (refresh_.next(facts, activation_.region().now())) {
     case step::restart:
@@ -143,13 +135,6 @@ actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_reques
       [[fallthrough]];
     case step::wait:
       return verdict::skip;
-    case step::send_marker:
-      send_empty_input(self.ctrl(), self.context());
-      return verdict::skip;
-    case step::run_timer:
-      if (!would_loop)
-        send_empty_input(self.ctrl(), self.context());
-      [[fallthrough]];
     case step::report_and_run:
       report_stale();
       break;
@@ -250,11 +235,8 @@ bool actor_renewal::pass_on(const caf::mailbox_element& element, bool was_in_mai
   if (was_in_mailbox && element.sender && !is_own)
     return true;
   const std::lock_guard guard{lineage_->mutex};
-  if (is_inert_)
-    lineage_->timers.try_emplace(&element, is_own);
-  else
-    lineage_->timers.erase(&element);
-  return is_inert_;
+  lineage_->timers.try_emplace(&element, is_own);
+  return true;
 }
 
 bool actor_renewal::accept(caf::scheduled_actor& self, caf::mailbox_element& element) {

@@ -2,8 +2,8 @@
 /// to the actor that replaces it.
 ///
 /// A factory is *inert* if it has made no request and has left no reference to its actor, as
-/// timers, monitors and links do. Timers pass only between inert factories, so that none runs
-/// twice.
+/// timers, monitors and links do. Only an inert factory runs again. Timers pass only between inert
+/// factories, so that none runs twice.
 ///
 /// Threads: `redirect` is for any thread, and the rest for the actor. The only lock is a leaf.
 #pragma once
@@ -40,8 +40,6 @@ public:
   /// A transaction has changed the state.
   void note_change(caf::scheduled_actor& self);
 
-  /// Its timers may then cause changes, so a restart after each timer could loop.
-  void note_own_transaction() { calls_transactions_ = true; }
   /// Before each input. A promise that appears without a continuation, or outlasts one, is kept.
   void track_promises(int promises, int continuations) {
     const auto surplus = std::exchange(promise_surplus_, promises - continuations);
@@ -78,7 +76,7 @@ private:
     detail::request_number last = 0;
   };
 
-  [[nodiscard]] verdict refresh(entity_body& body, int open_requests, detail::refresh_facts facts);
+  [[nodiscard]] verdict refresh(entity_body& body, int open_requests);
   /// Returns whether a direct message may go to the successor.
   [[nodiscard]] bool pass_on(const caf::mailbox_element& element, bool was_in_mailbox);
   /// Returns false for a predecessor's timer that the factory may have started again.
@@ -91,7 +89,6 @@ private:
   bool is_inert_ = true;
   /// Until the next change.
   bool has_rerun_failed_ = false;
-  bool calls_transactions_ = false;
   bool keeps_promise_ = false;
   int promise_surplus_ = 0;
   bool is_restarting_ = false;

@@ -18,16 +18,13 @@
 namespace caf_gossip::detail {
 
 struct refresh_facts {
+  /// The factory has started no timer, request or monitor, which a restart would end or repeat.
+  bool is_inert = true;
   bool has_continuations = false;
   /// Any promise, stream or nested call.
   bool has_other_work = false;
-  /// The factory has started nothing that would then run twice, and no handler has used `become`.
+  /// No handler has used `become`, and no rerun has failed since the change.
   bool may_rerun_factory = false;
-  /// A restart would drop the actor's messages to itself, so those in its mailbox run first.
-  bool drops_timers = false;
-  /// The input is such a message, or the *marker* that follows them.
-  bool is_timer = false;
-  bool is_marker = false;
 };
 
 class behavior_refresh {
@@ -45,28 +42,20 @@ public:
     start_waiting,
     wait,
     report_and_run,
-    /// The same, and the restart may follow.
-    run_timer,
-    /// Append the marker to the mailbox, and wait.
-    send_marker,
   };
 
   void note_change() { state_ = state::stale; }
   [[nodiscard]] bool is_fresh() const { return state_ == state::fresh; }
-  [[nodiscard]] bool is_waiting() const { return awaits_marker_ || waits_until_ != never; }
-  void note_marker() { awaits_marker_ = false; }
+  [[nodiscard]] bool is_waiting() const { return waits_until_ != never; }
   /// Returns whether this is the first report.
   bool note_report() { return !std::exchange(has_reported_, true); }
 
   /// Before a message for the behavior.
   [[nodiscard]] step next(const refresh_facts& facts, time_point now) {
-    if (!is_fresh() && facts.drops_timers && facts.is_timer)
-      return step::run_timer;
-    if (!is_fresh() && !facts.has_continuations && !facts.has_other_work) {
-      if (!facts.drops_timers || facts.is_marker)
-        return step::restart;
-      return std::exchange(awaits_marker_, true) ? step::wait : step::send_marker;
-    }
+    if (!is_fresh() && !facts.is_inert)
+      return step::report_and_run;
+    if (!is_fresh() && !facts.has_continuations && !facts.has_other_work)
+      return step::restart;
     if (state_ != state::stale)
       return step::run;
     if (facts.may_rerun_factory) {
@@ -86,7 +75,6 @@ private:
 
   state state_ = state::fresh;
   bool has_reported_ = false;
-  bool awaits_marker_ = false;
   time_point waits_until_ = never;
 };
 

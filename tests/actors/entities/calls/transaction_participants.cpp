@@ -240,7 +240,7 @@ BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_time
   };
   state();
   for (int count = 0; count < 11; ++count, nodes.advance(500ms))
-    add({1}, 1);
+    BOOST_TEST((add({1}, 1) == count + 1 && state() == count + 1));
   BOOST_TEST(std::exchange(ticks, 0) == 5);
   pays_interest = true;
   state();
@@ -258,10 +258,13 @@ BOOST_AUTO_TEST_CASE(a_factory_does_not_compensate_work_that_is_still_open) {
 }
 
 BOOST_AUTO_TEST_CASE(messages_wait_briefly_if_the_factory_cannot_run_twice) {
-  in_factory = [](card_actor* self, int) {
-    compat::send_after(self, self, 600s, caf::tick_atom{});
-  };
   for (const auto delay : {800ms, 20'000ms}) {
+    on_put = [](card_actor* self) {
+      self->become(caf::message_handler{[](bool) {}}.or_else(
+          caf::message_handler{self->bhvr_stack().back().as_behavior_impl()}));
+      return 0;
+    };
+    nodes.call(cards, card_id{1}, caf::put_atom{});
     const auto response = continue_after(delay);
     const auto total = add({1}, 5);
     BOOST_TEST(captured() == 5);
