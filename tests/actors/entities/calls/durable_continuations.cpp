@@ -211,7 +211,8 @@ BOOST_AUTO_TEST_CASE(a_repeated_continuation_with_other_values_fails) {
   approve(2);
   BOOST_TEST(balance(3) == 101);
   BOOST_TEST(failures == "");
-  BOOST_TEST(rows("inbox WHERE last_error LIKE '%different request%'") == 1);
+  const auto last_error = sql("SELECT last_error FROM caf_gossip_inbox");
+  BOOST_TEST(mentions(last_error, "different request"), last_error);
 }
 
 BOOST_AUTO_TEST_CASE(a_join_repeats_its_keys_whichever_response_is_last) {
@@ -263,8 +264,12 @@ BOOST_AUTO_TEST_CASE(a_call_with_a_generated_key_leaves_only_after_its_commit) {
                  "LIKE '%09%' BEGIN SELECT RAISE(ABORT, 'refused'); END")
              == "");
   approve(1);
+  // The next activation has to store the report of the lost continuation.
+  BOOST_TEST(sql("DROP TRIGGER refuse") == "");
+  world.advance(60s);
   BOOST_TEST(balance(9) == 107);
   BOOST_TEST(balance(3) == 107);
+  BOOST_TEST(mentions(sql("SELECT last_error FROM caf_gossip_inbox"), "interrupted work"));
 }
 
 BOOST_AUTO_TEST_CASE(a_generated_key_in_a_message_a_timer_or_a_reminder_waits_for_the_commit) {
