@@ -319,7 +319,7 @@ BOOST_AUTO_TEST_CASE(a_factory_that_throws_fails_the_call_but_one_that_quits_doe
   };
   BOOST_TEST(nodes.request(adder, std::vector<card_id>{{1}, {2}}, 5)
                  .error_text()
-                 .find("the entity 1 has terminated")
+                 .find("the entity " + caf::deep_to_string(card_id{1}) + " has terminated")
              != std::string::npos);
   BOOST_TEST(add({2}, 5) == 5);
   BOOST_TEST(state(2) == 5);
