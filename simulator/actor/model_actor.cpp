@@ -165,7 +165,7 @@ bool model_actor::consume(const model_input& input) {
 
 void model_actor::commit_baseline() {
   turn_.begin(false);
-  turn_.prepare(turn_end::returned, [this] { return serialize(); });
+  turn_.prepare(turn_end::normal, [this] { return serialize(); });
   finish_turn(self_->last_request());
 }
 
@@ -196,7 +196,7 @@ turn_end model_actor::end_of(handling outcome) const {
     return turn_end::thrown;
   if (self_->exit_reason() == "")
     return turn_end::quit;
-  return outcome == handling::ran ? turn_end::returned : turn_end::skipped;
+  return outcome == handling::ran ? turn_end::normal : turn_end::skipped;
 }
 
 serialized_state model_actor::serialize() const {

@@ -235,7 +235,7 @@ std::optional<caf::invoke_message_result> entity_activation::renew(entity_body& 
     return verdict == drop ? caf::invoke_message_result::consumed
                            : caf::invoke_message_result::skipped;
   const invocation call{actor_control::checkpoint_of(body.as_actor())};
-  const auto prepare = [&] { turn().prepare(turn_end::returned, [&] { return serialize(body); }); };
+  const auto prepare = [&] { turn().prepare(turn_end::normal, [&] { return serialize(body); }); };
   begin_turn();
   turn().set_baseline(serialize(body));
   enter_factory(body, [&] { renewal_.rerun_factory(body, prepare); });
@@ -283,7 +283,7 @@ bool entity_activation::begin_turn(const classified_input& input, const invocati
 
 bool entity_activation::commit_baseline(entity_body& body) {
   begin_turn();
-  turn().prepare(turn_end::returned, [&] { return serialize(body); });
+  turn().prepare(turn_end::normal, [&] { return serialize(body); });
   if (turn().failure() == nullptr)
     finish_turn(body, {});
   return turn().is_live();
@@ -433,14 +433,14 @@ turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation&
   if (call.thrown)
     return turn_end::thrown;
   if (actor_control::has_called_quit(self))
-    return self.fail_state() ? turn_end::returned : turn_end::quit;
+    return self.fail_state() ? turn_end::normal : turn_end::quit;
   if (!self.alive())
     return turn_end::stopped;
   // CAF offers a skipped message again after each other one.
   return (call.result == caf::invoke_message_result::skipped || call.has_no_handler_run)
                  && !streaming_actor_
              ? turn_end::skipped
-             : turn_end::returned;
+             : turn_end::normal;
 }
 
 serialized_state entity_activation::serialize(entity_body& body) {

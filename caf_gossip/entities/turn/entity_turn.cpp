@@ -81,7 +81,7 @@ bool entity_turn::has_run_code() const {
 
 bool entity_turn::keeps_state() const {
   return !has_run_code()
-         || (draft_.is_read_only && draft_.end == turn_end::returned && !draft_.has_run_factory
+         || (draft_.is_read_only && draft_.end == turn_end::normal && !draft_.has_run_factory
              && !draft_.has_new_header);
 }
 
@@ -267,7 +267,7 @@ void entity_turn::roll_back(turn_result& result) {
   header_ = decode_record(committed_.bytes).value_or(entity_record{});
   if (items_)
     items_->roll_back();
-  const bool may_continue = draft_.end == turn_end::returned || draft_.end == turn_end::skipped
+  const bool may_continue = draft_.end == turn_end::normal || draft_.end == turn_end::skipped
                             || (draft_.end == turn_end::thrown && !config_.restart_on_exception);
   // The first turn includes the factory, whose changes the behavior relies on.
   const bool can_restore = is_live() && number_ > 1 && committed_.is_current;

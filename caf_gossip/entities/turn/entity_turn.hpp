@@ -48,7 +48,7 @@ using serialized_state = expected<std::optional<typed_bytes>>;
 enum class turn_end : std::uint8_t {
   /// No handler has run.
   skipped,
-  returned,
+  normal,
   /// The handler has thrown, which `fail` has been told.
   thrown,
   /// The entity has called `quit()` without an error, or a command deletes the entity.

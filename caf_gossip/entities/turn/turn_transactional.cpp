@@ -34,7 +34,7 @@ void entity_turn::fail_and_refuse(error reason, inbox_id request, outbox_message
 }
 
 bool entity_turn::changes_nothing() const {
-  return draft_.end == turn_end::returned && !draft_.failure && !draft_.effects
+  return draft_.end == turn_end::normal && !draft_.failure && !draft_.effects
          && !draft_.has_new_calls && (!draft_.record || *draft_.record == committed_.bytes);
 }
 
@@ -45,7 +45,7 @@ void entity_turn::set_baseline(const serialized_state& state) {
 }
 
 bool entity_turn::keeps_baseline() const {
-  return draft_.before && draft_.end == turn_end::returned && !draft_.failure
+  return draft_.before && draft_.end == turn_end::normal && !draft_.failure
          && draft_.record == draft_.before->record
          && draft_.before->effects == (draft_.effects ? draft_.effects->change.effect_count() : 0);
 }

@@ -20,7 +20,7 @@ using detail::open_calls;
 namespace {
 
 struct calling_turn {
-  void prepare(turn_end end = turn_end::returned) {
+  void prepare(turn_end end = turn_end::normal) {
     turn.prepare(end, []() -> serialized_state { return typed_bytes{{}, "state"}; });
   }
   turn_result finish() {
@@ -121,9 +121,7 @@ BOOST_AUTO_TEST_CASE(an_upgrade_can_drop_a_token_and_a_context_keeps_it) {
   const auto bytes = "\0\0\0\0\0\0\0\7"s;
   caf_gossip::entity_turn upgraded{settings, encode_record(header, bytes)};
   upgraded.start(typed_bytes{{}, "state"});
-  upgraded.prepare(turn_end::returned, []() -> serialized_state {
-    return typed_bytes{{}, "state"};
-  });
+  upgraded.prepare(turn_end::normal, []() -> serialized_state { return typed_bytes{{}, "state"}; });
   BOOST_TEST(upgraded.dropped_tokens().contains(token));
   BOOST_REQUIRE(detail::send_request(upgraded, {{"t", "k"}, "values", bytes}, 1));
   BOOST_TEST(upgraded.dropped_tokens().empty());

@@ -15,7 +15,7 @@ namespace {
 struct stored_turn {
   stored_turn() {
     turn.start(typed_bytes{{}, "old"});
-    BOOST_TEST(change_in(run(turn_end::returned, "old")) == "unchanged");
+    BOOST_TEST(change_in(run(turn_end::normal, "old")) == "unchanged");
   }
 
   static turn_output output() { return {std::make_unique<entity_payload>()}; }
@@ -47,17 +47,17 @@ BOOST_FIXTURE_TEST_SUITE(entity_turn, stored_turn)
 BOOST_AUTO_TEST_CASE(a_failed_turn_changes_neither_state_nor_header) {
   turn.set_subscribed("news", true);
   turn.fail({errc::entity_failed, "declined"});
-  const auto result = run(turn_end::returned, "new");
+  const auto result = run(turn_end::normal, "new");
   BOOST_TEST(change_in(result) == "unchanged");
   BOOST_TEST(result.outputs.at(0).failure.has_value());
   BOOST_TEST((result.next == after_turn::restore));
   BOOST_TEST(turn.header().topics.empty());
-  BOOST_TEST(change_in(run(turn_end::returned, "newer")) == "newer");
+  BOOST_TEST(change_in(run(turn_end::normal, "newer")) == "newer");
 }
 
 BOOST_AUTO_TEST_CASE(a_deletion_is_final_and_its_outputs_are_barriers) {
   BOOST_TEST(change_in(run(turn_end::quit, "new")) == "deleted");
-  const auto later = run(turn_end::returned, "newer");
+  const auto later = run(turn_end::normal, "newer");
   BOOST_TEST(change_in(later) == "unchanged");
   BOOST_TEST(later.outputs.at(0).is_barrier);
 }
@@ -81,8 +81,8 @@ BOOST_AUTO_TEST_CASE(an_output_after_the_end_shares_the_outcome_of_the_last_reco
 
 BOOST_AUTO_TEST_CASE(a_state_in_memory_reaches_the_core_at_the_end_and_an_oversized_one_never) {
   settings = {.shard_bytes_max = 2560};
-  BOOST_TEST(!run(turn_end::returned, "small").needs_core);
-  prepare(turn_end::returned, std::string(3000, 'x'));
+  BOOST_TEST(!run(turn_end::normal, "small").needs_core);
+  prepare(turn_end::normal, std::string(3000, 'x'));
   BOOST_TEST(turn.size_to_check().value_or(0) == 3000U);
   turn.fail_for_size();
   BOOST_TEST(turn.finish().failure.has_value());
@@ -91,11 +91,11 @@ BOOST_AUTO_TEST_CASE(a_state_in_memory_reaches_the_core_at_the_end_and_an_oversi
 
 BOOST_AUTO_TEST_CASE(a_read_only_turn_serializes_nothing_but_commits_its_receipt) {
   turn.note_read_only();
-  BOOST_TEST(change_in(run(turn_end::returned, "new")) == "unchanged");
+  BOOST_TEST(change_in(run(turn_end::normal, "new")) == "unchanged");
   BOOST_TEST(turn.is_current());
   turn.note_read_only();
   turn.add_receipt(std::make_shared<detail::keyed_call>());
-  const auto keyed = run(turn_end::returned, "new");
+  const auto keyed = run(turn_end::normal, "new");
   BOOST_TEST((change_in(keyed) == "old" && keyed.effects));
 }
 
@@ -104,23 +104,23 @@ BOOST_AUTO_TEST_CASE(a_periodic_reminder_alone_defers_a_large_record) {
     auto& due = turn.edit_header().reminders.at(0).due;
     turn.note_wakeup({due, {}, due, detail::reminder_id{"r", due}});
     due += 10;
-    return run(turn_end::returned, state);
+    return run(turn_end::normal, state);
   };
   const std::string large(5000, 'x');
   turn.edit_header().reminders = {{"r", 1000, 10}};
-  (void)run(turn_end::returned, "small");
+  (void)run(turn_end::normal, "small");
   BOOST_TEST(change_in(fire("small")) == "small");
   BOOST_TEST(change_in(fire(large)) == large);
   const auto deferred = fire(large);
   BOOST_TEST(change_in(deferred) == "unchanged");
   BOOST_TEST(deferred.wakeup->deferred.value().reminder == 1030);
-  BOOST_TEST(change_in(run(turn_end::returned, large)) == "unchanged");
+  BOOST_TEST(change_in(run(turn_end::normal, large)) == "unchanged");
   BOOST_TEST(change_in(turn.close({}, nullptr)) == large);
 }
 
 BOOST_AUTO_TEST_CASE(items_change_the_format_of_the_record_and_roll_back_with_their_turn) {
   BOOST_TEST((turn.items() && turn.set_item("a", "1") && !detail::has_items(turn.committed())));
-  BOOST_TEST(run(turn_end::returned, "old").effects->change.clears_items);
+  BOOST_TEST(run(turn_end::normal, "old").effects->change.clears_items);
   const auto record = decode_record(turn.committed()).value();
   BOOST_TEST((detail::has_items(turn.committed()) && record.state == "old"));
   BOOST_TEST(record.items_version == turn.header().items_version);
@@ -128,7 +128,7 @@ BOOST_AUTO_TEST_CASE(items_change_the_format_of_the_record_and_roll_back_with_th
   BOOST_TEST(!turn.set_item("a", std::string(detail::item_table::bytes_max, 'x')));
   BOOST_TEST(!turn.send({{}, 0, std::string(detail::turn_effects::bytes_max, 'x')}));
   turn.fail({errc::limit_reached, "too large"});
-  BOOST_TEST(!run(turn_end::returned, "old").effects);
+  BOOST_TEST(!run(turn_end::normal, "old").effects);
   BOOST_TEST(*turn.items()->find("a") == "1");
 }
 
@@ -136,7 +136,7 @@ BOOST_AUTO_TEST_CASE(erasing_most_items_clears_all_and_writes_the_rest) {
   const auto change = [this](int first, int end, const std::optional<std::string>& value) {
     for (int name = first; name < end; ++name)
       BOOST_REQUIRE(turn.items() && turn.set_item(std::to_string(name), value));
-    return run(turn_end::returned, "old").effects->change;
+    return run(turn_end::normal, "old").effects->change;
   };
   BOOST_TEST(change(0, 1000, "v").items.size() == 1000U);
   BOOST_TEST(!change(0, 300, std::nullopt).clears_items);

@@ -26,7 +26,7 @@ struct marked_turns {
   }
 
   /// Returns what the turn reports or sends.
-  std::string run(turn_end end = turn_end::returned) {
+  std::string run(turn_end end = turn_end::normal) {
     turn->begin(false);
     turn->prepare(end, []() -> serialized_state { return typed_bytes{{}, "state"}; });
     const auto result = turn->finish();

@@ -321,7 +321,7 @@ private:
       state += '*';
     }
     turn.note_wakeup(std::move(outcome));
-    turn.prepare(turn_end::returned, [&]() -> serialized_state { return typed_bytes{{}, state}; });
+    turn.prepare(turn_end::normal, [&]() -> serialized_state { return typed_bytes{{}, state}; });
     auto result = turn.finish();
     header = turn.header();
     core(at).commit(action.key, result, now);

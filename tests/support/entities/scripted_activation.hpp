@@ -23,10 +23,10 @@ struct scripted_activation : detail::actor_port {
     const auto save = [this]() -> serialized_state { return typed_bytes{{}, state}; };
     if (machine.admit(input, {}) == detail::input_verdict::commit_baseline_first) {
       machine.turn().begin(false);
-      machine.turn().prepare(turn_end::returned, save);
+      machine.turn().prepare(turn_end::normal, save);
       (void)machine.finish();
     }
-    end = turn_end::returned;
+    end = turn_end::normal;
     machine.begin(input, requests);
     handler();
     machine.prepare(end, *this, save);
@@ -61,7 +61,7 @@ struct scripted_activation : detail::actor_port {
   detail::request_number requests = 0;
   std::set<detail::request_number> continuations;
   wake_time now = 0;
-  turn_end end = turn_end::returned;
+  turn_end end = turn_end::normal;
   turn_result result;
 };
 
