@@ -75,6 +75,7 @@ public:
               test_options options)
       : setup_(setup), test_(test), options_(std::move(options)) {
     options_.seed = options_.seed.value_or(1);
+    options_.strict = options_.strict.value_or(true);
   }
 
   /// Returns the plan as the run has left it. Throws `test_failure`, which names the fault.

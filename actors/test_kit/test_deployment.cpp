@@ -158,7 +158,7 @@ void test_deployment::stop(machine& target) {
 }
 
 bool test_deployment::run_job(virtual_scheduler& scheduler) {
-  if (!options_.strict && !plan_.is_counting())
+  if (!options_.strict.value_or(false) && !plan_.is_counting())
     return virtual_world::run_job(scheduler);
   auto* const actor = dynamic_cast<caf::scheduled_actor*>(next_job(scheduler));
   const caf::strong_actor_ptr keeps_actor{actor != nullptr ? actor->ctrl() : nullptr};
@@ -174,7 +174,7 @@ bool test_deployment::run_job(virtual_scheduler& scheduler) {
     count_step(writer_->name, "the acknowledgment of a commit");
   if (is_turn && plan_.is_counting())
     count_step(cluster::of(actor->system()).self().id, turn_text(*actor));
-  if (entity != nullptr && options_.strict) {
+  if (entity != nullptr && options_.strict.value_or(false)) {
     needs_check_ = true;
     strict_.after_job(*entity);
   }
@@ -209,7 +209,7 @@ void test_deployment::inject(const planned_fault& fault) {
 }
 
 bool test_deployment::on_idle() {
-  if (!options_.strict)
+  if (!options_.strict.value_or(false))
     return false;
   if (strict_.passivate_postponed())
     return true;

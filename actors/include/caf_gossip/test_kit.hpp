@@ -40,7 +40,8 @@ struct test_options {
   caf::timespan request_timeout = std::chrono::minutes{1};
   /// Passivates each entity after each turn. The cluster's calls throw after a durable message has
   /// failed or was parked, after interrupted work, and after a reminder without a handler.
-  bool strict = false;
+  /// By default it is on in `crash_after_each_step`, and off in other tests.
+  std::optional<bool> strict{};
   /// Makes gossip peers and retry delays repeatable, and starts the clock at midnight UTC.
   /// `crash_after_each_step` always uses a seed.
   std::optional<std::uint64_t> seed{};
@@ -263,7 +264,7 @@ private:
 /// names the first steps and how to replay them.
 sweep_result crash_after_each_step(const host_setup& setup,
                                    const std::function<void(test_cluster&)>& test,
-                                   const test_options& options = {.strict = true},
+                                   const test_options& options = {},
                                    const sweep_options& sweep = {});
 
 /// An assertion that throws `test_failure`.

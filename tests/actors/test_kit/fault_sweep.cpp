@@ -119,16 +119,19 @@ std::string first_run(const std::string& report) {
 BOOST_FIXTURE_TEST_SUITE(fault_sweep, agency)
 
 BOOST_AUTO_TEST_CASE(a_saga_of_continuations_fails_and_the_failure_can_be_replayed) {
-  const auto report = failure_text([&] { sweep({.hosts = 1}); });
+  const auto report = failure_text([&] { sweep({.hosts = 1, .strict = false}); });
   check_contains(report, "a crash of host-1 after step 2 (host-1: a commit, before its "
                          "acknowledgment); replay with CAF_GOSSIP_REPLAY=2:crash:host-1\n"
                          "    the trip is 1; expected 2");
   ::setenv("CAF_GOSSIP_REPLAY", "2:crash:host-1", 1);
-  const auto replayed = failure_text([&] { sweep({.hosts = 1}, {.stride = 7}); });
+  const auto replayed = failure_text([&] { sweep({.hosts = 1, .strict = false}, {.stride = 7}); });
   ::unsetenv("CAF_GOSSIP_REPLAY");
   BOOST_TEST(replayed == "1 of 1 runs have failed:\n  " + first_run(report));
+}
+
+BOOST_AUTO_TEST_CASE(other_options_leave_strict_mode_on) {
   check_throws("strict mode: entity trip 1: interrupted work",
-               [&] { sweep({.hosts = 1, .strict = true}, {.replay = "2:crash:host-1"}); });
+               [&] { sweep({.hosts = 1}, {.replay = "2:crash:host-1"}); });
 }
 
 BOOST_AUTO_TEST_CASE(a_repeated_side_effect_is_found_while_the_clock_advances) {

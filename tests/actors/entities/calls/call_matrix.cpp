@@ -222,7 +222,7 @@ BOOST_AUTO_TEST_CASE(a_call_shares_the_fate_of_its_turn_at_each_step) {
       throw test_failure{wrong};
   };
   const bool is_thorough = std::getenv("CAF_GOSSIP_ALL_ROUNDS") != nullptr;
-  BOOST_TEST(crash_after_each_step(setup(), scenario, {.hosts = 2},
+  BOOST_TEST(crash_after_each_step(setup(), scenario, {.hosts = 2, .strict = false},
                                    {.faults = {host_fault::crash, host_fault::stop},
                                     .stride = is_thorough ? 13U : 157U})
                  .runs
