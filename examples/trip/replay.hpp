@@ -18,6 +18,8 @@
 #include <caf_gossip/portable.hpp>
 #include <caf_gossip/typed_state.hpp>
 
+#include "emergency_exit.hpp"
+
 namespace workflow {
 
 using caf_gossip::or_throw, caf_gossip::compat::fields;
@@ -117,17 +119,8 @@ public:
   // -- for the entity -----------------------------------------------------------------------------
 
   void run(const std::function<void()>& function) {
-    try {
-      function();
-      if (is_suspended_)
-        add_fault("catch (...) has swallowed a suspension; catch step_failed instead");
-      check_calls_awaited();
-    } catch (const suspension&) { // NOLINT(bugprone-empty-catch): the next event continues the run
-    } catch (const std::exception& failure) {
-      add_fault(std::string{"uncaught exception: "} + failure.what());
-    } catch (...) {
-      add_fault("uncaught exception of an unknown type");
-    }
+    if (!emergency_exit::run([&] { run_and_catch(function); }))
+      add_fault("a destructor or a noexcept function waits or throws; use workflow::compensations");
     for (const auto& recorded : journal_.commands)
       if (std::ranges::find(steps_, recorded.first, &reached_step::id) == steps_.end())
         add_fault("step '" + recorded.first + "' is in the journal, but the function skips it");
@@ -159,7 +152,7 @@ public:
     const auto id = name + '#' + std::to_string(++name_counts_[name]);
     const auto recorded = journal_.commands.find(id);
     if (is_suspended_ || is_unwinding())
-      add_fault("a destructor or catch (...) starts step '" + id + "'");
+      add_misplaced_step("starts step '" + id + "'");
     else if (recorded != journal_.commands.end() && recorded->second != request)
       add_fault("step '" + id + "' has other values or types than in the journal");
     else if (steps_.size() == steps_max)
@@ -173,9 +166,9 @@ public:
   /// Returns the position in `indexes` of the step that has ended first, or suspends.
   std::size_t await_first(const std::vector<std::size_t>& indexes) {
     if (is_suspended_ || is_unwinding()) {
-      add_fault("a destructor or catch (...) awaits step '" + steps_[indexes[0]].id + "'");
+      add_misplaced_step("awaits step '" + steps_[indexes[0]].id + "'");
       if (is_unwinding())
-        return 0; // A second exception would terminate the process.
+        return 0; // A second exception would need the emergency exit.
     }
     const auto end_of = [this](std::size_t index) { return find_event(steps_[index]); };
     const auto winner = std::ranges::min_element(indexes, {}, end_of);
@@ -214,7 +207,7 @@ public:
 
   [[noreturn]] void end_for_restart() {
     if (is_suspended_)
-      add_fault("catch (...) restarts the workflow");
+      add_misplaced_step("restarts the workflow");
     check_calls_awaited();
     suspend();
   }
@@ -229,6 +222,20 @@ private:
     starter start;
     std::optional<std::size_t> taken_event{};
   };
+
+  void run_and_catch(const std::function<void()>& function) {
+    try {
+      function();
+      if (is_suspended_)
+        add_fault("catch (...) has swallowed a suspension; catch step_failed instead");
+      check_calls_awaited();
+    } catch (const suspension&) { // NOLINT(bugprone-empty-catch): the next event continues the run
+    } catch (const std::exception& failure) {
+      add_fault(std::string{"uncaught exception: "} + failure.what());
+    } catch (...) {
+      add_fault("uncaught exception of an unknown type");
+    }
+  }
 
   /// Returns the position of the event that ends the step, or the number of events.
   [[nodiscard]] std::size_t find_event(const reached_step& step) const {
@@ -269,11 +276,19 @@ private:
       fault_ = text;
   }
 
+  /// A loop that retries a step in a destructor or after `catch (...)` would never end.
+  void add_misplaced_step(const std::string& action) {
+    add_fault("a destructor or catch (...) " + action);
+    if (++misplaced_steps_ > 2 * steps_max)
+      emergency_exit::abandon();
+  }
+
   journal& journal_;
   std::vector<bool> is_taken_; // for each event
   std::vector<reached_step> steps_;
   std::map<std::string, int> name_counts_;
   std::string fault_, awaited_steps_;
+  std::size_t misplaced_steps_ = 0;
   bool is_suspended_ = false;
   int outer_exceptions_ = std::uncaught_exceptions();
 };

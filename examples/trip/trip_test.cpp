@@ -9,6 +9,11 @@
 #include <boost/test/included/unit_test.hpp>
 #include <caf_gossip/test_kit.hpp>
 
+// NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming): null without a sanitizer
+extern "C" [[gnu::weak]] void __lsan_disable();
+extern "C" [[gnu::weak]] void __lsan_enable();
+// NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming)
+
 using namespace std::chrono_literals;
 using namespace trip;
 using caf_gossip::once, caf_gossip::require_equal, caf_gossip::test_cluster;
@@ -443,7 +448,7 @@ BOOST_AUTO_TEST_CASE(a_catch_all) {
   handler = [](context& flow) { flow.sleep("undo", 1s).get(); };
   BOOST_TEST(status_after(catches) == "held: a destructor or catch (...) starts step 'undo#1'");
   handler = [](context& flow) { flow.restart({}); };
-  BOOST_TEST(status_after(catches) == "held: catch (...) restarts the workflow");
+  BOOST_TEST(status_after(catches) == "held: a destructor or catch (...) restarts the workflow");
 }
 
 BOOST_AUTO_TEST_CASE(a_step_in_a_destructor) {
@@ -452,6 +457,53 @@ BOOST_AUTO_TEST_CASE(a_step_in_a_destructor) {
     seat().get();
   };
   BOOST_TEST(status_after(guards) == "held: a destructor or catch (...) starts step 'seat#2'");
+}
+
+/// The emergency exit leaks the objects of the function.
+struct expected_leaks {
+  expected_leaks() { call_if_present(__lsan_disable); }
+  ~expected_leaks() { call_if_present(__lsan_enable); }
+  static void call_if_present(void (*function)()) {
+    if (function != nullptr)
+      function();
+  }
+};
+
+BOOST_FIXTURE_TEST_CASE(a_scope_guard_holds_its_workflow_until_a_fix, expected_leaks) {
+  single_host test{[](const partners& to, context& flow, const itinerary& plan) {
+    const auto seat = flow.call("reserve seat", to.stocks, plan.flight, reserve{});
+    (void)seat.succeeds();
+    const auto undo = [&](void*) {
+      seat.get();
+      flow.call("release seat", to.stocks, plan.flight, release{}).get();
+    };
+    const std::shared_ptr<void> guard{nullptr, undo};
+    return booking{};
+  }};
+  for (const auto* flight : {"sold out", "flight"}) { // The guard throws, or waits.
+    test.anna.id = flight;
+    test.anna.request(workflow::start{}, itinerary{flight, "hotel", "visa"}).value();
+    test.cluster.run();
+    BOOST_TEST(test.anna.status().starts_with("held: a destructor or a noexcept function"));
+    BOOST_TEST((std::uncaught_exceptions() == 0 && !std::current_exception()));
+  }
+  test.deploy({{1, standard_trip}});
+  test.anna.approve();
+  BOOST_TEST(test.anna.result() == "approved by kim");
+  BOOST_TEST(test.anna.reserved("flight") == 1);
+}
+
+BOOST_FIXTURE_TEST_CASE(a_retry_loop_with_a_catch_all, expected_leaks) {
+  const auto retries = [](context&, const seat_call& seat) {
+    for (;;) {
+      try {
+        return seat().get();
+      } catch (...) {
+        continue;
+      }
+    }
+  };
+  BOOST_TEST(status_after(retries) == "held: a destructor or catch (...) starts step 'seat#2'");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -1,5 +1,5 @@
 /// Workflows as plain functions, on durable requests, reply tokens and reminders. This header
-/// belongs to the example: copy it with replay.hpp, and adapt it. README.md has the rules.
+/// belongs to the example: copy it with replay.hpp and emergency_exit.hpp. README.md has the rules.
 #pragma once
 
 #include <algorithm>
