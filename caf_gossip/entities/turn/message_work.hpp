@@ -75,6 +75,8 @@ struct message_work {
   bool has_plain_requests = false;
   bool has_stable_keys = true;
   bool has_unknown_outcome = false;
+  /// See `nested_call::has_failed_in_doubt`. It counts as an exception of this work's handler.
+  bool has_failed_call = false;
   /// Why an operator has to check it. The next turn that finds it committed reports that.
   std::string problem;
 };

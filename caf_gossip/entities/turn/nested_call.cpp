@@ -12,10 +12,10 @@ namespace caf_gossip::detail {
 call_end classify_end(const error& failure, bool is_retryable) {
   if (is_retryable)
     return call_end::given_up;
-  return failure.code == errc::limit_reached
-                 || decode_failure(failure).effect == call_outcome::not_run
-             ? call_end::shed
-             : call_end::rejected;
+  const auto effect = decode_failure(failure).effect;
+  if (failure.code == errc::limit_reached || effect == call_outcome::not_run)
+    return call_end::shed;
+  return effect == call_outcome::rolled_back ? call_end::rolled_back : call_end::rejected;
 }
 
 nested_call::nested_call(unfinished_work::work_id id, stored_call call, bool is_awaited)
@@ -27,9 +27,11 @@ nested_call::nested_call(unfinished_work::work_id id, stored_call call, bool is_
 /// Each side writes its own field before it reads those of the other, so at least one sees both.
 nested_call::consequence nested_call::end(call_end outcome) {
   assert(outcome != call_end::pending && outcome_ == call_end::pending);
-  // Such a call has not looked for the receipt of an earlier run.
+  has_failed_in_doubt_ = is_repeatable_ && serves_request_ && outcome == call_end::rolled_back;
+  // A call that was shed or given up has not looked for the receipt of an earlier run.
   const bool may_have_run =
-      is_repeatable_ && (outcome == call_end::given_up || outcome == call_end::shed);
+      has_failed_in_doubt_
+      || (is_repeatable_ && (outcome == call_end::given_up || outcome == call_end::shed));
   if (may_have_run || (outcome == call_end::given_up && custody_ == custody::record)
       || (outcome != call_end::responded && custody_ == custody::queue))
     outcome = call_end::unknown;

@@ -22,13 +22,15 @@ enum class call_end : std::uint8_t {
   pending,
   /// With a value, or with the receiver's own error.
   responded,
-  /// The receiver's turn has failed, or the call is invalid.
+  /// The call is invalid.
   rejected,
   /// It has not run, and is not worth a retry now, as after overload.
   shed,
   /// Without an effect so far: the time for retries is over, or the caller's commit has failed.
   given_up,
   unknown,
+  /// The receiver's turn has failed. That leaves no receipt, so the key can still take effect.
+  rolled_back,
 };
 
 /// For a call whose attempts have all failed without an effect. `is_retryable`: the last would have
@@ -48,6 +50,11 @@ public:
 
   /// It leaves before its message or key is consumed, so an earlier run may have sent it too.
   void note_repeatable() { is_repeatable_ = true; }
+
+  /// Its work handles a durable request, whose refusal must be certain.
+  void note_durable_request() { serves_request_ = true; }
+  /// The receiver has failed, but the call of an earlier run may arrive later and succeed.
+  [[nodiscard]] bool has_failed_in_doubt() const { return has_failed_in_doubt_; }
 
   /// Call it once, before the requester gets the response.
   [[nodiscard]] consequence end(call_end outcome);
@@ -71,6 +78,8 @@ private:
   std::atomic<bool> is_repeatable_ = false;
   /// A continuation has got the outcome.
   bool is_handled_ = false;
+  std::atomic<bool> serves_request_ = false;
+  std::atomic<bool> has_failed_in_doubt_ = false;
 };
 
 using call_ref = std::shared_ptr<nested_call>;

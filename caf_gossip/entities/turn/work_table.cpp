@@ -132,8 +132,9 @@ bool work_table::begin_continuation(request_number request, const response_facts
   work.has_unknown_outcome |= response.outcome == response_outcome::unknown;
   if (response.outcome == response_outcome::refused && work.effects > 0)
     --work.effects;
+  work.has_failed_call |= call && call->has_failed_in_doubt();
   if (response.excuse)
-    work.delay = *response.excuse;
+    work.delay = work.has_failed_call ? delay_reason::handler_failed : *response.excuse;
   if (work.key && work.key->expires_at <= actor.time_of_day()) {
     work.has_stable_keys = false;
     work.numbers.reset();
@@ -208,7 +209,7 @@ void work_table::take_keyed_result(message_work& work, const handler_result& res
 bool work_table::withholds_unknown(message_work& work, const handler_result& result) {
   const bool is_durable_request = is_request(work.delivery.message->payload);
   const bool is_passed_on =
-      passes_on_doubt(work, result)
+      passes_on_doubt(work, result) || (work.has_failed_call && result.is_error())
       || (result.is_unknown && is_durable_request && work.first_turn != turn_.number());
   if (!is_passed_on) {
     if (result.is_error() && work.is_repeatable() && runs(work)
@@ -219,7 +220,8 @@ bool work_table::withholds_unknown(message_work& work, const handler_result& res
   const bool withholds = is_durable_request || work.is_repeatable();
   work.problem = passed_on_text(result) + (withholds ? "" : ", so it was returned to its sender");
   if (work.is_repeatable() && work.status == work_status::tentative)
-    retry_durable(work.problem, delay_reason::no_response);
+    retry_durable(work.problem,
+                  work.has_failed_call ? delay_reason::handler_failed : delay_reason::no_response);
   return withholds;
 }
 
@@ -279,6 +281,8 @@ call_ref work_table::hold_call(request_number request, stored_call call, bool is
   // Its receipt is no longer held once the message is consumed.
   call.expires_at = receipt_hold::earliest_end(call.expires_at);
   auto held = std::make_shared<nested_call>(++last_id_, std::move(call), request != 0);
+  if (work.delivery.message && is_request(work.delivery.message->payload))
+    held->note_durable_request();
   work.has_keyed_calls = true;
   work.calls.push_back(held);
   ++work.new_effects;

@@ -229,6 +229,41 @@ BOOST_AUTO_TEST_CASE(a_call_shares_the_fate_of_its_turn_at_each_step) {
              >= 4U);
 }
 
+BOOST_FIXTURE_TEST_CASE(an_exception_in_a_nested_call_refuses_no_request, scripted_payers) {
+  int failures = 0;
+  script = [&](payer_actor* self, int id, const std::string& command) -> caf::result<int> {
+    if (command == "pay" && failures-- > 0)
+      throw std::runtime_error{"broken"};
+    if (command == "pay")
+      return ++compat::state_of(self);
+    if (command == "start") {
+      (void)request_durable(self, entities_handle_of(self), std::tuple{true}, -id, "forward");
+      return 0;
+    }
+    auto promise = self->make_response_promise<int>();
+    compat::request(self, once(payees_of(self)), 3600s, -id, std::string{"pay"})
+        .then([=](int balance) mutable { promise.deliver(balance); },
+              [=](const caf::error& failure) mutable {
+                promise.deliver(id == -1 ? failure : to_caf({errc::application_error, "no"}));
+              });
+    return promise;
+  };
+  test_cluster nodes{setup(), {.hosts = 1}};
+  const auto payers = nodes.entities<int>("payer");
+  for (const int id : {1, 2, 3}) {
+    const int payments = id == 3 ? 0 : 1;
+    failures = id == 3 ? 1000 : 1;
+    nodes.call<int>(payers, id, std::string{"start"});
+    nodes.advance(10min);
+    BOOST_TEST(nodes.call<int>(payers, id, 0) == payments * confirmed);
+    BOOST_TEST(nodes.call<int>(nodes.entities<int>("payee"), id, 0) == payments);
+  }
+  const auto parked =
+      nodes.node().list_messages({.type = "payer", .selects_waiting = false}).value().messages;
+  BOOST_TEST_REQUIRE(parked.size() == 1U);
+  BOOST_TEST(parked.front().id == "-3");
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
