@@ -63,10 +63,8 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
     return attempt.report_defect(*region, "the key and the values of the call match no handler or "
                                           "parameter list of the service");
   if (failure == caf::sec::request_receiver_down)
-    return attempt.finish(
-        outcome_kind::failure,
-        "the service's actor has terminated, or is unreachable; if that lasts, restart this host, "
-        "and give `service` a function that spawns an actor for each attempt");
+    return attempt.finish(outcome_kind::failure,
+                          "the service's actor has terminated, or is unreachable");
   if (failure && !refusal_in(failure))
     return attempt.finish(outcome_kind::failure, from_caf(failure).text);
   if (auto encoded = encode_outcome(region->system(), response))

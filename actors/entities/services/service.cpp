@@ -9,6 +9,7 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/services/actor_provider.hpp"
 #include "actors/entities/services/blocking_pool.hpp"
 #include "actors/entities/services/service_provider.hpp"
 #include "actors/spawn_blocking.hpp"
@@ -27,34 +28,6 @@ namespace {
 constexpr std::size_t service_concurrency_max = 1024;
 constexpr const char* service_misuse =
     "a service takes no ordinary or durable messages; call it with request_durable from an entity";
-
-class actor_provider final : public detail::service_provider {
-public:
-  actor_provider(const detail::call_settings& chosen, detail::service_spawner spawn)
-      : service_provider(chosen), spawn_(std::move(spawn)) {}
-
-  void call(shard_region& region, caf::message request, completion finish) override {
-    caf::strong_actor_ptr actor;
-    const auto thrown = thrown_by([&] { actor = spawn_(region.system()); });
-    if (!actor)
-      return finish(caf::make_message(
-          to_caf({errc::entity_failed,
-                  "its actor cannot be spawned: " + thrown.value_or("the handle is null")})));
-    auto receive = [finish = std::move(finish)](caf::mailbox_element& element) {
-      if (element.mid.is_response())
-        finish(compat::take_content(element));
-    };
-    compat::enqueue(actor, function_actor::make(region.system(), std::move(receive)),
-                    caf::make_message_id(1), std::move(request), nullptr);
-  }
-  std::size_t close() override {
-    spawn_ = nullptr;
-    return 0;
-  }
-
-private:
-  detail::service_spawner spawn_;
-};
 
 class function_provider final : public detail::service_provider {
 public:
@@ -172,6 +145,36 @@ expected<caf::strong_actor_ptr> declare_service(caf::actor_system& sys, const st
       });
 }
 
+/// The region keeps its interface, settings and store, so the new provider must have the same.
+expected<void> check_replacement(shard_region& region, const actor_interface& interface,
+                                 const detail::call_settings& settings, entity_store& store) {
+  const auto& first = region.type().provider->settings;
+  if (settings.is_blocking
+      || interface != region.type().interface || settings.concurrency != first.concurrency
+      || settings.timeout != first.timeout || settings.retry_max != first.retry_max
+      || store_traits::of(&store).conditional != region.store().traits().conditional)
+    return fail(errc::invalid_argument,
+                "replace its terminated actor with an actor or a function that spawns actors, and "
+                "pass the same handle type and options as before");
+  return {};
+}
+
+/// Returns the region of a service whose actor has terminated on this node, or null.
+std::shared_ptr<shard_region> find_stopped_service(caf::actor_system& sys,
+                                                   const std::string& type) {
+  auto* const module = entity_services::of(sys);
+  const auto region = module != nullptr ? module->entities().find(type) : nullptr;
+  const bool is_stopped =
+      region && region->type().provider && !region->type().provider->problem().empty();
+  return is_stopped ? region->retain() : nullptr;
+}
+
+void report_to_manager(caf::actor_system& sys, const std::string& type,
+                       detail::actor_provider& provider) {
+  if (auto* const module = entity_services::of(sys))
+    provider.report_to(module->entities().hosting_manager(type));
+}
+
 } // namespace
 
 expected<caf::strong_actor_ptr>
@@ -187,18 +190,28 @@ expected<caf::strong_actor_ptr> detail::add_service(caf::actor_system& sys, cons
   auto* const function = std::get_if<service_function>(&code);
   const call_settings settings{options.concurrency, clamp_limit(options.timeout),
                                clamp_limit(options.retry_max), function != nullptr};
+  const auto type = std::string{service_type_prefix} + name;
+  if (const auto region = find_stopped_service(sys, type)) {
+    if (const auto valid = check_replacement(*region, interface, settings, *options.store); !valid)
+      return fail(valid.error().code, "service " + in_quotes(name) + ": " + valid.error().text);
+    if (auto& provider = dynamic_cast<actor_provider&>(*region->type().provider);
+        provider.replace(code)) {
+      report_to_manager(sys, type, provider);
+      return find_service(sys, name, std::move(interface));
+    }
+  }
   service_declaration declared{std::move(interface)};
+  std::shared_ptr<actor_provider> actors;
   if (function != nullptr)
     declared.provider = std::make_shared<function_provider>(settings, std::move(*function));
-  else if (auto* const spawn = std::get_if<service_spawner>(&code))
-    declared.provider = std::make_shared<actor_provider>(settings, std::move(*spawn));
   else
-    declared.provider = std::make_shared<actor_provider>(
-        settings,
-        [actor = std::get<caf::strong_actor_ptr>(code)](caf::actor_system&) { return actor; });
+    declared.provider = actors = std::make_shared<actor_provider>(settings, std::move(code));
   entity_options hosting{.store = options.store};
   hosting.handoff_timeout = clamp_limit(options.timeout) + hosting.wait;
-  return declare_service(sys, name, std::move(declared), hosting);
+  auto handle = declare_service(sys, name, std::move(declared), hosting);
+  if (handle && actors)
+    report_to_manager(sys, type, *actors);
+  return handle;
 }
 
 } // namespace caf_gossip

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <string>
 
 #include <caf/fwd.hpp>
 #include <caf/message.hpp>
@@ -29,6 +30,8 @@ public:
   virtual void call(shard_region& region, caf::message request, completion finish) = 0;
   /// Releases the program's code. Returns how many calls of a function have not returned.
   virtual std::size_t close() = 0;
+  /// Why no call can succeed on this host, or an empty string. For any thread.
+  [[nodiscard]] virtual std::string problem() const { return {}; }
 
   const call_settings settings;
 };

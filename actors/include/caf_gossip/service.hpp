@@ -183,6 +183,7 @@ template <class Handle = caf::actor>
 ///
 /// CAF terminates an actor that throws. So instead of one actor, pass a function that takes a
 /// `caf::actor_system&`, and spawns and returns the actor for one attempt. It must not block.
+/// If a single actor terminates, another host takes over until this call gives it a replacement.
 ///
 /// Errors: those above, and already_started.
 template <class Handle = caf::actor, class Provider>

@@ -143,6 +143,42 @@ struct slow_provider {
   int peak = 0;
 };
 
+/// Each host passes one actor, which quits after the amount 0, and throws n times for -n.
+struct single_actors : store_front {
+  single_actors() {
+    add_service = [this](cluster& node) {
+      stores.emplace_back(options.store);
+      BOOST_REQUIRE(add_actor(node, options));
+    };
+  }
+
+  expected<card_handle> add_actor(const cluster& node, const service_options& chosen) {
+    const auto make = [this](caf::event_based_actor* self, int) -> caf::behavior {
+      return {[=, this](const std::string& key, int cents) {
+        if (++attempts[key] <= -cents)
+          throw std::runtime_error{"reset"};
+        if (cents == 0)
+          self->quit();
+        return cents;
+      }};
+    };
+    return service<card_handle>(node, "card", detail::system_access::of(node).spawn(make, 0),
+                                chosen);
+  }
+
+  /// What `doctor` reports.
+  static std::vector<std::string> problems(test_cluster& nodes) {
+    std::vector<std::string> texts;
+    for (const auto& host :
+         nodes.node("host-1").entities_of().value_or(std::vector<entity_census>{}))
+      if (!host.problem.empty())
+        texts.push_back(host.problem);
+    return texts;
+  }
+
+  std::vector<std::weak_ptr<entity_store>> stores;
+};
+
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(services, store_front)
@@ -229,6 +265,41 @@ BOOST_AUTO_TEST_CASE(a_terminated_actor_is_named_and_refuses_nothing) {
   nodes.restart_all();
   nodes.advance(5s);
   BOOST_TEST(log_of(nodes, 1) == "6;");
+}
+
+BOOST_FIXTURE_TEST_CASE(calls_fail_over_to_a_living_actor, single_actors) {
+  test_cluster nodes{setup(), {.hosts = 3, .strict = true}};
+  for (const int cents : {-1, 0, 5}) {
+    order(nodes, 1, cents);
+    nodes.advance(10s);
+  }
+  BOOST_TEST(log_of(nodes, 1) == "-1;0;5;");
+  BOOST_TEST(attempts.size() == 3U);
+  BOOST_TEST(problems(nodes).size() == 2U);
+}
+
+BOOST_FIXTURE_TEST_CASE(a_terminated_actor_can_be_replaced_on_any_host, single_actors) {
+  test_cluster nodes{setup(), {.hosts = 2, .strict = true}};
+  order(nodes, 1, -2);
+  nodes.advance(10s);
+  BOOST_TEST(problems(nodes).size() == 2U);
+  check_contains(problems(nodes).at(0), "the service's actor has terminated (");
+  BOOST_TEST(open_calls(nodes).size() == 1U);
+  for (const auto index : {0U, 1U}) {
+    const auto node = nodes.node("host-" + std::to_string(index + 1));
+    const auto store = stores[index].lock();
+    check_contains(add_actor(node, {store, 1}).error().text, "the same handle type and options");
+    BOOST_REQUIRE(add_actor(node, {store}));
+    BOOST_TEST(add_actor(node, {store}).error().code == errc::already_started);
+    nodes.advance(1min);
+    BOOST_TEST(problems(nodes).size() == 1U);
+    order(nodes, 1, 0);
+    nodes.advance(10s);
+    order(nodes, 1, 5); // No actor is alive.
+  }
+  nodes.add_host();
+  nodes.advance(10s);
+  BOOST_TEST(log_of(nodes, 1) == "-2;0;5;0;5;");
 }
 
 BOOST_AUTO_TEST_CASE(a_spawned_actor_that_throws_fails_only_its_attempt) {
