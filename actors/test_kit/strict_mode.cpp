@@ -12,6 +12,7 @@
 #include "caf_gossip/test_response.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
+#include "seam/entities/unread_messages.hpp"
 #include "seam/test_kit/virtual_system.hpp"
 
 namespace caf_gossip::detail {
@@ -26,7 +27,7 @@ struct unread_inputs {
 
 unread_inputs unread_inputs_of(caf::scheduled_actor& self) {
   unread_inputs unread;
-  for_each_unread(self, [&](caf::mailbox_element& element) {
+  compat::for_each_unread(self, [&](caf::mailbox_element& element) {
     if (entity_envelope::in(element) != nullptr)
       return;
     const auto& content = element.content();

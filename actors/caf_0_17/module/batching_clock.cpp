@@ -17,6 +17,7 @@
 #include <caf/scheduler/coordinator.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/entities/activation/observed_clock.hpp"
 #include "actors/timers/request_timeouts.hpp"
 #include "actors/timers/timer_loop.hpp"
 #include "seam/clock.hpp"
@@ -28,7 +29,7 @@ namespace {
 
 /// Handles request timeouts, and passes all other timers to CAF's clock. The scheduler's interface
 /// dictates the base class, whose queue stays unused. Thread-safe, except for `start` and `stop`.
-class batching_clock final : public caf::detail::thread_safe_actor_clock {
+class batching_clock final : public caf::detail::thread_safe_actor_clock, public observed_clock {
 public:
   explicit batching_clock(caf::actor_clock& original) : original_(original) {}
 
@@ -80,7 +81,8 @@ public:
   }
   void schedule_message(time_point due, caf::strong_actor_ptr receiver,
                         caf::mailbox_element_ptr content) override {
-    original_.schedule_message(due, std::move(receiver), std::move(content));
+    if (admit_timer(due, receiver, *content))
+      original_.schedule_message(due, std::move(receiver), std::move(content));
   }
   void schedule_message(time_point due, caf::group target, caf::strong_actor_ptr sender,
                         caf::message content) override {

@@ -14,8 +14,9 @@
 namespace caf_gossip {
 
 void entity_activation::note_transaction(entity_body& body, caf::message_id request) {
-  if (!is_in_handler())
+  if (!is_in_handler() && running() != this)
     return;
+  renewal_.effects().note_transaction(actor_control::number_of(request));
   std::erase_if(transactions_,
                 [&](auto id) { return !actor_control::awaits(body.as_actor(), id); });
   transactions_.push_back(request);
@@ -27,6 +28,7 @@ void entity_activation::suspend(entity_body& body) {
   if (!machine_.may_lend(actor_control::has_called_quit(self)))
     return;
   machine_.passivation().note_delivery();
+  renewal_.effects().note_loan();
   auto result = turn().begin_loan();
   region_->decide([&](entity_core& core, time_point now) {
     if (result.needs_core)
@@ -74,7 +76,7 @@ void entity_activation::terminate_lent(entity_body& body) {
 }
 
 bool entity_activation::restart(caf::scheduled_actor& self) {
-  if (!renewal_.is_restarting() || machine_.is_abandoned() || !turn().recorded_type())
+  if (!renewal_.needs_successor() || machine_.is_abandoned() || !turn().recorded_type())
     return false;
   const auto successor =
       std::make_shared<entity_activation>(region_, key_, turn().committed(), nullptr);

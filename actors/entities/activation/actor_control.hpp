@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <exception>
-#include <iterator>
 #include <tuple>
 #include <utility>
 
@@ -33,11 +32,6 @@ public:
 
   [[nodiscard]] static bool is_awaiting(const caf::scheduled_actor& self) {
     return !(self.*&actor_control::awaited_responses_).empty();
-  }
-
-  [[nodiscard]] static int count_continuations(const caf::scheduled_actor& self) {
-    return static_cast<int>(std::ranges::distance(self.*&actor_control::awaited_responses_)
-                            + std::ssize(self.*&actor_control::multiplexed_responses_));
   }
 
   [[nodiscard]] static bool awaits(const caf::scheduled_actor& self, caf::message_id request) {

@@ -1,8 +1,8 @@
 #include "actors/entities/activation/actor_renewal.hpp"
 
+#include <algorithm>
 #include <map>
 #include <mutex>
-#include <typeinfo>
 #include <utility>
 
 #include <caf/system_messages.hpp>
@@ -10,6 +10,7 @@
 #include "actors/ending.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/observed_clock.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -42,10 +43,8 @@ bool has_flows(caf::scheduled_actor& self) {
   return is_alive;
 }
 
-bool have_same_handlers(const caf::behavior& left, const caf::behavior& right) {
-  const auto& first = *left.as_behavior_impl();
-  const auto& second = *right.as_behavior_impl();
-  return typeid(first) == typeid(second);
+bool sees_timers(caf::actor_system& sys) {
+  return dynamic_cast<observed_clock*>(&sys.clock()) != nullptr;
 }
 
 /// Gives the actor an input that runs no handler.
@@ -60,28 +59,53 @@ void send_empty_input(const caf::strong_actor_ptr& actor, compat::execution_unit
 struct actor_renewal::lineage {
   std::mutex mutex;
   caf::weak_actor_ptr newest;
-  /// The inherited timers in its mailbox, and whether their actor was their sender.
-  std::map<const caf::mailbox_element*, bool> timers;
+  struct inherited_message {
+    /// The replaced actor has sent it.
+    bool is_own = false;
+    /// It may go back to a factory, although `factory_effects` does not track it.
+    bool is_doubtful = false;
+    bool was_inert = false;
+  };
+  /// In the newest actor's mailbox.
+  std::map<const caf::mailbox_element*, inherited_message> inherited;
 };
+
+bool observed_clock::admit_timer(time_point due, const caf::strong_actor_ptr& receiver,
+                                 const caf::mailbox_element& element) {
+  auto* const activation = entity_activation::running();
+  return activation == nullptr || !activation->renewal().is_for(receiver)
+         || activation->renewal().effects().admit_timer(*receiver->home_system, due, element);
+}
 
 // -- the behavior ---------------------------------------------------------------------------------
 
 void actor_renewal::begin_factory(caf::scheduled_actor& self) {
   actor_ = self.ctrl();
+  is_enabled_ = activation_.region().config().has_effects();
   is_in_factory_ = true;
+  if (is_enabled_)
+    effects_.begin_factory(self);
   ties_ = count_ties(self);
 }
 
 void actor_renewal::end_factory(caf::scheduled_actor& self) {
   is_in_factory_ = false;
-  is_inert_ = count_ties(self) <= ties_;
+  is_inert_ = is_inert_ && count_ties(self) <= ties_;
+  if (refresh_.is_fresh())
+    factory_requests_ = actor_control::checkpoint_of(self).last_request;
+  effects_.end_turn(self, nullptr);
 }
 
 void actor_renewal::note_change(caf::scheduled_actor& self) {
   refresh_.note_change();
   has_rerun_failed_ = false;
-  if (is_inert_ && activation_.region().config().remember) // It is meant to run without a message.
+  // The receiver of a request may have called the transaction for the factory.
+  const bool may_loop =
+      effects_.note_change() || (lineage_ && factory_requests_ > 0 && !has_served_);
+  if (activation_.region().config().remember && !may_loop) { // It runs without a message.
+    is_eager_ = true;
     send_empty_input(self.ctrl(), self.context());
+  }
 }
 
 actor_renewal::verdict actor_renewal::check(entity_body& body, caf::mailbox_element& element,
@@ -99,45 +123,77 @@ actor_renewal::verdict actor_renewal::check(entity_body& body, caf::mailbox_elem
     return is_marker ? verdict::drop : verdict::skip;
   if (kind == direct && lineage_ && !accept(self, element))
     return verdict::drop;
-  const bool needs_behavior = kind == request || kind == wakeup || kind == durable
-                              || kind == suspect || (kind == direct && !is_bound_to_actor(element))
-                              || (kind == deletion && refresh_.is_waiting());
-  if (refresh_.is_fresh() || !needs_behavior
-      || activation_.machine().phase() != detail::machine_phase::serving
-      || !activation_.turn().is_live() || actor_control::is_awaiting(self)
-      || actor_control::has_called_quit(self))
-    return verdict::run;
-  return refresh(body, open_requests);
+  if (kind == direct && effects_.has_ended(element)) {
+    if (effects_.is_starting())
+      return verdict::skip;
+    if (!effects_.is_cancelled(element))
+      activation_.missed(element);
+    effects_.forget(element);
+    return verdict::drop;
+  }
+  has_served_ |= kind == request;
+  if (is_marker)
+    refresh_.wake(activation_.region().now());
+  const bool needs_behavior = is_marker ? is_eager_ || refresh_.is_waiting()
+                                        : kind == request || kind == wakeup || kind == durable
+                                              || kind == suspect
+                                              || (kind == direct && !is_bound_to_actor(element))
+                                              || (kind == deletion && refresh_.is_waiting());
+  if (!refresh_.is_fresh() && needs_behavior && !effects_.belongs_to_start(element)
+      && activation_.machine().phase() == detail::machine_phase::serving
+      && activation_.turn().is_live() && !actor_control::is_awaiting(self)
+      && !actor_control::has_called_quit(self))
+    if (const auto next = refresh(body, open_requests);
+        next != verdict::run && (next != verdict::skip || !is_marker))
+      return next;
+  effects_.begin_turn(self, element);
+  return verdict::run;
+}
+
+void actor_renewal::end_input(caf::scheduled_actor& self, const caf::mailbox_element* consumed) {
+  effects_.end_turn(self, consumed);
+  if (retired_.empty())
+    return;
+  // A continuation of an earlier behavior may have brought that behavior back.
+  if (consumed != nullptr && consumed->mid.is_response()
+      && actor_control::checkpoint_of(self).behavior != factory_behavior_)
+    refresh_.note_change();
+  std::erase_if(retired_, [&](const retired_behavior& retired) {
+    return !actor_control::has_continuation(
+        self, [&](auto request) { return request > retired.after && request <= retired.last; });
+  });
 }
 
 actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_requests) {
   using step = detail::behavior_refresh::step;
   auto& self = body.as_actor();
-  std::erase_if(retired_, [&](const retired_behavior& retired) {
-    return !actor_control::has_continuation(
-        self, [&](auto request) { return request > retired.after && request <= retired.last; });
-  });
-  detail::refresh_facts facts{.is_inert = is_inert_};
-  facts.has_continuations = body.waits_for_answers();
-  facts.has_other_work = open_requests > 0 || activation_.turn().has_open_work() || has_flows(self);
-  facts.may_rerun_factory = !has_rerun_failed_ && factory_behavior_ != nullptr
-                            && actor_control::checkpoint_of(self).behavior == factory_behavior_;
-  switch (refresh_.next(facts, activation_.region().now())) {
+  const bool has_marks = activation_.turn().has_open_work();
+  const auto now = activation_.region().now();
+  const detail::refresh_facts facts{
+      .has_open_work =
+          has_marks || open_requests > 0 || body.waits_for_answers() || has_flows(self),
+      .has_continuations = actor_control::has_continuation(
+          self, [&](auto request) { return has_marks || !effects_.is_from_factory(request); }),
+      .may_rerun_factory = !has_rerun_failed_ && factory_behavior_ != nullptr
+                           && actor_control::checkpoint_of(self).behavior == factory_behavior_
+                           && !effects_.has_open_requests() && !effects_.calls_transactions()
+                           && (is_inert_ || sees_timers(self.system())),
+      .is_inert = is_inert_,
+      .handoff_timeout = activation_.region().config().handoff_timeout};
+  switch (refresh_.next(facts, now)) {
     case step::restart:
       is_restarting_ = true;
+      interrupts_work_ = has_marks || open_requests > 0 || facts.has_continuations;
       send_empty_input(self.ctrl(), self.context());
       return verdict::restart;
     case step::rerun_factory:
       return verdict::rerun_factory;
     case step::start_waiting:
-      compat::tell_after(caf::strong_actor_ptr{self.ctrl()}, detail::behavior_refresh::wait_max,
-                         wakeup_signal{no_wake});
+      compat::tell_after(caf::strong_actor_ptr{self.ctrl()},
+                         std::max<duration>(refresh_.deadline() - now, {}), wakeup_signal{no_wake});
       [[fallthrough]];
     case step::wait:
       return verdict::skip;
-    case step::report_and_run:
-      report_stale();
-      break;
     case step::run:
       break;
   }
@@ -147,9 +203,6 @@ actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_reques
 void actor_renewal::rerun_factory(entity_body& body, const std::function<void()>& prepare) {
   auto& self = body.as_actor();
   auto& turn = activation_.turn();
-  const bool keeps_promise =
-      keeps_promise_
-      || std::cmp_greater(turn.work().at_risk(), actor_control::count_continuations(self));
   retired_behavior previous{self.bhvr_stack().back(), retired_.empty() ? 0 : retired_.back().last,
                             actor_control::checkpoint_of(self).last_request};
   caf::behavior made;
@@ -162,15 +215,15 @@ void actor_renewal::rerun_factory(entity_body& body, const std::function<void()>
   prepare();
   if (actor_control::has_called_quit(self))
     return;
-  if (!turn.keeps_baseline() || actor_control::checkpoint_of(self).last_request != previous.last)
+  if (!turn.keeps_baseline()
+      || actor_control::checkpoint_of(self).last_request > previous.last + factory_requests_)
     turn.fail(
         {errc::entity_failed,
          "after a transaction, its factory has made a change or a request beside open requests"});
   if (!made && !self.bhvr_stack().empty()) // The factory has called `become`.
     made = self.bhvr_stack().back();
-  // The captured variables may hold the promise.
   has_rerun_failed_ = turn.failure() != nullptr || !made
-                      || (keeps_promise && have_same_handlers(made, previous.behavior));
+                      || made.as_behavior_impl() == previous.behavior.as_behavior_impl();
   self.do_become(has_rerun_failed_ ? previous.behavior : made, true);
   factory_behavior_ = actor_control::checkpoint_of(self).behavior;
   if (has_rerun_failed_)
@@ -179,21 +232,13 @@ void actor_renewal::rerun_factory(entity_body& body, const std::function<void()>
     retired_.push_back(std::move(previous));
 }
 
-void actor_renewal::report_stale() {
-  if (refresh_.note_report())
-    activation_.reports().report_missed(
-        activation_.key(), 0,
-        "a transaction has changed its state, but a message meets its earlier behavior, because a "
-        "restart would lose a continuation, a promise or a timer; read the state in each handler, "
-        "or use request_durable, reply_token and reminders");
-}
-
 // -- the successor --------------------------------------------------------------------------------
 
 void actor_renewal::hand_over(actor_renewal& successor, const caf::strong_actor_ptr& actor) {
   if (!lineage_)
     lineage_ = std::make_shared<lineage>();
   successor.lineage_ = lineage_;
+  successor.effects_.succeed(effects_);
   const std::lock_guard guard{lineage_->mutex};
   lineage_->newest.reset(actor.get());
   is_replaced_ = true;
@@ -234,20 +279,27 @@ bool actor_renewal::pass_on(const caf::mailbox_element& element, bool was_in_mai
     return false;
   if (was_in_mailbox && element.sender && !is_own)
     return true;
+  const bool is_doubtful = !was_in_mailbox || !sees_timers(activation_.region().system());
   const std::lock_guard guard{lineage_->mutex};
-  lineage_->timers.try_emplace(&element, is_own);
+  lineage_->inherited.try_emplace(&element,
+                                  lineage::inherited_message{is_own, is_doubtful, is_inert_});
   return true;
 }
 
 bool actor_renewal::accept(caf::scheduled_actor& self, caf::mailbox_element& element) {
   std::unique_lock guard{lineage_->mutex};
-  const auto timer = lineage_->timers.extract(&element);
+  const auto entry = lineage_->inherited.extract(&element);
   guard.unlock();
-  if (timer && !is_inert_)
+  if (!entry)
+    return true;
+  const auto& message = entry.mapped();
+  if (message.is_doubtful && !(message.was_inert && is_inert_) && !effects_.is_tracked(element)) {
     activation_.missed(element);
-  else if (timer && timer.mapped())
+    return false;
+  }
+  if (message.is_own)
     element.sender = self.ctrl();
-  return !timer || is_inert_;
+  return true;
 }
 
 } // namespace caf_gossip

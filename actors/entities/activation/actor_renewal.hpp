@@ -2,8 +2,8 @@
 /// to the actor that replaces it.
 ///
 /// A factory is *inert* if it has made no request and has left no reference to its actor, as
-/// timers, monitors and links do. Only an inert factory runs again. Timers pass only between inert
-/// factories, so that none runs twice.
+/// timers, monitors and links do. Other threads can disturb that count. So it never decides whether
+/// a behavior is stale, only how to treat the effects that `factory_effects` cannot see.
 ///
 /// Threads: `redirect` is for any thread, and the rest for the actor. The only lock is a leaf.
 #pragma once
@@ -13,13 +13,12 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <string>
-#include <utility>
 #include <vector>
 
 #include <caf/behavior.hpp>
 #include <caf/mailbox_element.hpp>
 
+#include "actors/entities/activation/factory_effects.hpp"
 #include "caf_gossip/entities/turn/activation_input.hpp"
 #include "caf_gossip/entities/turn/behavior_refresh.hpp"
 
@@ -40,24 +39,24 @@ public:
   /// A transaction has changed the state.
   void note_change(caf::scheduled_actor& self);
 
-  /// Before each input. A promise that appears without a continuation, or outlasts one, is kept.
-  void track_promises(int promises, int continuations) {
-    const auto surplus = std::exchange(promise_surplus_, promises - continuations);
-    keeps_promise_ = promises > 0 && (keeps_promise_ || promise_surplus_ > surplus);
+  /// Can the entity take part in transactions? Otherwise no input needs `check` and `end_input`.
+  [[nodiscard]] bool is_enabled() const { return is_enabled_; }
+  [[nodiscard]] factory_effects& effects() { return effects_; }
+  [[nodiscard]] bool is_for(const caf::strong_actor_ptr& actor) const {
+    return is_enabled_ && actor.get() == actor_;
   }
 
-  /// If this is false, the verdict is `run`.
-  [[nodiscard]] bool needs_check() const {
-    return !refresh_.is_fresh() || lineage_ || factory_behavior_ == nullptr;
-  }
   /// Before the machine admits the input. After `restart`, stop the actor and skip the input.
   [[nodiscard]] verdict check(entity_body& body, caf::mailbox_element& element,
                               detail::input_kind kind, int open_requests);
-  /// In a turn of its own, which `prepare` prepares. The turn fails unless the factory has done
-  /// nothing: it may take the open work for interrupted, and compensate it.
+  /// After the verdict `run`. `consumed` is null if the input was skipped.
+  void end_input(caf::scheduled_actor& self, const caf::mailbox_element* consumed);
+  /// In a turn of its own, which `prepare` prepares. The turn fails if the factory does more than
+  /// at first: it may take the open work for interrupted, and compensate it.
   void rerun_factory(entity_body& body, const std::function<void()>& prepare);
 
-  [[nodiscard]] bool is_restarting() const { return is_restarting_; }
+  /// A restart that interrupts work is an ordinary passivation, which the core has to see.
+  [[nodiscard]] bool needs_successor() const { return is_restarting_ && !interrupts_work_; }
   /// Before the successor runs.
   void hand_over(actor_renewal& successor, const caf::strong_actor_ptr& actor);
   /// Passes the unread messages on, after `hand_over`.
@@ -79,23 +78,27 @@ private:
   [[nodiscard]] verdict refresh(entity_body& body, int open_requests);
   /// Returns whether a direct message may go to the successor.
   [[nodiscard]] bool pass_on(const caf::mailbox_element& element, bool was_in_mailbox);
-  /// Returns false for a predecessor's timer that the factory may have started again.
+  /// Returns false for a predecessor's message that the factory may have caused again.
   [[nodiscard]] bool accept(caf::scheduled_actor& self, caf::mailbox_element& element);
-  void report_stale();
 
   entity_activation& activation_;
   detail::behavior_refresh refresh_;
+  factory_effects effects_;
+  bool is_enabled_ = false;
   bool is_in_factory_ = false;
   bool is_inert_ = true;
-  /// Until the next change.
   bool has_rerun_failed_ = false;
-  bool keeps_promise_ = false;
-  int promise_surplus_ = 0;
+  /// The next empty input refreshes the behavior.
+  bool is_eager_ = false;
+  bool has_served_ = false;
+  bool interrupts_work_ = false;
   bool is_restarting_ = false;
   /// From then on, only the content of `lineage_` changes.
   std::atomic<bool> is_replaced_ = false;
   /// The references and requests of the actor before its factory.
   std::size_t ties_ = 0;
+  /// Of the first run of the factory.
+  detail::request_number factory_requests_ = 0;
   /// Both are only compared.
   const void* factory_behavior_ = nullptr;
   const caf::actor_control_block* actor_ = nullptr;

@@ -160,12 +160,21 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   auto& self = body.as_actor();
   prefetch(*this);
   prefetch(self);
-  using verdict = detail::input_verdict;
-  auto result = caf::invoke_message_result::skipped;
   note_worker(self.context());
-  renewal_.track_promises(open_requests_, actor_control::count_continuations(self));
-  if (const auto outcome = renewal_.needs_check() ? renew(body, element) : std::nullopt)
+  if (!renewal_.is_enabled())
+    return admit(body, element);
+  if (const auto outcome = renew(body, element))
     return *outcome;
+  const auto result = admit(body, element);
+  renewal_.end_input(self, result == caf::invoke_message_result::skipped ? nullptr : &element);
+  return result;
+}
+
+caf::invoke_message_result entity_activation::admit(entity_body& body,
+                                                    caf::mailbox_element& element) {
+  using verdict = detail::input_verdict;
+  auto& self = body.as_actor();
+  auto result = caf::invoke_message_result::skipped;
   auto input = classify(self, element);
   const bool is_lent = machine_.is_lent();
   switch (machine_.admit(input, input.facts)) {

@@ -87,6 +87,7 @@ public:
   /// Both only for the calls that need no lock.
   [[nodiscard]] detail::activation_machine& machine() { return machine_; }
   [[nodiscard]] entity_turn& turn() { return machine_.turn(); }
+  [[nodiscard]] actor_renewal& renewal() { return renewal_; }
   [[nodiscard]] bool is_in_factory() const {
     return (machine_.turn().number() == 1 && !is_in_handler()) || renewal_.is_in_factory();
   }
@@ -197,6 +198,7 @@ private:
   [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
   [[nodiscard]] classified_input classify(caf::scheduled_actor& self,
                                           caf::mailbox_element& element) const;
+  caf::invoke_message_result admit(entity_body& body, caf::mailbox_element& element);
   /// Passivates an activation that has put that off for a response.
   void resume_passivation(entity_body& body, bool has_skipped);
   /// Starts a turn that has no input.

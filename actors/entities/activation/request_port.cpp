@@ -9,6 +9,7 @@
 
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
+#include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -51,6 +52,8 @@ public:
                                    activation_.machine().checks_backlog());
     };
     const auto send = [&](detail::outgoing_request encoded) {
+      if (transaction_behind(request.receivers))
+        activation_.renewal().effects().note_transaction(0, true);
       return send_request(activation_.turn(), std::move(encoded), random_call_seed())
           .map([](detail::call_number) {});
     };

@@ -126,6 +126,8 @@ private:
       if (auto* const caller = dynamic_cast<entity_body*>(element->sender->get()))
         if (auto* const activation = dynamic_cast<entity_activation*>(caller->home()))
           activation->note_transaction(*caller, element->mid);
+    if (!target_.region && !element->sender && entity_activation::running() != nullptr)
+      entity_activation::running()->renewal().effects().note_transaction(0);
     auto* const entity = is_blocking_call(*element) ? nullptr : entity_activation::running();
     const auto call = target_.check().and_then([&] { return make_call(*element); });
     if (!call)

@@ -44,7 +44,8 @@ public:
 
   /// Lets all timers fire first.
   nlohmann::json next_line() {
-    scheduler().trigger_timeouts();
+    while (scheduler().clock().trigger_timeout()) {
+    }
     scheduler().run();
     std::string line;
     std::getline(log_, line);

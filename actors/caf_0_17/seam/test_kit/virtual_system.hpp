@@ -2,18 +2,20 @@
 #pragma once
 
 #include <set>
+#include <utility>
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/scheduled_actor.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
 
+#include "actors/entities/activation/observed_clock.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "seam/runtime.hpp"
 
 namespace caf_gossip::detail {
 
-/// It has `run`, `trigger_timeouts`, and a `clock` with `current_time`, `schedule`,
+/// It has `run`, and a `clock` with `current_time`, `schedule`,
 /// `trigger_timeout` and `cancel_all`.
 using virtual_scheduler = caf::scheduler::test_coordinator;
 
@@ -33,22 +35,42 @@ using virtual_scheduler = caf::scheduler::test_coordinator;
   return scheduler.jobs.empty() ? nullptr : scheduler.jobs.front();
 }
 
-/// Visits the messages that an actor has neither handled nor skipped. The actor is not running.
-template <class Visitor>
-void for_each_unread(caf::scheduled_actor& self, const Visitor& visit) {
-  auto& mailbox = self.mailbox();
-  if (mailbox.closed() || mailbox.blocked())
-    return;
-  mailbox.fetch_more();
-  mailbox.queue().peek_all([&](const caf::mailbox_element& element) {
-    visit(const_cast<caf::mailbox_element&>(element));
-  });
-}
-
 class virtual_system final : public caf::actor_system {
 public:
-  explicit virtual_system(caf::actor_system_config& cfg)
-      : caf::actor_system((compat::set_policy(cfg, "testing"), cfg)) {}
+  explicit virtual_system(caf::actor_system_config& cfg) : caf::actor_system(configure(cfg)) {}
+
+private:
+  class manual_clock final : public caf::detail::test_actor_clock, public observed_clock {
+  public:
+    using test_actor_clock::schedule_message;
+    void schedule_message(time_point due, caf::strong_actor_ptr receiver,
+                          caf::mailbox_element_ptr content) override {
+      if (admit_timer(due, receiver, *content))
+        test_actor_clock::schedule_message(due, std::move(receiver), std::move(content));
+    }
+  };
+
+  class manual_scheduler final : public virtual_scheduler {
+  public:
+    explicit manual_scheduler(caf::actor_system& sys) : virtual_scheduler(sys) {}
+
+    caf::detail::test_actor_clock& clock() noexcept override { return observed_; }
+
+  private:
+    void stop() override {
+      while (run() > 0)
+        observed_.trigger_timeouts();
+    }
+
+    manual_clock observed_;
+  };
+
+  static caf::actor_system_config& configure(caf::actor_system_config& cfg) {
+    compat::set_policy(cfg, "testing");
+    cfg.module_factories.emplace(cfg.module_factories.begin(),
+                                 [](caf::actor_system& sys) { return new manual_scheduler{sys}; });
+    return cfg;
+  }
 };
 
 } // namespace caf_gossip::detail

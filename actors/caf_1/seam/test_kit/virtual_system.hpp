@@ -99,11 +99,6 @@ public:
     return turns;
   }
 
-  void trigger_timeouts() {
-    while (clock_.trigger_timeout()) {
-    }
-  }
-
   void schedule(caf::resumable* job) override { jobs_.push_back(job); }
   void delay(caf::resumable* job) override { jobs_.push_back(job); }
   void start() override {}
@@ -129,18 +124,6 @@ private:
 
 [[nodiscard]] inline caf::resumable* next_job(virtual_scheduler& scheduler) {
   return scheduler.jobs().empty() ? nullptr : scheduler.jobs().front();
-}
-
-template <class Visitor>
-void for_each_unread(caf::scheduled_actor& self, const Visitor& visit) {
-  auto& mailbox = self.mailbox();
-  if (mailbox.closed() || mailbox.blocked())
-    return;
-  std::vector<caf::mailbox_element_ptr> unread;
-  while (auto element = mailbox.pop_front())
-    visit(*unread.emplace_back(std::move(element)));
-  for (; !unread.empty(); unread.pop_back())
-    mailbox.push_front(std::move(unread.back()));
 }
 
 class virtual_system final : public caf::actor_system {

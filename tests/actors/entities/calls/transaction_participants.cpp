@@ -6,16 +6,19 @@
 #include <numeric>
 #include <stdexcept>
 #include <string>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/stored_map.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
+#include "test_seam/timers.hpp"
 #include "test_seam/types.hpp"
 
 namespace caf_gossip::test {
@@ -67,13 +70,13 @@ struct cards_fixture {
     in_factory(self, id);
     auto& state = compat::state_of(self);
     if (state < 0)
-      return {[](int) { return -1; }};
+      return {[](int) { return -1; }, [](bool, int) {}};
     const auto waiter = std::make_shared<promise>();
     return {[&state](int amount) { return state += amount; },
+            [](bool, int) {},
             [captured = state](caf::get_atom) { return captured; },
             [&state](caf::tick_atom) { state += 1000; },
             [=](caf::join_atom) { return *waiter = self->make_response_promise<int>(); },
-            [=, &state](caf::leave_atom) { waiter->deliver(state); },
             [=, this](caf::put_atom) { return on_put(self); }};
   }
 
@@ -90,16 +93,17 @@ struct cards_fixture {
         },
         0);
   }
-  /// Card 1 gets an open continuation, which responds with its state.
-  test_response<int> continue_after(caf::timespan delay) {
+  static auto sleep(card_actor* self, caf::timespan delay) {
+    return compat::request(self, sleeper(self), 600s, delay);
+  }
+  /// The card gets an open continuation, which responds with its state.
+  test_response<int> continue_after(caf::timespan delay, int id = 1) {
     on_put = [=](card_actor* self) -> caf::result<int> {
       auto result = self->make_response_promise<int>();
-      compat::request(self, sleeper(self), 600s, delay).then([=](int) mutable {
-        result.deliver(compat::state_of(self));
-      });
+      sleep(self, delay).then([=](int) mutable { result.deliver(compat::state_of(self)); });
       return result;
     };
-    auto response = nodes.request<int>(cards, card_id{1}, caf::put_atom{});
+    auto response = nodes.request<int>(cards, card_id{id}, caf::put_atom{});
     nodes.advance(100ms);
     return response;
   }
@@ -141,6 +145,14 @@ struct remembered_cards : cards_fixture {
 struct crowded_cards : cards_fixture {
   crowded_cards() : cards_fixture({.running_max = 4}) {}
 };
+
+struct impatient_cards : cards_fixture {
+  impatient_cards() : cards_fixture({.handoff_timeout = 2s}) {}
+};
+
+auto needs_observed_clock() {
+  return boost::unit_test::enable_if<has_observed_clock>();
+}
 
 } // namespace
 
@@ -188,22 +200,59 @@ BOOST_AUTO_TEST_CASE(a_continuation_survives_and_other_messages_meet_the_new_beh
   BOOST_TEST(response.value() == -4);
 }
 
-BOOST_AUTO_TEST_CASE(a_captured_promise_survives) {
-  const auto response = nodes.request<int>(cards, card_id{1}, caf::join_atom{});
+BOOST_AUTO_TEST_CASE(a_captured_promise_fails_and_a_delegated_request_survives) {
+  const auto kept = nodes.request<int>(cards, card_id{1}, caf::join_atom{});
   on_put = [](card_actor* self) {
-    compat::request(self, sleeper(self), 600s, caf::timespan{5s}).then([](int) {});
-    return 0;
+    compat::delegate(self, sleeper(self), caf::timespan{5s});
+    return caf::delegated<int>{};
   };
-  nodes.call(cards, card_id{1}, caf::put_atom{});
-  add({1}, 5);
-  nodes.send(cards, card_id{1}, caf::leave_atom{});
-  BOOST_TEST(response.value() == 5);
-  nodes.advance(5s);
-  BOOST_TEST(captured() == 5);
-  (void)nodes.request(cards, card_id{1}, caf::join_atom{});
+  const auto delegated = nodes.request<int>(cards, card_id{1}, caf::put_atom{});
   state();
-  add({1}, -9);
-  BOOST_TEST(nodes.call<int>(cards, card_id{1}, 500) == -1);
+  add({1}, 5);
+  BOOST_TEST(captured() == 5);
+  BOOST_TEST(kept.error_text().find("dropped it") != std::string::npos);
+  BOOST_TEST(delegated.value() == 0);
+}
+
+BOOST_AUTO_TEST_CASE(a_blocked_card_spends_nothing_whatever_its_factory_starts) {
+  const std::vector<std::function<void(card_actor*, int)>> factories{
+      [](card_actor* self, int) { compat::send_after(self, self, 500s, caf::tick_atom{}); },
+      [](card_actor* self, int) { sleep(self, 10ms).then([](int) {}); },
+      [](card_actor* self, int) { sleep(self, 10ms).await([](int) {}); },
+      [](card_actor* self, int) { sleep(self, 500s).then([](int) {}); },
+      [](card_actor* self, int) {
+        compat::monitor(*self, caf::actor_cast<caf::strong_actor_ptr>(entities_handle_of(self)));
+      }};
+  for (int id = 0; const auto& factory : factories)
+    for (const auto work : {0s, 3s}) {
+      in_factory = factory;
+      const auto response = continue_after(work, ++id);
+      add({id}, -9);
+      BOOST_TEST(nodes.call<int>(cards, card_id{id}, 500) == -1);
+      BOOST_TEST(response.value() == (work == 0s ? 0 : -9));
+    }
+}
+
+BOOST_FIXTURE_TEST_CASE(a_factory_that_calls_its_own_transaction_does_not_loop, remembered_cards) {
+  in_factory = [](card_actor* self, int id) {
+    const auto own = transaction(cluster::of(self->system()), "add").value();
+    const std::vector<card_id> ids{{id}};
+    const auto proceed = [self](int) { compat::tell(caf::actor{self}, 0); };
+    if (id == 1)
+      compat::request(self, own, 60s, ids, 1).then(proceed);
+    else if (id == 2)
+      compat::request(self, own, 60s, ids, 1).await(proceed);
+    else if (id == 3)
+      compat::tell(own, ids, 1);
+    else
+      request_durable(self, own, std::tuple{true}, ids, 1);
+  };
+  for (const int id : first_ids(4)) {
+    state(id);
+    nodes.advance(2s);
+    BOOST_TEST(add({id}, -9) == -8);
+    BOOST_TEST(nodes.call<int>(cards, card_id{id}, 500) == -1);
+  }
 }
 
 BOOST_AUTO_TEST_CASE(a_timer_survives_unless_the_factory_starts_it_again) {
@@ -223,8 +272,69 @@ BOOST_AUTO_TEST_CASE(a_timer_survives_unless_the_factory_starts_it_again) {
   }
 }
 
-BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_timer,
-                        remembered_cards) {
+BOOST_AUTO_TEST_CASE(a_factorys_timer_follows_the_new_state) {
+  in_factory = [](card_actor* self, int) {
+    if (const auto seconds = compat::state_of(self); seconds > 0)
+      compat::send_after(self, self, seconds * 1s, caf::tick_atom{});
+  };
+  add({1, 2, 3}, 3);
+  for (int id = 0; const int change : {-3, -2, 5}) {
+    state(++id);
+    add({id}, change);
+    state(id);
+  }
+  nodes.advance(2s);
+  BOOST_TEST(state(2) == 1001);
+  nodes.advance(3s);
+  BOOST_TEST(state(3) == 8);
+  nodes.advance(4s);
+  BOOST_TEST((state(1) == 0 && state(2) == 1001 && state(3) == 1008));
+}
+
+BOOST_AUTO_TEST_CASE(a_periodic_timer_keeps_its_pace_however_it_starts, *needs_observed_clock()) {
+  std::vector<int> ticks(4);
+  const auto arm = [](card_actor* self) {
+    compat::tell_after(caf::actor{self}, 1s, caf::put_atom{});
+  };
+  on_put = [&](card_actor* self) {
+    ++ticks.at(static_cast<std::size_t>(compat::state_of(self) / 100));
+    arm(self);
+    return 0;
+  };
+  in_factory = [&](card_actor* self, int id) {
+    if (id == 0) {
+      sleep(self, 10ms).then([=](int) { arm(self); });
+    } else if (id == 1) {
+      compat::tell_after(caf::actor{self}, 100ms, caf::put_atom{});
+    } else {
+      for (int count = 1; count < id; ++count)
+        arm(self);
+    }
+  };
+  for (const int id : {0, 1, 2, 3})
+    nodes.call(cards, card_id{id}, 100 * id);
+  for (int count = 0; count < 22; ++count, nodes.advance(250ms)) {
+    add({0, 1, 2, 3}, 1);
+    state(count % 4);
+  }
+  BOOST_TEST(ticks == (std::vector{5, 6, 5, 10}), boost::test_tools::per_element());
+}
+
+BOOST_AUTO_TEST_CASE(reads_do_not_repeat_a_periodic_transaction, *needs_observed_clock()) {
+  on_put = [](card_actor* self) {
+    compat::tell(transaction(cluster::of(self->system()), "add").value(), std::vector<card_id>{{1}},
+                 1);
+    compat::tell_after(caf::actor{self}, 2s, caf::put_atom{});
+    return 0;
+  };
+  in_factory = [](card_actor* self, int) { compat::tell(caf::actor{self}, caf::put_atom{}); };
+  for (int count = 0; count < 10; ++count, nodes.advance(500ms))
+    state();
+  BOOST_TEST(captured() == 3);
+}
+
+BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_timer, remembered_cards,
+                        *needs_observed_clock()) {
   int ticks = 0;
   bool pays_interest = false;
   on_put = [&](card_actor* self) {
@@ -236,7 +346,7 @@ BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_time
     return 0;
   };
   in_factory = [&](card_actor* self, int) {
-    compat::tell_after(caf::actor{self}, pays_interest ? 1ms : 1000ms, caf::put_atom{});
+    compat::tell_after(caf::actor{self}, 1s, caf::put_atom{});
   };
   state();
   for (int count = 0; count < 11; ++count, nodes.advance(500ms))
@@ -250,15 +360,15 @@ BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_time
 }
 
 BOOST_AUTO_TEST_CASE(a_factory_does_not_compensate_work_that_is_still_open) {
-  const auto response = continue_after(20s);
+  const auto response = continue_after(3s);
   in_factory = [](card_actor* self, int) { compat::state_of(self) += 100; };
   add({1}, 5);
-  BOOST_TEST(state() == 5);
+  BOOST_TEST(state() == 105);
   BOOST_TEST(response.value() == 5);
 }
 
-BOOST_AUTO_TEST_CASE(messages_wait_briefly_if_the_factory_cannot_run_twice) {
-  for (const auto delay : {800ms, 20'000ms}) {
+BOOST_FIXTURE_TEST_CASE(after_become_messages_wait_as_for_a_handoff, impatient_cards) {
+  for (const auto delay : {1500ms, 20'000ms}) {
     on_put = [](card_actor* self) {
       self->become(caf::message_handler{[](bool) {}}.or_else(
           caf::message_handler{self->bhvr_stack().back().as_behavior_impl()}));
@@ -267,8 +377,11 @@ BOOST_AUTO_TEST_CASE(messages_wait_briefly_if_the_factory_cannot_run_twice) {
     nodes.call(cards, card_id{1}, caf::put_atom{});
     const auto response = continue_after(delay);
     const auto total = add({1}, 5);
-    BOOST_TEST(captured() == 5);
-    BOOST_TEST(response.value() == total);
+    BOOST_TEST(captured() == total);
+    if (delay < 2s)
+      BOOST_TEST(response.value() == total);
+    else
+      BOOST_TEST(response.error_text().find("terminated") != std::string::npos);
   }
   BOOST_TEST(captured() == 10);
   BOOST_TEST(factory_runs == 3);

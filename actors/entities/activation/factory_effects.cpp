@@ -1,0 +1,197 @@
+#include "actors/entities/activation/factory_effects.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include <caf/actor_system.hpp>
+
+#include "actors/entities/activation/actor_adapter.hpp"
+#include "actors/entities/activation/actor_control.hpp"
+#include "actors/messages/activation_signals.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/entities/request_format.hpp"
+#include "seam/entities/entity_envelope.hpp"
+#include "seam/entities/unread_messages.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/message_signature.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+std::size_t hash_of_content(const caf::actor_system& sys, const caf::mailbox_element& element) {
+  return std::hash<std::string>{}(compat::to_text(sys, compat::signature_of(element.content()))
+                                  + caf::to_string(element.content()));
+}
+
+bool is_plain_message(const caf::mailbox_element& element) {
+  return element.mid.is_async() && input_kind_of(element, nullptr) == detail::input_kind::direct
+         && !compat::is_action(element) && !compat::is_stream_message(element);
+}
+
+bool is_durable_response(const caf::mailbox_element& element) {
+  return input_kind_of(element, nullptr) == detail::input_kind::durable
+         && detail::is_response(element.content().get_as<durable_signal>(0).message->payload);
+}
+
+} // namespace
+
+void factory_effects::succeed(factory_effects& predecessor) {
+  timers_ = std::exchange(predecessor.timers_, {});
+  calls_transactions_ = predecessor.calls_transactions_;
+}
+
+// -- turns ----------------------------------------------------------------------------------------
+
+void factory_effects::begin_factory(caf::scheduled_actor& self) {
+  timers_.begin_generation();
+  unread_.clear();
+  origin_ = origin::factory;
+  last_request_ = actor_control::checkpoint_of(self).last_request;
+  earlier_messages_ = untracked_messages(self);
+}
+
+void factory_effects::begin_turn(caf::scheduled_actor& self, const caf::mailbox_element& input) {
+  if (!transactions_.empty() && !was_lent_ && actor_control::is_awaiting(self))
+    early_messages_.insert(&input);
+  origin_ = origin_of(input);
+  if (const auto* timer = timers_.find(&input))
+    fired_ = *timer;
+  last_request_ = actor_control::checkpoint_of(self).last_request;
+  if (origin_ < origin::later_timer)
+    earlier_messages_ = untracked_messages(self);
+}
+
+void factory_effects::end_turn(caf::scheduled_actor& self, const caf::mailbox_element* consumed) {
+  if (consumed != nullptr)
+    forget(*consumed);
+  if (consumed != nullptr && durable_calls_ > 0 && is_durable_response(*consumed))
+    --durable_calls_;
+  if (origin_ != origin::handler) {
+    while (last_request_ < actor_control::checkpoint_of(self).last_request)
+      requests_.emplace(++last_request_, origin_);
+    std::erase_if(requests_, [&](const auto& open) {
+      return !actor_control::has_continuation(self, [&](auto id) { return id == open.first; });
+    });
+    std::erase_if(transactions_, [this](const auto& call) {
+      return call.first != 0 && !requests_.contains(call.first);
+    });
+  }
+  if (origin_ < origin::later_timer)
+    for (const auto* element : untracked_messages(self))
+      if (!earlier_messages_.contains(element))
+        track_message(self.system(), *element);
+  origin_ = origin::handler;
+  fired_.reset();
+}
+
+detail::turn_origin factory_effects::origin_of(const caf::mailbox_element& input) const {
+  if (input.mid.is_response()) {
+    const auto request = requests_.find(actor_control::number_of(input.mid));
+    return request == requests_.end() ? origin::handler : request->second;
+  }
+  if (const auto* timer = timers_.find(&input))
+    return timer->origin;
+  return durable_calls_ > 0 && is_durable_response(input) ? origin::first_timer : origin::handler;
+}
+
+bool factory_effects::is_from_factory(detail::request_number request) const {
+  const auto open = requests_.find(request);
+  return open != requests_.end() && open->second == origin::factory;
+}
+
+bool factory_effects::has_open_requests() const {
+  return !requests_.empty();
+}
+
+bool factory_effects::is_starting() const {
+  return !unread_.empty() || std::ranges::any_of(requests_, [](const auto& open) {
+    return open.second == origin::factory;
+  });
+}
+
+// -- timers and messages --------------------------------------------------------------------------
+
+bool factory_effects::admit_timer(caf::actor_system& sys, time_point due,
+                                  const caf::mailbox_element& element) {
+  const auto delay = due - sys.clock().now();
+  if (!is_plain_message(element))
+    return true;
+  detail::timer_ledger::timer started{hash_of_content(sys, element), delay, due,
+                                      std::max(origin_, origin::later_timer)};
+  const bool is_periodic = fired_ && fired_->hash == started.hash;
+  if (is_periodic && fired_->origin != origin::factory)
+    started.delay = fired_->delay;
+  if (!is_periodic && origin_ == origin::factory)
+    started.origin = origin::first_timer;
+  if (!is_periodic && origin_ != origin::handler && timers_.adopt(started))
+    return false;
+  timers_.add(&element, started);
+  return true;
+}
+
+factory_effects::message_set factory_effects::untracked_messages(caf::scheduled_actor& self) const {
+  message_set messages;
+  compat::for_each_unread(self, [&](caf::mailbox_element& element) {
+    if ((!element.sender || element.sender == self.ctrl())
+        && entity_envelope::in(element) == nullptr && is_plain_message(element)
+        && !is_tracked(element))
+      messages.insert(&element);
+  });
+  return messages;
+}
+
+void factory_effects::track_message(caf::actor_system& sys, const caf::mailbox_element& element) {
+  const detail::timer_ledger::timer sent{
+      hash_of_content(sys, element), {}, sys.clock().now(), origin_};
+  // Its handler may initialize the actor, so it yields to a later round only to prevent a loop.
+  const bool is_duplicate = timers_.adopt(sent, calls_transactions_);
+  timers_.add(&element, sent);
+  if (is_duplicate)
+    timers_.cancel(&element);
+  else if (origin_ == origin::factory)
+    unread_.insert(&element);
+}
+
+bool factory_effects::is_tracked(const caf::mailbox_element& element) const {
+  return timers_.find(&element) != nullptr;
+}
+
+bool factory_effects::has_ended(const caf::mailbox_element& element) const {
+  const auto* timer = timers_.find(&element);
+  return timer != nullptr && timers_.has_ended(*timer);
+}
+
+void factory_effects::forget(const caf::mailbox_element& element) {
+  timers_.remove(&element);
+  unread_.erase(&element);
+  early_messages_.erase(&element);
+}
+
+// -- transactions ---------------------------------------------------------------------------------
+
+void factory_effects::note_transaction(detail::request_number request, bool is_durable) {
+  if (origin_ >= origin::later_timer)
+    return;
+  calls_transactions_ = true;
+  durable_calls_ += is_durable ? 1 : 0;
+  transactions_.emplace(request, origin_);
+}
+
+bool factory_effects::note_change() {
+  if (transactions_.empty()) {
+    restarts_from_ = origin::factory;
+    return false;
+  }
+  if (transactions_.extract(transactions_.begin()).mapped() == origin::first_timer)
+    restarts_from_ = std::min(restarts_from_, origin::later_timer);
+  return true;
+}
+
+bool factory_effects::belongs_to_start(const caf::mailbox_element& input) const {
+  return origin_of(input) < restarts_from_ || early_messages_.contains(&input);
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,89 @@
+/// Follows the timers, messages, requests and transactions that go back to an actor's factory, so
+/// that the next run of the factory neither multiplies nor postpones them.
+///
+/// Threads: it belongs to the actor's thread.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+
+#include <caf/fwd.hpp>
+
+#include "caf_gossip/entities/turn/activation_input.hpp"
+#include "caf_gossip/entities/turn/timer_ledger.hpp"
+
+namespace caf_gossip {
+
+class factory_effects {
+public:
+  /// Before the factory: takes the timers of the replaced actor.
+  void succeed(factory_effects& predecessor);
+
+  /// `end_turn` follows both.
+  void begin_factory(caf::scheduled_actor& self);
+  void begin_turn(caf::scheduled_actor& self, const caf::mailbox_element& input);
+  /// `consumed` is null for the factory, and for a skipped input.
+  void end_turn(caf::scheduled_actor& self, const caf::mailbox_element* consumed);
+
+  /// See `observed_clock`.
+  [[nodiscard]] bool admit_timer(caf::actor_system& sys, time_point due,
+                                 const caf::mailbox_element& element);
+  [[nodiscard]] bool is_tracked(const caf::mailbox_element& element) const;
+  /// Is it an earlier factory's message, which the present factory has not sent again?
+  [[nodiscard]] bool has_ended(const caf::mailbox_element& element) const;
+  /// The same, but a pending timer stands for the message.
+  [[nodiscard]] bool is_cancelled(const caf::mailbox_element& element) const {
+    return timers_.is_cancelled(&element);
+  }
+  void forget(const caf::mailbox_element& element);
+
+  /// The present turn calls a transaction. `request` is 0 without a continuation.
+  void note_transaction(detail::request_number request, bool is_durable = false);
+  void note_loan() { was_lent_ = true; }
+  /// A transaction has changed the state. Returns whether the factory may have called it.
+  bool note_change();
+  /// Would a restart for this input only repeat the factory's own transaction, without end?
+  [[nodiscard]] bool belongs_to_start(const caf::mailbox_element& input) const;
+  [[nodiscard]] bool calls_transactions() const { return calls_transactions_; }
+
+  [[nodiscard]] bool is_from_factory(detail::request_number request) const;
+  /// Includes the requests of its timers.
+  [[nodiscard]] bool has_open_requests() const;
+  /// The factory's messages or continuations may still start timers.
+  [[nodiscard]] bool is_starting() const;
+
+private:
+  using origin = detail::turn_origin;
+  using message_set = std::set<const caf::mailbox_element*>;
+
+  [[nodiscard]] origin origin_of(const caf::mailbox_element& input) const;
+  [[nodiscard]] message_set untracked_messages(caf::scheduled_actor& self) const;
+  void track_message(caf::actor_system& sys, const caf::mailbox_element& element);
+
+  detail::timer_ledger timers_;
+  /// The open requests, unless they go back to a handler.
+  std::map<detail::request_number, origin> requests_;
+  /// The factory's unread messages without a delay.
+  message_set unread_;
+
+  /// This factory or an earlier factory has led to a transaction.
+  bool calls_transactions_ = false;
+  /// Those calls that may still change the state.
+  std::multimap<detail::request_number, origin> transactions_;
+  /// Inputs with a lower origin have seen no change but the factory's own.
+  origin restarts_from_ = origin::handler;
+  /// They have waited for the factory's transaction since before it began.
+  message_set early_messages_;
+  bool was_lent_ = false;
+  /// Those calls of `request_durable` that have no response yet.
+  int durable_calls_ = 0;
+
+  // The present turn.
+  origin origin_ = origin::handler;
+  std::optional<detail::timer_ledger::timer> fired_;
+  detail::request_number last_request_ = 0;
+  message_set earlier_messages_;
+};
+
+} // namespace caf_gossip
