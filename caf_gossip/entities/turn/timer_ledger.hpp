@@ -30,8 +30,8 @@ enum class turn_origin : std::uint8_t {
 class timer_ledger {
 public:
   using message_id = const void*;
-  /// Between the program's reading of the clock and ours.
-  static constexpr std::chrono::milliseconds tolerance{1};
+  /// Between the program's reading of the clock and ours, the thread may be preempted.
+  static constexpr std::chrono::milliseconds tolerance{10};
 
   struct timer {
     /// Of the message's types and values.
