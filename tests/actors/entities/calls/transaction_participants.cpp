@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <numeric>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <tuple>
@@ -13,6 +14,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/calls/open_request.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/stored_map.hpp"
@@ -84,12 +86,14 @@ struct cards_fixture {
   static caf::actor sleeper(card_actor* parent) {
     return parent->system().spawn<caf::hidden>(
         [](caf::event_based_actor* self, int) -> caf::behavior {
-          const auto sleeping = std::make_shared<promise>();
+          // A promise of CAF 1.x would keep this actor alive after the test.
+          const auto sleeping = std::make_shared<std::optional<open_request>>();
           return {[=](caf::timespan delay) {
                     compat::send_after(self, self, delay, 0);
-                    return *sleeping = self->make_response_promise<int>();
+                    sleeping->emplace(*self->current_mailbox_element());
+                    return caf::delegated<int>{};
                   },
-                  [=](int) { sleeping->deliver(0); }};
+                  [=](int) { (*sleeping)->respond(caf::make_message(0)); }};
         },
         0);
   }

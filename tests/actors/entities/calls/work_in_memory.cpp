@@ -1,6 +1,7 @@
 // Handlers that continue in memory lose no call, and lose no continuation silently.
 #include <chrono>
 #include <cstddef>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <set>
@@ -8,10 +9,10 @@
 #include <string>
 #include <tuple>
 #include <utility>
-#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/calls/open_request.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/test_kit.hpp"
@@ -46,16 +47,19 @@ struct payment_host {
     BOOST_REQUIRE(node.entities<int>("payer", make, {.store = store}));
   }
 
-  static caf::behavior make_provider(caf::stateful_actor<std::vector<promise>>* self,
-                                     payment_host* test) {
-    auto& open = compat::state_of(self);
-    return {[self, test, &open](const std::string& key) {
+  /// A promise of CAF 1.x would keep the provider alive after the test.
+  static caf::behavior make_provider(caf::event_based_actor* self, payment_host* test) {
+    const auto open = std::make_shared<std::deque<open_request>>();
+    return {[self, test, open](const std::string& key) {
               compat::send_after(self, caf::actor_cast<caf::actor>(self),
                                  test->charges.insert(key).second ? test->delay : 1s,
-                                 static_cast<int>(open.size()));
-              return open.emplace_back(self->make_response_promise<int>());
+                                 static_cast<int>(open->size()));
+              open->emplace_back(*self->current_mailbox_element());
+              return caf::delegated<int>{};
             },
-            [&open](int index) { open.at(static_cast<std::size_t>(index)).deliver(1); }};
+            [open](int index) {
+              open->at(static_cast<std::size_t>(index)).respond(caf::make_message(1));
+            }};
   }
 
   struct payer {
