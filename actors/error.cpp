@@ -10,6 +10,7 @@
 #include <caf/message.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/response_origin.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/errors.hpp"
@@ -178,8 +179,11 @@ caf::message as_delivered(caf::message answer) {
 
 void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
                   const caf::error& why, compat::execution_unit* ctx) {
-  if (asker && request.is_request())
-    compat::enqueue(asker, nullptr, request.response_id(), caf::make_message(why), ctx);
+  if (!asker || !request.is_request())
+    return;
+  auto content = caf::make_message(why);
+  const response_origin origin{content, false};
+  compat::enqueue(asker, nullptr, request.response_id(), std::move(content), ctx);
 }
 
 std::string render_error(const caf::actor_system& sys, const caf::error& reason) {

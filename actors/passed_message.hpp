@@ -10,6 +10,7 @@
 #include <caf/message_id.hpp>
 
 #include "actors/error.hpp"
+#include "actors/response_origin.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip {
@@ -34,6 +35,7 @@ inline void turn_back(const caf::mailbox_element& element, const caf::error& rea
 inline void answer_request(const caf::strong_actor_ptr& requester, caf::message_id request,
                            compat::stage_list stages, caf::strong_actor_ptr from,
                            caf::message content, compat::execution_unit* ctx) {
+  const response_origin origin{content, from != nullptr};
   if (!compat::pass_to_stage(requester, request, stages, content, ctx) && requester
       && (request.is_request() || !content.empty()))
     compat::enqueue(requester, std::move(from), request.response_id(), std::move(content), ctx);

@@ -16,6 +16,7 @@
 #include "actors/links/proxy_table.hpp"
 #include "actors/links/remoting_counters.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/response_origin.hpp"
 #include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "seam/clock.hpp"
@@ -69,9 +70,10 @@ caf::error message_receiver::deliver(const wire::letter& envelope, peer_connecti
   // An actor that responds has seen the request, even if it passes on the error of another one.
   if (request && id.is_response() && (envelope.sender != 0 || request->may_be_seen))
     content = as_delivered(std::move(content));
+  const response_origin source{content, envelope.sender != 0};
   // The result for a one-way message is a response only on the wire.
   if (request && caf::message_id{envelope.message_id}.is_response() && !request->stages.empty()) {
-    answer_request(request->asker, request->id, std::move(request->stages), nullptr,
+    answer_request(request->asker, request->id, std::move(request->stages), std::move(sender),
                    std::move(content), &unit);
   } else if (!id.is_response() && compat::remote_streams::is_subscription(content)) {
     node_.streams.accept(target.who,

@@ -11,6 +11,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/messages/activation_signals.hpp"
+#include "actors/response_origin.hpp"
 #include "actors/type_ids.hpp"
 #include "seam/entities/entity_envelope.hpp"
 
@@ -77,7 +78,7 @@ detail::response_facts response_facts_of(const caf::mailbox_element& response) {
   detail::response_facts facts;
   if (!response.content().match_elements<caf::error>())
     return facts;
-  const auto& failure = response.content().get_as<caf::error>(0);
+  const auto failure = received_error(response);
   using outcome = detail::response_outcome;
   const auto decoded = failure_of(failure);
   const auto code = decoded.code;

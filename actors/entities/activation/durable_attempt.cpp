@@ -6,6 +6,7 @@
 
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/request_port.hpp"
+#include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
@@ -104,6 +105,11 @@ void durable_attempt::become_requester(caf::mailbox_element& request) {
 }
 
 void durable_attempt::respond(const caf::message* content) {
+  caf::message checked;
+  if (content != nullptr && content->match_elements<caf::error>()) {
+    checked = caf::make_message(without_false_cause(*activation_, content->get_as<caf::error>(0)));
+    content = &checked;
+  }
   auto result = detail::is_request(message_->payload) ? response_of(home_system(), content)
                                                       : result_of(*message_, content);
   if (result.is_error() && content->match_elements<caf::error>()) {

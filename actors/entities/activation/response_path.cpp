@@ -7,6 +7,7 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/error.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/response_origin.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
@@ -48,17 +49,6 @@ void replace_content(caf::mailbox_element_ptr& response, caf::message content) {
   compat::set_stages(*response, std::move(stages));
 }
 
-/// For an error that the running handler responds with.
-void remove_false_cause(caf::mailbox_element_ptr& response, const caf::mailbox_element* input) {
-  const auto* received = input != nullptr ? error_in(*input) : nullptr;
-  const auto& failure = *error_in(*response);
-  // The handler may have moved from the received error.
-  const bool is_passed_on =
-      received != nullptr && (!*received || cause_of(*received) == cause_of(failure));
-  replace_content(response,
-                  caf::make_message(is_passed_on ? as_passed_on(failure) : as_own_error(failure)));
-}
-
 class durability_actor final : public compat::mailboxless_actor {
 public:
   durability_actor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation)
@@ -95,6 +85,21 @@ private:
 };
 
 } // namespace
+
+caf::error without_false_cause(const entity_activation& activation, const caf::error& failure) {
+  if (!failure || response_origin::is_library(failure))
+    return failure;
+  if (!activation.is_in_handler())
+    return as_actor_error(failure);
+  const auto* input = activation.running_message();
+  if (const auto* received = input != nullptr ? error_in(*input) : nullptr)
+    // The handler may have moved from the received error.
+    if (*received ? cause_of(received_error(*input)) == cause_of(failure) : !input->sender)
+      return as_passed_on(failure);
+  // A continuation may have kept the error of an earlier response.
+  return input != nullptr && input->mid.is_response() ? as_actor_error(failure)
+                                                      : as_own_error(failure);
+}
 
 void held_response::complete(const std::optional<error>& failure, compat::execution_unit* ctx) {
   if (!element_)
@@ -151,6 +156,8 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
   // A one-way message that was delegated to a broadcast has several results.
   if (!is_first && (id_.is_request() || previous == request_status::cancelled))
     return;
+  if (const auto* unchecked = error_in(*response))
+    replace_content(response, caf::make_message(without_false_cause(*activation_, *unchecked)));
   const auto* failure = error_in(*response);
   if (failure != nullptr && !id_.is_request() && !activation_->is_in_handler()
       && cause_of(*failure) != errc::application_error) {
@@ -160,8 +167,6 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
     const bool is_dropped = failure != nullptr && compat::is_broken_promise(*failure);
     if (is_dropped)
       response = compat::make_element(requester(), id_, caf::make_message(dropped_request()));
-    else if (failure != nullptr && activation_->is_in_handler())
-      remove_false_cause(response, activation_->running_message());
     const bool is_keyed = is_first && keyed_;
     auto receipt = is_keyed && !is_dropped ? store(response) : nullptr;
     auto held =

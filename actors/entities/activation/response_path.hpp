@@ -23,6 +23,11 @@ namespace caf_gossip {
 
 class entity_activation;
 
+/// For an error that has just reached a stage of the activation, on any thread. A text that the
+/// entity or its delegate has written sets no cause in the result.
+[[nodiscard]] caf::error without_false_cause(const entity_activation& activation,
+                                             const caf::error& failure);
+
 /// The payload of every output of an activation.
 class held_response final : public entity_payload, public recycled<held_response> {
 public:

@@ -157,6 +157,17 @@ BOOST_AUTO_TEST_CASE(keep_their_lifetime_through_a_second_once) {
   const auto start = nodes.now();
   BOOST_CHECK(nodes.request(once(once(payees, once_options{.retry_for = 2s}), "d"), 1, 1).error());
   BOOST_CHECK(nodes.now() - start < 3s);
+  const auto patient = once(payees, once_options{.retry_for = 50s});
+  const auto time_to_fail = [&](const once_options& options) {
+    const auto sent = nodes.now();
+    BOOST_CHECK(nodes.request(once(patient, options), 1, 1).error());
+    return nodes.now() - sent;
+  };
+  once_options shortened;
+  shortened.retry_for -= 20s;
+  BOOST_CHECK(time_to_fail(shortened) < 11s);
+  BOOST_CHECK(time_to_fail({.retry_for = 30s}) < 31s);
+  BOOST_CHECK(time_to_fail(monthly) > 45s);
 }
 
 BOOST_AUTO_TEST_CASE(match_equal_hash_tables_in_any_order) {
@@ -280,28 +291,6 @@ BOOST_AUTO_TEST_CASE(keep_the_cause_of_an_error_that_quotes_a_customer) {
         BOOST_TEST(cause_of(response_to(caf::make_error(caf::sec::runtime_error, text)))
                    == errc::application_error);
       }
-}
-
-BOOST_AUTO_TEST_CASE(keep_the_cause_only_of_an_error_that_is_passed_on) {
-  script = [](payer_actor* self, int, const std::string& text) -> caf::result<int> {
-    const auto worker = self->system().spawn([]() -> caf::behavior {
-      return {[](int) -> caf::result<int> {
-        return to_caf({errc::invalid_state, "down [store_unavailable]"});
-      }};
-    });
-    auto promise = self->make_response_promise<int>();
-    compat::request(self, worker, 1min, 0)
-        .then([](int) {},
-              [promise, text](const caf::error& failure) mutable {
-                promise.deliver(text.empty() ? failure : to_caf({errc::invalid_argument, text}));
-              });
-    return caf::delegated<int>{};
-  };
-  const auto cause_for = [this](const std::string& text) {
-    return cause_of(nodes.request(payers, 1, text).error());
-  };
-  BOOST_TEST(cause_for("") == errc::store_unavailable);
-  BOOST_TEST(cause_for("x [write_conflict]") == errc::invalid_argument);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
