@@ -98,6 +98,29 @@ void hold_nested_call(entity_activation& entity, const caf::mailbox_element& ele
   };
 }
 
+void watch_blocking_call(caf::actor_system& sys, entity_activation& entity, retried_call& call) {
+  const auto watched = std::make_shared<detail::blocking_call>(
+      "the turn with a blocking call to "
+          + in_quotes(call.region ? call.region->name() : call.target),
+      call.request.id);
+  entity.reports().note_unfinished_work(entity.key(), watched->origin());
+  const bool reports_rollback = entity.machine().note_blocking_call(watched);
+  call.on_end = [watched](detail::call_end outcome) {
+    watched->end(outcome);
+    return false;
+  };
+  // The store cannot take a report of these failures.
+  auto log_loss = [watched, reports_rollback,
+                   caller = entity.shared_from_this()](const caf::error& failure) {
+    if (failure && watched->may_have_effect()
+        && (!reports_rollback || failure_of(failure).effect != detail::call_outcome::rolled_back))
+      caller->reports().report_missed(
+          caller->key(), 1,
+          watched->origin() + " has failed after the call had left: " + from_caf(failure).text);
+  };
+  after_commit(sys, entity, std::move(log_loss), false);
+}
+
 class keyed_handle final : public compat::mailboxless_actor {
 public:
   keyed_handle(caf::actor_config& cfg, keyed_target target)
@@ -128,7 +151,8 @@ private:
           activation->note_transaction(*caller, element->mid);
     if (!target_.region && !element->sender && entity_activation::running() != nullptr)
       entity_activation::running()->renewal().effects().note_transaction(0);
-    auto* const entity = is_blocking_call(*element) ? nullptr : entity_activation::running();
+    auto* const entity = entity_activation::running();
+    const bool is_blocking = entity != nullptr && is_blocking_call(*element);
     const auto call = target_.check().and_then([&] { return make_call(*element); });
     if (!call)
       return module->directory()->wire()->give_up(*element, to_caf(call.error()));
@@ -141,7 +165,9 @@ private:
         failure ? retrier.fail_call(*added, as_not_delivered(failure)) : retrier.add(added);
       });
     };
-    if (entity == nullptr)
+    if (is_blocking)
+      watch_blocking_call(sys, *entity, **call);
+    if (entity == nullptr || is_blocking)
       return submit({});
     hold_nested_call(*entity, *element, **call);
     after_commit(sys, *entity, std::move(submit), entity->region().config().has_effects());
@@ -268,7 +294,7 @@ caf::strong_actor_ptr detail::make_keyed_handle(const caf::strong_actor_ptr& tar
   auto result = keyed != nullptr ? keyed->target() : keyed_target{entity_types::region_of(target)};
   if (key)
     result.key = std::move(key);
-  if (options.retry_for.count() != once_options{}.retry_for.count())
+  if (options.retry_for.is_set())
     result.options.retry_for = options.retry_for;
   if (options.key_lifetime)
     result.options.key_lifetime = options.key_lifetime;

@@ -45,8 +45,8 @@ void region_reports::warn_of_loss(const std::string& key, const std::string& tex
 void region_reports::note_unfinished_work(const std::string& key, const std::string& origin) {
   if (!has_unfinished_work_.exchange(true))
     warn_of_loss(key, origin
-                          + " has committed with an open continuation or promise, which a crash "
-                            "would interrupt; use request_durable and reply_token instead");
+                          + " can be left half done by a crash or a rollback; use request_durable "
+                            "and reply_token instead");
 }
 
 std::string region_reports::label(const std::string& key) const {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <concepts>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,10 +16,30 @@
 
 namespace caf_gossip {
 
-/// For a handle that `once` has returned, an option with its default value keeps that handle's.
+namespace detail {
+
+/// Tells an omitted `retry_for` from one that is set to the default.
+class retry_duration : public any_duration {
+public:
+  constexpr retry_duration() : any_duration(std::chrono::seconds{30}) {}
+  constexpr retry_duration(const std::convertible_to<any_duration> auto& span)
+      : any_duration(span), is_assigned_(true) {}
+
+  /// Operators such as `+=` change only the count.
+  [[nodiscard]] constexpr bool is_set() const {
+    return is_assigned_ || count() != retry_duration{}.count();
+  }
+
+private:
+  bool is_assigned_ = false;
+};
+
+} // namespace detail
+
+/// For a handle that `once` has returned, an omitted option keeps that handle's value.
 struct once_options {
-  /// A request is retried for this long. Give the request itself a longer timeout.
-  detail::any_duration retry_for{std::chrono::seconds{30}};
+  /// A request is retried for this long, by default 30 seconds. Give the request a longer timeout.
+  detail::retry_duration retry_for{};
   /// How long the store remembers a key: by default 24 hours, and 10 minutes if it is generated
   /// outside an entity. It must exceed `retry_for`.
   std::optional<detail::any_duration> key_lifetime{};

@@ -320,6 +320,8 @@ void activation_machine::stop() {
 }
 
 turn_result activation_machine::close(const error& reason, std::unique_ptr<entity_payload> marker) {
+  if (work_)
+    work_->report_blocking_calls(reason.text);
   enter(machine_phase::closed);
   return turn_.close(reason, std::move(marker));
 }
@@ -387,6 +389,13 @@ call_ref activation_machine::hold_call(request_number request, stored_call call,
   return config_.has_effects() && turn_.is_live()
              ? work().hold_call(request, std::move(call), is_delegated)
              : nullptr;
+}
+
+bool activation_machine::note_blocking_call(std::shared_ptr<const blocking_call> call) {
+  if (!config_.has_effects() || !turn_.is_live())
+    return false;
+  work().note_blocking_call(std::move(call));
+  return true;
 }
 
 expected<std::optional<std::string>> activation_machine::derive_key(const row_id& entity,

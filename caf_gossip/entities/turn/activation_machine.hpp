@@ -215,6 +215,8 @@ public:
   /// `is_delegated`: the requester of the present message gets the response.
   [[nodiscard]] call_ref hold_call(request_number request, stored_call call,
                                    bool is_delegated = false);
+  /// The call leaves at once. Returns false if no commit can report a rollback of the turn.
+  [[nodiscard]] bool note_blocking_call(std::shared_ptr<const blocking_call> call);
   /// Returns the key for the handler's next keyed call to `target`, if the handler may run again.
   /// Errors: invalid_state, if the next run could give the call another key.
   [[nodiscard]] expected<std::optional<std::string>> derive_key(const row_id& entity,

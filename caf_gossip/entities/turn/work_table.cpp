@@ -295,6 +295,23 @@ call_ref work_table::hold_call(request_number request, stored_call call, bool is
   return held;
 }
 
+void work_table::note_blocking_call(std::shared_ptr<const blocking_call> call) {
+  if (!draft_.work)
+    begin(work_origin::call)->description = call->origin();
+  // The inbox repeats its message, whose handler then gets the stored response.
+  if (draft_.work != unconsumed_ || (!call->has_derived_key() && !draft_.work->has_read_key))
+    draft_.blocking_calls.push_back(std::move(call));
+}
+
+void work_table::report_blocking_calls(const std::string& failure) {
+  const auto calls = std::exchange(draft_.blocking_calls, {});
+  const auto first = std::ranges::find_if(calls, &blocking_call::may_have_effect);
+  if (first == calls.end())
+    return;
+  turn_.work().report(work_mark::of(std::string_view{(*first)->origin()}),
+                      "it was rolled back after the call had left: " + failure);
+}
+
 void work_table::add_requests(const work_ref& work, const actor_port& actor) {
   const auto last = actor.last_request();
   if (last == draft_.last_request)
@@ -377,6 +394,9 @@ void work_table::conclude_attempt(const actor_port& actor) {
 void work_table::finish() {
   if (touched_.empty() && !draft_.exit_reason)
     return;
+  if (draft_.work && turn_.failure() == nullptr
+      && std::ranges::any_of(draft_.blocking_calls, &blocking_call::may_have_effect))
+    ++draft_.work->effects;
   if (draft_.exit_reason)
     for (const auto& [id, work] : works_)
       touched_.push_back(work);
@@ -407,6 +427,8 @@ void work_table::finish() {
     if (work->calls.size() > 2 * work->requests.size())
       std::erase_if(work->calls, [](const call_ref& call) { return call->is_over(); });
   }
+  if (turn_.failure() != nullptr)
+    report_blocking_calls(failure_text());
   assert(!draft_.exit_reason || works_.empty());
   if (draft_.exit_reason && turn_.has_open_work())
     turn_.work().interrupt_all("its activation has terminated");
@@ -515,7 +537,7 @@ void work_table::follow_committed(message_work& work) {
     return;
   auto mark = mark_of_work(work);
   if (!std::exchange(has_warned_, true))
-    warning_ = mark.origin;
+    warning_ = mark.origin + ", which has committed with an open continuation or promise,";
   turn_.work().begin(work.id, std::move(mark));
   work.mark = mark_status::set;
 }

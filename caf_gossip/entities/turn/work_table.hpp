@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "caf_gossip/entities/turn/activation_input.hpp"
+#include "caf_gossip/entities/turn/blocking_call.hpp"
 #include "caf_gossip/entities/turn/durable_reply.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 #include "caf_gossip/entities/turn/message_work.hpp"
@@ -67,6 +68,7 @@ public:
   /// Returns nothing if the call needs a generated key.
   [[nodiscard]] expected<std::optional<unsigned>> number_call(const std::string& target);
   [[nodiscard]] call_ref hold_call(request_number request, stored_call call, bool is_delegated);
+  void note_blocking_call(std::shared_ptr<const blocking_call> call);
 
   // -- after the handler --------------------------------------------------------------------------
 
@@ -82,6 +84,8 @@ public:
   void finish();
   /// Drops the continuations of failed work, which would change the state beside its next attempt.
   void clean_up(actor_port& actor);
+  /// The present turn is rolled back. `finish` includes this call.
+  void report_blocking_calls(const std::string& failure);
   /// The next turn is the last.
   void stop();
   /// Returns what has started the work, once after the activation has set its first mark.
@@ -93,6 +97,8 @@ private:
     work_ref work;
     /// The call to which it has delegated its request.
     call_ref delegated;
+    /// Those that no later run of the handler accounts for.
+    std::vector<std::shared_ptr<const blocking_call>> blocking_calls;
     /// Of a continuation.
     response_facts response;
     call_ref continued;

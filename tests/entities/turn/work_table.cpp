@@ -133,6 +133,27 @@ BOOST_AUTO_TEST_CASE(committed_work_is_marked_until_its_last_turn) {
   BOOST_TEST(continuation(nothing) == "");
 }
 
+BOOST_AUTO_TEST_CASE(a_rollback_after_a_blocking_call_is_reported_unless_it_loses_nothing) {
+  const auto block = [this](call_end ending, const char* call_key = "") -> script {
+    return [=, this] {
+      const auto blocking = std::make_shared<detail::blocking_call>("origin", call_key);
+      BOOST_TEST(machine.note_blocking_call(blocking));
+      blocking->end(ending);
+    };
+  };
+  const auto pay = block(call_end::responded, "derived");
+  BOOST_TEST(turn(pay & change) == "");
+  BOOST_TEST(turn(aborts) == "failed");
+  BOOST_TEST(turn(pay & pay & aborts) == "failed report");
+  BOOST_TEST(turn(block(call_end::rejected) & aborts) == "failed");
+  BOOST_TEST(turn(block(call_end::shed) & block(call_end::unknown) & aborts) == "failed report");
+  BOOST_TEST(keyed(pay & aborts) == "failed report");
+  BOOST_TEST(turn(pay & request) == "");
+  BOOST_TEST(continuation(aborts) == "failed report");
+  BOOST_TEST(durable(pay & aborts) == "failed");
+  BOOST_TEST(durable(block(call_end::responded, "chosen") & aborts) == "failed report");
+}
+
 BOOST_AUTO_TEST_CASE(a_kept_promise_is_marked_and_delays_a_passivation) {
   using step = passivation_state::step;
   BOOST_TEST(keyed(nothing) == "receipt +mark");
