@@ -105,8 +105,11 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
   const bool is_current = turn().is_current() && turn().number() > 1 && !streaming_actor_;
   const auto signal = compat::make_element(nullptr, caf::make_message_id(), {});
   self.current_mailbox_element(signal.get());
-  auto last = take_last_turn(body, turn(), *region_, key_,
-                             is_current ? committed : serialize(body).value_or(std::nullopt));
+  last_turn last;
+  run_own_code([&] {
+    last = take_last_turn(body, turn(), *region_, key_,
+                          is_current ? committed : serialize(body).value_or(std::nullopt));
+  });
   self.current_mailbox_element(nullptr);
   if (last.state
       && (first_message_ != nullptr

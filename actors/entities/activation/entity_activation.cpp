@@ -74,6 +74,11 @@ entity_activation* entity_activation::running() {
   return running_activation;
 }
 
+void entity_activation::run_own_code(const std::function<void()>& code) {
+  const running_scope scope{this};
+  code();
+}
+
 region_reports& entity_activation::reports() const {
   return region_->reports();
 }
@@ -116,8 +121,7 @@ expected<void> entity_activation::restore(entity_body& body) {
 }
 
 void entity_activation::enter_factory(entity_body& body, const std::function<void()>& factory) {
-  const running_scope scope{this};
-  factory();
+  run_own_code(factory);
   // Its calls leave with the first turn, for which no other input may be admitted.
   if (has_held_calls_ && actor_control::is_awaiting(body.as_actor()))
     post([](detail::activation_machine&) {});

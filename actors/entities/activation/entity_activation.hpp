@@ -214,6 +214,8 @@ private:
                 invocation& call);
   void handle_message(entity_body& body, caf::mailbox_element& element, bool is_direct,
                       invocation& call);
+  /// Makes this the `running` activation meanwhile, so that keyed calls wait for the commit.
+  void run_own_code(const std::function<void()>& code);
   void call_handler(entity_body& body, caf::mailbox_element& element, invocation& call);
   [[nodiscard]] turn_end end_of(caf::scheduled_actor& self, const invocation& call) const;
   [[nodiscard]] serialized_state serialize(entity_body& body);

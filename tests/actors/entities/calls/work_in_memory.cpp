@@ -14,6 +14,7 @@
 
 #include "actors/entities/calls/open_request.hpp"
 #include "caf_gossip/durable_requests.hpp"
+#include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
@@ -101,6 +102,7 @@ struct payment_host {
                 set_reminder(self, "work", 1s, true);
               return 0;
             },
+            [this, entity](entity_ends) { on_end(entity); },
             [this](returned, int, bool) { replies += "returned"; },
             [this](double, int) { replies += "responded"; },
             [this](double, const refused&) { replies += "refused"; }};
@@ -139,6 +141,7 @@ struct payment_host {
   }
 
   std::function<void(const payer&)> on_factory = [](const payer&) {};
+  std::function<void(const payer&)> on_end = [](const payer&) {};
   std::function<void(const payer&)> on_work;
   std::chrono::seconds delay = 10s;
   bool has_payees = true;
@@ -223,6 +226,30 @@ BOOST_AUTO_TEST_CASE(the_calls_of_a_factory_leave_with_its_commit) {
   BOOST_TEST(balance("payer") == 1);
   restart();
   BOOST_TEST(balance("payee") == 10);
+  BOOST_TEST(inbox() == "");
+}
+
+BOOST_AUTO_TEST_CASE(the_calls_of_the_last_turn_leave_with_its_commit) {
+  on_work = [](const payer& entity) {
+    entity.finish(10);
+    passivate(entity.self);
+  };
+  on_end = [is_broken = true](const payer& entity) mutable {
+    compat::tell(once(entity.payees), 1, std::exchange(entity.balance(), 0));
+    if (std::exchange(is_broken, false))
+      throw std::runtime_error{"broken"};
+  };
+  for (const int paid : {0, 20}) {
+    nodes.call(payers, 1, true);
+    nodes.advance(5s);
+    BOOST_TEST(balance("payee") == paid);
+  }
+  nodes.call(payers, 1, 5);
+  nodes.stop("host-1");
+  nodes.restart("host-1");
+  nodes.advance(1min);
+  BOOST_TEST(balance("payee") == 25);
+  BOOST_TEST(balance("payer") == 0);
   BOOST_TEST(inbox() == "");
 }
 
