@@ -205,6 +205,11 @@ void transaction_coordinator::request_factories(const std::vector<loan_map::iter
     auto& [entity, held] = *position;
     if (held.users > 0 || held.granted_at == never)
       continue;
+    // After a release the owner forgets that the factory has run, so two participants
+    // would need their factories in turn forever.
+    held.is_finished = false;
+    if (held.factory != factory_status::not_run)
+      continue;
     actions_.notices[entity.type].released.push_back({entity.key, held.number});
     held = {.number = ++last_loan_,
             .requested_at = now,
@@ -415,7 +420,7 @@ void transaction_coordinator::loaded(expected<transaction_rows> rows, time_point
 
 void transaction_coordinator::run_round(std::vector<std::optional<stored_receipt>> receipts,
                                         time_point now) {
-  std::vector<loan_map::iterator> unstarted;
+  std::vector<loan_map::iterator> stateless;
   const auto needs_factory = [](auto held) {
     return has_no_state(held->second) && held->second.factory == factory_status::not_run;
   };
@@ -425,14 +430,15 @@ void transaction_coordinator::run_round(std::vector<std::optional<stored_receipt
     if (const auto found = key.needs_lookup ? std::move(*receipt++) : std::nullopt)
       next = respond(round_, next, read_receipt(key, found->value), true);
     else if (std::ranges::any_of(next->loans, needs_factory))
-      std::ranges::copy_if((next++)->loans, std::back_inserter(unstarted), needs_factory);
+      std::ranges::copy_if((next++)->loans, std::back_inserter(stateless),
+                           [](auto held) { return has_no_state(held->second); });
     else if (next->has_rows())
       next = run(next);
     else // A commit has failed during the load.
       ++next;
   }
   requeue(round_);
-  request_factories(unstarted, now);
+  request_factories(stateless, now);
   release_finished();
   phase_ = round_phase::idle;
 }

@@ -131,6 +131,22 @@ BOOST_AUTO_TEST_CASE(participants_and_waiting_calls_are_limited) {
   BOOST_TEST(rounds.at(0) == limits::batch_rows_max);
 }
 
+BOOST_AUTO_TEST_CASE(a_new_participant_stays_lent_while_another_runs_its_factory) {
+  int factory_runs = 0;
+  inactive_status = detail::factory_status::not_run;
+  run_factory = [&] {
+    ++factory_runs;
+    return detail::factory_status::committed;
+  };
+  submit("pair", {"a", "b"});
+  pass(1ms);
+  grants.begin()->second.factory = detail::factory_status::committed;
+  pass(50ms);
+  BOOST_TEST((results.contains("pair") && results.at("pair").has_value()));
+  BOOST_TEST(factory_runs == 1);
+  BOOST_TEST(lent_since.empty());
+}
+
 BOOST_AUTO_TEST_CASE(rounds_shrink_when_rows_are_large) {
   row.state.resize(limits::batch_bytes_max / 2);
   submit("first", {"a"});
