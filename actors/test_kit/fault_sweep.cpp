@@ -64,7 +64,8 @@ std::vector<planned_fault> plan_faults(const fault_plan& baseline, const sweep_o
   if (const auto found = std::ranges::find(faults, replay, replay_name); found != faults.end())
     return {*found};
   throw test_failure{"this test has no run " + in_quotes(replay) + " to replay; expected "
-                     + replay_name(faults.front()) + " to " + replay_name(faults.back())};
+                     + replay_name(faults.front()) + " to " + replay_name(faults.back())
+                     + ", where an unacknowledged commit has only the crash of its own host"};
 }
 
 } // namespace

@@ -156,10 +156,13 @@ void change_messages(const node& at, const message_arguments& arguments, const c
   if (refusals > 0 && !arguments.has_calls)
     std::cerr << "gossipctl: " << refusals
               << " of them were durable requests, whose callers get a refusal\n";
+  const auto* const hint = outcome == "retried" && !arguments.has_calls
+                               ? "; a retry skips reports of interrupted work"
+                               : "";
   if (count == 0 && arguments.parameters.contains(arguments.has_calls ? "position" : "id"))
-    throw std::runtime_error{no_match_text(arguments)};
+    throw std::runtime_error{no_match_text(arguments) + hint};
   if (count == 0)
-    std::cerr << "gossipctl: " << no_match_text(arguments) << '\n';
+    std::cerr << "gossipctl: " << no_match_text(arguments) << hint << '\n';
 }
 
 } // namespace

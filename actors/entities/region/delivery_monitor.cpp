@@ -183,7 +183,7 @@ std::vector<finding> delivery_monitor::update(const delivery_sample& sample, ent
     findings.push_back({"interrupted work is reported, for example of entity "
                             + print_id_(*sample.interrupted_key),
                         "finish or undo the work, dismiss its report with `gossipctl messages "
-                        "discard`, and change the handler to request_durable"
+                        "discard`, and replace any continuation by request_durable"
                             + listing_advice(stats.kind + " --state parked"),
                         "interrupted"});
   // Each of these causes has its own finding.
