@@ -144,8 +144,10 @@ std::size_t transaction_coordinator::use_loans(transaction& entry, time_point no
     const auto [held, is_new] = loans_.try_emplace(participant, loan{++last_loan_, now});
     entry.loans.push_back(held);
     added += held->second.users++ == 0 ? 1U : 0U;
-    if (is_new)
+    if (is_new) {
+      held->second.is_presumed_new = histories_[participant.type].new_streak >= new_streak_min;
       borrow(participant, held->second);
+    }
     missing_ += is_new && held->second.granted_at == never ? 1U : 0U;
   }
   return added;
@@ -166,9 +168,10 @@ void transaction_coordinator::borrow(const row_id& entity, loan& held) {
     held.factory = factory_status::committed;
     return;
   }
-  actions_.notices[entity.type].borrowed.push_back(
-      {entity.key, held.number,
-       held.wants_factory ? factory_status::wanted : factory_status::unknown});
+  actions_.notices[entity.type].borrowed.push_back({entity.key, held.number,
+                                                    held.wants_factory || held.is_presumed_new
+                                                        ? factory_status::wanted
+                                                        : factory_status::unknown});
 }
 
 void transaction_coordinator::note_blocked(transaction_list& list,
@@ -223,15 +226,17 @@ void transaction_coordinator::request_factories(const std::vector<loan_map::iter
 expected<void> transaction_coordinator::check_new_participants(const transaction& entry) {
   for (const auto position : entry.loans) {
     const auto& [entity, held] = *position;
+    auto& [initializes, new_streak] = histories_[entity.type];
+    new_streak =
+        has_no_state(held) && (held.wants_factory || held.is_presumed_new) ? new_streak + 1 : 0;
     if (held.wants_factory && held.commits == 0 && held.factory == factory_status::committed)
-      initializes_[entity.type] |= !has_no_state(held);
+      initializes = initializes.value_or(false) || !has_no_state(held);
     if (!has_no_state(held) || held.factory == factory_status::committed)
       continue;
     if (held.factory == factory_status::failed)
       return fail(errc::entity_failed, entity.type + ": " + held.problem);
-    const auto seen = initializes_.find(entity.type);
     if (held.factory >= factory_status::unavailable
-        && (seen != initializes_.end() ? seen->second : held.factory == factory_status::migrating))
+        && initializes.value_or(held.factory == factory_status::migrating))
       return fail(errc::timeout,
                   entity.type + ": a new participant needs its factory, but its owner is leaving");
     actions_.uninitialized.emplace_back(entity, held.factory);

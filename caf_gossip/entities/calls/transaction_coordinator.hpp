@@ -78,6 +78,9 @@ public:
   static constexpr std::chrono::milliseconds patience{20};
   static constexpr std::chrono::milliseconds hold_max{500};
   static constexpr std::chrono::milliseconds renewal_interval{100};
+  /// After this many new participants of a type in a row, the next ones are presumed new. That
+  /// saves a loan and a load for each, and a wrong guess costs an activation.
+  static constexpr std::size_t new_streak_min = 128;
   /// A transaction that has waited this long fails, and its caller may retry. Its first
   /// reservation restarts this time.
   static constexpr std::chrono::seconds wait_max{5};
@@ -114,11 +117,20 @@ private:
     /// The waiting transactions that have reserved it.
     std::size_t reservations = 0;
     bool wants_factory = false;
+    /// It asks for the factory before its row is known.
+    bool is_presumed_new = false;
     /// Of the grant.
     factory_status factory = factory_status::unknown;
     std::string problem{};
   };
   using loan_map = std::map<row_id, loan>;
+
+  struct type_history {
+    /// Whether a first turn has stored a state; unset until the factory has run for a loan.
+    std::optional<bool> initializes;
+    /// How many participants in a row have needed their factory, and got no state from it.
+    std::size_t new_streak = 0;
+  };
 
   struct transaction {
     std::unique_ptr<transaction_call> call;
@@ -197,8 +209,7 @@ private:
   time_point borrowing_until_{};
   std::vector<loan_map::iterator> loading_;
   transaction_batch batch_;
-  /// For the types whose factory has run for a loan: whether a first turn has stored a state.
-  std::map<std::string, bool> initializes_;
+  std::map<std::string, type_history> histories_;
   commit_pace pace_;
   /// The moving average of the time from a request to its grant.
   duration grant_delay_{};

@@ -224,6 +224,28 @@ BOOST_AUTO_TEST_CASE(a_reservation_ends_when_a_participant_gets_stuck) {
   BOOST_TEST(has_failed("wide", errc::timeout));
 }
 
+BOOST_AUTO_TEST_CASE(after_many_new_participants_the_next_needs_one_load) {
+  inactive_status = detail::factory_status::not_run;
+  std::size_t factory_runs = 0;
+  run_factory = [&] {
+    ++factory_runs;
+    return detail::factory_status::committed;
+  };
+  const auto loads_for = [&](const std::vector<std::string>& keys) {
+    rounds.clear();
+    submit(keys.front(), keys);
+    pass(20ms);
+    BOOST_TEST(results.at(keys.front()).has_value());
+    return rounds.size();
+  };
+  BOOST_TEST(loads_for(numbers(0, limits::new_streak_min)) == 2U);
+  BOOST_TEST(loads_for({"new"}) == 1U);
+  row.state = encode_record({}, "stored");
+  loads_for({"presumed new"});
+  loads_for({"stored"});
+  BOOST_TEST(factory_runs == limits::new_streak_min + 2);
+}
+
 BOOST_AUTO_TEST_CASE(a_new_participant_gets_its_factory_or_a_report) {
   using enum detail::factory_status;
   inactive_status = not_run;
