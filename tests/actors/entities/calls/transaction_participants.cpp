@@ -321,7 +321,7 @@ BOOST_AUTO_TEST_CASE(a_periodic_timer_keeps_its_pace_however_it_starts, *needs_o
     add({0, 1, 2, 3}, 1);
     state(count % 4);
   }
-  BOOST_TEST(ticks == (std::vector{5, 6, 5, 10}), boost::test_tools::per_element());
+  BOOST_TEST(ticks == (std::vector{5, 6, 5, 10}));
 }
 
 BOOST_AUTO_TEST_CASE(reads_do_not_repeat_a_periodic_transaction, *needs_observed_clock()) {
