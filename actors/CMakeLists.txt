@@ -21,7 +21,7 @@ caf_gossip_unity_groups(
   "admin/|lines/"
   "entities/(activation|calls|services)/"
   "(caf_[0-9_]+/)?entities/|stores/"
-  "log/|saved_state/|security/|seeds/|singleton/|node/"
+  "log/|saved_state/|security/|seeds/|singleton/|node/|tracing/"
   "(caf_[0-9_]+/)?(links/|routing/|topics/|serialization/|directory/|clients/)|caf_[0-9_]+/[^/]+$"
   "(caf_[0-9_]+/)?module/")
 caf_gossip_precompile(caf_gossip_actors actors)

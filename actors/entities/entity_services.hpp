@@ -19,6 +19,10 @@ class entity_types;
 class shared_gossiper;
 class topic_registry;
 
+namespace detail {
+class tracer;
+} // namespace detail
+
 /// Thread-safe. It lives as long as the scheduler of its actor system.
 class entity_services {
 public:
@@ -35,6 +39,8 @@ public:
   [[nodiscard]] virtual const event_stream_actor_handle& event_stream() const = 0;
   /// For the actors that must run while all workers are busy. Null on CAF's test scheduler.
   [[nodiscard]] virtual const std::shared_ptr<actor_thread>& service_thread() const = 0;
+  /// Never null.
+  [[nodiscard]] virtual const std::shared_ptr<detail::tracer>& tracer() const = 0;
   /// Terminates an actor when the module stops.
   virtual void add(caf::actor actor) = 0;
 

@@ -128,6 +128,7 @@ public:
   [[nodiscard]] const std::shared_ptr<actor_thread>& service_thread() const override {
     return service_thread_;
   }
+  [[nodiscard]] const std::shared_ptr<detail::tracer>& tracer() const override { return tracer_; }
   /// Its address is empty if the settings want none. Errors: why it could not be opened.
   [[nodiscard]] const expected<admin_endpoint>& admin() const { return admin_; }
 
@@ -183,6 +184,7 @@ private:
   /// Who subscribes to state may get very much of it.
   std::shared_ptr<actor_thread> events_thread_;
   std::shared_ptr<actor_thread> service_thread_;
+  std::shared_ptr<detail::tracer> tracer_;
   event_stream_actor_handle stream_;
   std::shared_ptr<net::transport> network_;
   transport_handle transport_;

@@ -1,0 +1,66 @@
+/// Distributed tracing of entity requests. Docs: tracing.md.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include <caf/actor_cast.hpp>
+#include <caf/actor_control_block.hpp>
+#include <caf/fwd.hpp>
+
+#include "caf_gossip/span_record.hpp"
+#include "caf_gossip/trace_context.hpp"
+
+namespace caf_gossip {
+
+class cluster;
+
+namespace detail {
+
+[[nodiscard]] caf::strong_actor_ptr make_traced_handle(const caf::strong_actor_ptr& target,
+                                                       const trace_context& context);
+
+} // namespace detail
+
+/// A span of the program. Copies share the span, which ends with the last copy. Thread-safe.
+class trace_span {
+public:
+  /// Starts a child of `parent`, or a new trace if `parent` names no span. The kind is `server` if
+  /// `parent` was parsed from headers, and else `internal`.
+  trace_span(const cluster& node, std::string name,
+             const trace_context& parent = current_context());
+  trace_span(caf::actor_system& sys, std::string name,
+             const trace_context& parent = current_context());
+
+  /// There is no move, so that no object is left without its span.
+  trace_span(const trace_span&) = default;
+  trace_span& operator=(const trace_span&) = default;
+
+  /// Pass it to `traced`.
+  [[nodiscard]] trace_context context() const;
+
+  void set_attribute(std::string key, span_value value) const;
+  void set_error(std::string message) const;
+  /// Ends the span now. Later changes have no effect.
+  void end() const;
+
+private:
+  class state;
+
+  std::shared_ptr<state> state_;
+};
+
+/// Returns a handle whose messages carry `context`. `target` comes from this node's `entities`,
+/// `entity_ref`, `once` or `transaction`.
+template <class Handle>
+[[nodiscard]] Handle traced(const Handle& target, const trace_context& context) {
+  return caf::actor_cast<Handle>(
+      detail::make_traced_handle(caf::actor_cast<caf::strong_actor_ptr>(target), context));
+}
+
+/// Passes this node's sampled spans to `sink`, one at a time, on a thread of the library. The OTLP
+/// export is independent of the sink. An empty function removes the sink. The call waits until the
+/// previous sink has its queued spans, so a sink must not make it.
+void set_span_sink(const cluster& node, span_sink sink);
+
+} // namespace caf_gossip
