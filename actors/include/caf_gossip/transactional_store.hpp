@@ -29,6 +29,10 @@ struct purge_result {
   std::size_t discarded_messages = 0;
   /// At least so many receipts of those tombstones remain until they expire, without responses.
   std::size_t kept_receipts = 0;
+  /// Events of deleted entities that the purge has blanked in the feed.
+  std::size_t erased_events = 0;
+  /// Deletions that a follower has not handled yet. Their entities still have events.
+  std::size_t unread_deletions = 0;
 };
 
 /// The contract of `conditional_store` applies to these calls too. Groups and `write_rows` work on

@@ -1,0 +1,34 @@
+#include "caf_gossip/entities/event_format.hpp"
+
+#include <cassert>
+#include <utility>
+
+namespace caf_gossip::detail {
+
+outbox_message encode_event(const event_payload& fields) {
+  std::string payload{event_payload::prefix, fields.is_deletion ? 'd' : 'e'};
+  for (const auto text : {fields.name, fields.id, fields.json}) {
+    assert(text.find('\0') == std::string_view::npos);
+    payload.append(text).push_back('\0');
+  }
+  payload += fields.values;
+  return {feed_receiver(), 0, std::move(payload)};
+}
+
+std::optional<event_payload> decode_event(std::string_view payload) {
+  event_payload fields{.is_deletion = payload.starts_with("fd")};
+  if (!fields.is_deletion && !payload.starts_with("fe"))
+    return std::nullopt;
+  payload.remove_prefix(2);
+  for (auto* text : {&fields.name, &fields.id, &fields.json}) {
+    const auto end = payload.find('\0');
+    if (end == std::string_view::npos)
+      return std::nullopt;
+    *text = payload.substr(0, end);
+    payload.remove_prefix(end + 1);
+  }
+  fields.values = payload;
+  return fields;
+}
+
+} // namespace caf_gossip::detail
