@@ -54,6 +54,8 @@ struct outbox_message {
   /// `shard_of(receiver.key, shard_count)`.
   std::uint16_t shard = 0;
   std::string payload;
+  /// The trace context; empty if untraced. A store may drop it, which ends the trace.
+  std::string context{};
 };
 
 /// What hosts note on a message to find and park poison. The values are stored.
@@ -99,6 +101,8 @@ struct inbox_message {
   std::uint32_t attempts = 0;
   std::string last_error{};
   std::int64_t evidence = 0;
+  /// From `outbox_message::context`. Not compared.
+  std::string context{};
 
   friend bool operator==(const inbox_message& left, const inbox_message& right) {
     return left.id == right.id && left.sender == right.sender && left.payload == right.payload

@@ -19,7 +19,8 @@ namespace caf_gossip::test {
 namespace {
 
 constexpr const char* drop_details_sql =
-    "ALTER TABLE caf_gossip_inbox DROP sent_at, DROP attempts, DROP evidence, DROP last_error; "
+    "ALTER TABLE caf_gossip_inbox DROP sent_at, DROP attempts, DROP evidence, DROP last_error, "
+    "DROP context; "
     "REVOKE ALL ON caf_gossip_inbox_position_seq FROM PUBLIC";
 
 conformance::group_probe connect_probe(const std::string& target) {

@@ -91,7 +91,8 @@ BOOST_AUTO_TEST_CASE(an_inbox_without_details_is_migrated_and_still_takes_older_
   sql.run("SELECT 1 FROM sqlite_master");
   BOOST_REQUIRE(sql.run_script(
       "ALTER TABLE caf_gossip_inbox DROP sent_at; ALTER TABLE caf_gossip_inbox DROP attempts; "
-      "ALTER TABLE caf_gossip_inbox DROP evidence; ALTER TABLE caf_gossip_inbox DROP last_error"));
+      "ALTER TABLE caf_gossip_inbox DROP evidence; ALTER TABLE caf_gossip_inbox DROP last_error; "
+      "ALTER TABLE caf_gossip_inbox DROP context"));
   probe.send("sender", "a", {"2"});
   sql.run("INSERT INTO caf_gossip_inbox (type, key, shard, sender_type, sender_key, sender_tag, "
           "mark, payload) VALUES (CAST('user' AS BLOB), x'61', 0, x'', x'', 10, 0, x'33')");

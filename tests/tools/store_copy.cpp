@@ -53,7 +53,8 @@ BOOST_AUTO_TEST_CASE(resumes_and_keeps_hosts_out_meanwhile) {
   require_commit(*source(), {"user", {anna.key, "changed", high_tag, high_tag + 3}});
   BOOST_TEST(mentions(copy(), "the file has changed"));
   server.sql(
-      "ALTER TABLE caf_gossip_inbox DROP sent_at, DROP attempts, DROP last_error, DROP evidence");
+      "ALTER TABLE caf_gossip_inbox DROP sent_at, DROP attempts, DROP last_error, DROP evidence, "
+      "DROP context");
   server.sql("CREATE SEQUENCE attempts; ALTER TABLE caf_gossip_items ADD CHECK (CASE WHEN "
              "nextval('attempts') <= 2 THEN pg_terminate_backend(pg_backend_pid()) AND "
              "pg_sleep(60) IS NULL END) NOT VALID");

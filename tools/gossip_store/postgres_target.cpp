@@ -90,11 +90,11 @@ CAF_GOSSIP_BATCH(
   "r(type, key_hash, id, value, expires_at)"),
 CAF_GOSSIP_BATCH(
   "INSERT INTO caf_gossip_inbox (key_hash, type, key, sender_type, sender_key, payload, "
-  "last_error, position, shard, sender_tag, mark, sent_at, attempts, evidence) "
+  "last_error, context, position, shard, sender_tag, mark, sent_at, attempts, evidence) "
   "OVERRIDING SYSTEM VALUE SELECT sha256(key), r.* "
   "FROM claimed, unnest($4::bytea[], $5::bytea[], $6::bytea[], $7::bytea[], $8::bytea[], "
-  "$9::bytea[], $10::bigint[], $11::bigint[], $12::bigint[], $13::bigint[], $14::bigint[], "
-  "$15::bigint[], $16::bigint[]) r(type, key)")};
+  "$9::bytea[], array_replace($10::bytea[], '', NULL), $11::bigint[], $12::bigint[], "
+  "$13::bigint[], $14::bigint[], $15::bigint[], $16::bigint[], $17::bigint[]) r(type, key)")};
 // clang-format on
 static_assert(append_sql.size() == row_kind_names.size());
 

@@ -58,8 +58,8 @@ void sqlite_source::for_each_row(const row_visitor& visit) {
              "ORDER BY 1, 2, 3",
              visit);
   read_table(
-      row_kind::message, 6,
-      "SELECT type, key, sender_type, sender_key, payload, last_error, position, shard, "
+      row_kind::message, 7,
+      "SELECT type, key, sender_type, sender_key, payload, last_error, context, position, shard, "
       "sender_tag, mark, sent_at, attempts, evidence FROM caf_gossip_inbox ORDER BY position",
       visit);
 }

@@ -76,7 +76,8 @@ result<row_set> repair_sequence(pool& connections, std::span<const commit_group*
 result<row_set> execute_units(pool& connections, std::span<const commit_group* const> groups,
                               std::span<const detail::json_row> json,
                               deadline_clock::time_point& deadline) {
-  const auto request = commit_statement(groups, connections.limits(), json);
+  const auto request =
+      commit_statement(groups, connections.limits(), json, connections.has_inbox_details());
   for (int races = 0; races < 3;) {
     auto rows = connections.execute(request, access::write, deadline);
     if (!rows && may_be_sequence_behind(rows.error()))

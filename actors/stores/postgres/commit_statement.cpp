@@ -112,8 +112,9 @@ ${if_messages:consumed AS (
   RETURNING 1),
 sent AS (
   INSERT INTO caf_gossip_inbox AS m (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
-                                     payload)
-  SELECT type, key_hash, key, number, sender_type, name, tag, value FROM applied WHERE kind = 'send'
+                                     payload${if_details:, context})
+  SELECT type, key_hash, key, number, sender_type, name, tag, value${if_details:,
+         nullif(name_hash, '')} FROM applied WHERE kind = 'send'
   RETURNING (
     SELECT ('${sequence_behind}' || m.position)::integer FROM caf_gossip_inbox i
     WHERE (i.type, i.key_hash) = (m.type, m.key_hash) AND i.position > m.position LIMIT 1)),}
@@ -159,6 +160,8 @@ struct effect_row {
   std::int64_t number = 0;
   write_tag sender_tag = no_row;
   std::string_view sender_type{};
+  /// Of a sent message. It takes the place of the name's hash.
+  std::string_view context{};
   /// From 1.
   std::size_t group_number = 0;
 };
@@ -168,7 +171,8 @@ std::string effect_key_hash(const effect_row& row) {
 }
 
 std::string effect_name_hash(const effect_row& row) {
-  return row.kind == "send" || row.kind == "consume" ? std::string{} : detail::key_hash(row.name);
+  return row.kind == "send" || row.kind == "consume" ? std::string{row.context}
+                                                     : detail::key_hash(row.name);
 }
 
 template <class Visit>
@@ -184,8 +188,9 @@ void visit_effects(const entity_change& change, const Visit& visit) {
   }
   for (const auto& id : change.consumed)
     visit({"consume", type, key, {}, {}, id.position, id.sender_tag});
-  for (const auto& [receiver, shard, payload] : change.sent)
-    visit({"send", receiver.type, receiver.key, key, payload, shard, change.row.tag, type});
+  for (const auto& [receiver, shard, payload, context] : change.sent)
+    visit(
+        {"send", receiver.type, receiver.key, key, payload, shard, change.row.tag, type, context});
   if (detail::clears_items(change))
     visit({"clear", type, key});
   for (const auto& [name, value] : change.items)
@@ -196,7 +201,8 @@ void visit_effects(const entity_change& change, const Visit& visit) {
 } // namespace
 
 statement commit_statement(std::span<const commit_group* const> groups,
-                           const session_limits& limits, std::span<const detail::json_row> json) {
+                           const session_limits& limits, std::span<const detail::json_row> json,
+                           bool has_inbox_details) {
   using numbered_write = std::pair<typed_write, std::size_t>;
   std::vector<numbered_write> numbered;
   std::vector<effect_row> effects;
@@ -212,7 +218,10 @@ statement commit_statement(std::span<const commit_group* const> groups,
   std::ranges::transform(numbered, writes.begin(), &numbered_write::first);
   const bool has_messages = std::ranges::any_of(
       effects, [](const effect_row& row) { return row.kind == "send" || row.kind == "consume"; });
+  const bool has_contexts =
+      std::ranges::any_of(effects, [](const effect_row& row) { return !row.context.empty(); });
   statement request{build_sql(commit_sql, {.json = !json.empty(),
+                                           .details = has_inbox_details && has_contexts,
                                            .messages = has_messages,
                                            .erasure = depends_on_epoch(writes)}),
                     batch_parameters(writes, limits)};
@@ -259,7 +268,7 @@ std::size_t statement_bytes(const commit_group& group) {
     bytes += row_overhead + change.type.size() + change.row.key.size() + change.row.state.size();
     visit_effects(change, [&](const effect_row& row) {
       bytes += row_overhead + row.type.size() + row.key.size() + row.name.size() + row.value.size()
-               + row.sender_type.size();
+               + row.sender_type.size() + row.context.size();
     });
   }
   return bytes;

@@ -11,10 +11,11 @@
 namespace caf_gossip::postgres {
 
 /// `groups` must be valid and not empty. Returns one string with '1' for each group that is done
-/// and '0' for each conflict.
+/// and '0' for each conflict. Without `has_inbox_details` it drops the trace contexts.
 [[nodiscard]] statement commit_statement(std::span<const commit_group* const> groups,
                                          const session_limits& limits,
-                                         std::span<const detail::json_row> json);
+                                         std::span<const detail::json_row> json,
+                                         bool has_inbox_details = true);
 
 /// The statement was rolled back, because a row has changed between its check and its write.
 [[nodiscard]] bool is_lost_race(const failure& cause);

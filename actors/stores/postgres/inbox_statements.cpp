@@ -26,7 +26,8 @@ ${inbox_origin},
           ORDER BY position DESC LIMIT 1) END),
   ordinal - 1, position, first, previous, is_last AND examined < rows_max, bytes, sender_tag,
   sender_type, sender_key, mark, ${sent_at}, ${attempts}, ${last_error}, ${evidence},
-  CASE WHEN bytes > 0 AND (total <= bytes_max OR taken = 1 AND flags & 2 > 0) THEN payload END
+  CASE WHEN bytes > 0 AND (total <= bytes_max OR taken = 1 AND flags & 2 > 0) THEN payload END,
+  ${if_details:CASE WHEN bytes > 0 THEN context END}${unless_details:NULL::bytea}
 FROM unnest(${inbox_arrays}, $8::bigint[], $9::bigint[], $10::bigint[]) WITH ORDINALITY
   AS k(${inbox_inputs}, taken_max, bytes_max, flags, ordinal)
 LEFT JOIN LATERAL (
@@ -35,7 +36,7 @@ LEFT JOIN LATERAL (
            sum(bytes) OVER w AS total, min(position) OVER w AS first,
            lag(position) OVER w AS previous, lead(position) OVER w IS NULL AS is_last
     FROM (${inbox_rows:position, sender_tag, sender_type, sender_key, mark, payload
-      ${if_details:, sent_at, attempts, last_error, evidence},
+      ${if_details:, sent_at, attempts, last_error, evidence, context},
       CASE WHEN (ordinal - 1, sender_type, sender_key) IN (TABLE skipped) THEN NULL
            WHEN mark <> 3 THEN octet_length(payload) WHEN flags & 1 > 0 THEN 0 END AS bytes}) i
     WINDOW w AS (ROWS UNBOUNDED PRECEDING)) numbered

@@ -37,6 +37,7 @@ struct page_column {
     last_error,
     evidence,
     payload,
+    context,
   };
 };
 

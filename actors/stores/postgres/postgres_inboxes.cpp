@@ -110,7 +110,8 @@ inbox_message to_inbox_message(const floored_rows& found, std::size_t row) {
           found.integer(row, page_column::sent_at),
           static_cast<std::uint32_t>(rows.number(row, page_column::attempts)),
           text(page_column::last_error),
-          found.integer(row, page_column::evidence)};
+          found.integer(row, page_column::evidence),
+          text(page_column::context)};
 }
 
 /// Converts the rows of the query that begin at `row`, and notes the gaps between them.

@@ -84,7 +84,8 @@ END $$)"};
 constexpr const char* group_format_sql = R"(
 SELECT pg_is_in_recovery(), (SELECT max(format) FROM caf_gossip_group_meta),
        bool_or(attname = 'mark'),
-       count(*) FILTER (WHERE attname IN ('sent_at', 'attempts', 'evidence', 'last_error')) = 4,
+       count(*) FILTER (WHERE attname IN ('sent_at', 'attempts', 'evidence', 'last_error',
+                                          'context')) = 5,
        (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class
         WHERE oid = to_regclass('caf_gossip_inbox'))
 FROM pg_attribute WHERE attrelid = to_regclass('caf_gossip_inbox'))";

@@ -116,7 +116,8 @@ END)"},
   ADD COLUMN IF NOT EXISTS sent_at bigint NOT NULL DEFAULT ${statement_ms},
   ADD COLUMN IF NOT EXISTS attempts integer NOT NULL DEFAULT 0,
   ADD COLUMN IF NOT EXISTS evidence bigint NOT NULL DEFAULT 0,
-  ADD COLUMN IF NOT EXISTS last_error bytea NOT NULL DEFAULT '';
+  ADD COLUMN IF NOT EXISTS last_error bytea NOT NULL DEFAULT '',
+  ADD COLUMN IF NOT EXISTS context bytea;
 EXECUTE coalesce('GRANT SELECT ON SEQUENCE ' || ${inbox_sequence} || ' TO PUBLIC', ''))"},
     {"inbox_sequence", "pg_get_serial_sequence('caf_gossip_inbox', 'position')::regclass"},
     {"sequence_behind",

@@ -105,9 +105,11 @@ public:
                  id.position);
     for (const auto& message : change.sent)
       change_row("INSERT INTO caf_gossip_inbox (type, key, shard, sender_type, sender_key, "
-                 "sender_tag, mark, payload, sent_at) VALUES (?3, ?4, ?5, ?1, ?2, ?6, 0, ?7, ?8)",
+                 "sender_tag, mark, payload, sent_at, context) "
+                 "VALUES (?3, ?4, ?5, ?1, ?2, ?6, 0, ?7, ?8, nullif(?9, x''))",
                  message.receiver.type, message.receiver.key, std::int64_t{message.shard},
-                 static_cast<std::int64_t>(change.row.tag), message.payload, now_ms());
+                 static_cast<std::int64_t>(change.row.tag), message.payload, now_ms(),
+                 message.context);
     if (detail::clears_items(change))
       run("DELETE FROM caf_gossip_items WHERE type = ?1 AND key = ?2");
     for (const auto& [name, value] : change.items)
@@ -205,8 +207,10 @@ CREATE TABLE caf_gossip_group_meta AS SELECT 1 AS format;
   /// 0.5.0 lack the details of messages. Returns the name of a missing column.
   static constexpr const char* outdated_sql = R"(
 SELECT CASE WHEN name = 'caf_gossip_receipts' THEN 'key_hash'
-            WHEN instr(sql, 'mark') THEN 'sent_at' ELSE 'mark' END FROM sqlite_master
-WHERE (name = 'caf_gossip_inbox' AND NOT (instr(sql, 'mark') AND instr(sql, 'sent_at')))
+            WHEN NOT instr(sql, 'mark') THEN 'mark'
+            WHEN NOT instr(sql, 'sent_at') THEN 'sent_at' ELSE 'context' END FROM sqlite_master
+WHERE (name = 'caf_gossip_inbox'
+       AND NOT (instr(sql, 'mark') AND instr(sql, 'sent_at') AND instr(sql, 'context')))
   OR (name = 'caf_gossip_receipts' AND NOT instr(sql, 'key_hash')))";
 
   /// Reads no row. Hosts of 0.5.0 name their columns, so they can still use the table.
@@ -240,6 +244,8 @@ ALTER TABLE caf_gossip_inbox ADD COLUMN last_error BLOB NOT NULL DEFAULT x'';
       return hash_receipt_keys();
     if (name == "sent_at")
       return add_details();
+    if (name == "context")
+      return database_.execute_script("ALTER TABLE caf_gossip_inbox ADD COLUMN context BLOB");
     return database_.execute_script(
         "ALTER TABLE caf_gossip_inbox ADD COLUMN mark INTEGER NOT NULL DEFAULT 0");
   }

@@ -128,8 +128,8 @@ private:
 
   result<void> read_body(inbox_message& message) {
     return database_
-        .query("SELECT iif(mark = 3, x'', payload), sent_at, attempts, last_error, evidence FROM "
-               "caf_gossip_inbox WHERE position = ?",
+        .query("SELECT iif(mark = 3, x'', payload), sent_at, attempts, last_error, evidence, "
+               "iif(mark = 3, NULL, context) FROM caf_gossip_inbox WHERE position = ?",
                {message.id.position})
         .map([&](row&& found) {
           message.payload = std::move(found[0].bytes);
@@ -137,6 +137,7 @@ private:
           message.attempts = static_cast<std::uint32_t>(found[2].integer);
           message.last_error = std::move(found[3].bytes);
           message.evidence = found[4].integer;
+          message.context = std::move(found[5].bytes);
         });
   }
 
