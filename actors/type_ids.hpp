@@ -15,6 +15,7 @@
 #include "caf_gossip/entity_info.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/feed_event.hpp"
 #include "caf_gossip/refused.hpp"
 #include "caf_gossip/transport_actor.hpp"
 #include "caf_gossip/type_ids.hpp"

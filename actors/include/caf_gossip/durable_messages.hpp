@@ -24,6 +24,8 @@ struct durable_send {
   caf::strong_actor_ptr receivers;
   /// Starts with the receiver's id.
   caf::message content;
+  /// An event has no receiver and no id.
+  bool is_event = false;
 };
 
 expected<void> send_from_entity(caf::scheduled_actor* self, const durable_send& message);

@@ -19,6 +19,7 @@
 #include <caf/detail/type_traits.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/infer_handle.hpp>
+#include <caf/message_builder.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -474,11 +475,17 @@ struct checked_factory<Key, Make, factory_fault::none> {
                                  .print_key = print_key<Key>,
                                  .is_key = is_key_of<Key>,
                                  .has_constructor_arguments = has_arguments,
-                                 .state_needs_actor = has_arguments || gets_key || gets_self},
+                                 .state_needs_actor = has_arguments || gets_key || gets_self,
+                                 .key_message = key_message},
                                 name, options);
   }
 
 private:
+  static caf::message key_message(const std::string& bytes) {
+    auto key = from_bytes<Key>({bytes.begin(), bytes.end()}).value_or(Key{});
+    return caf::message_builder{}.append(std::move(key)).move_to_message();
+  }
+
   template <class... Arguments>
   static caf::strong_actor_ptr spawn_entity(caf::actor_system& sys, const Make& make,
                                             const std::shared_ptr<entity_home>& home,

@@ -107,6 +107,9 @@ struct entity_options {
   /// response, or a release that does not know the message, does not count.
   std::uint32_t message_attempts = 10;
   poison_policy on_poison = poison_policy::overtake;
+  /// Its entities can call `add_event`, and each deletion adds `entity_deleted` to the feed. Needs
+  /// a `sqlite_store` or a `postgres_store`, and write-through. Docs: feed.md.
+  bool events = false;
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state
@@ -196,6 +199,8 @@ struct entity_kind_type {
   /// The type stands for a service, and has no entities. Only its hosts have a provider.
   bool is_service = false;
   std::shared_ptr<detail::service_provider> provider{};
+  /// Returns a message with the identity that these bytes stand for, or else with a default one.
+  caf::message (*key_message)(const std::string&) = nullptr;
 };
 
 [[nodiscard]] std::string

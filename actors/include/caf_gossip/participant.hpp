@@ -10,6 +10,8 @@ namespace caf_gossip {
 
 namespace detail {
 
+struct participant_access;
+
 class participant_copy {
 public:
   [[nodiscard]] virtual void* state() const = 0;
@@ -37,6 +39,8 @@ public:
                                      const Handle& receivers, const Values&... id_and_values);
 
 private:
+  friend struct detail::participant_access;
+
   detail::participant_copy* copy_;
   Key id_;
 };

@@ -24,6 +24,7 @@
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entity_store.hpp"
+#include "caf_gossip/feed.hpp"
 #include "caf_gossip/portable.hpp"
 #include "caf_gossip/test_response.hpp"
 #include "caf_gossip/transaction.hpp"
@@ -229,6 +230,9 @@ public:
   [[nodiscard]] std::shared_ptr<entity_store> store() const;
   /// Runs one SELECT on the database, and returns its rows as text. NULL is an empty string.
   [[nodiscard]] std::vector<std::vector<std::string>> query(const std::string& sql);
+
+  /// Advances the clock until all committed events are in the feed, and returns the selected ones.
+  [[nodiscard]] std::vector<feed_event> events(event_query selection = {});
 
   /// Cuts the network between these hosts and all other nodes. They still reach the store.
   void partition(const std::vector<node_id>& side);

@@ -39,12 +39,14 @@ struct delete_entity;
 struct describe_entity;
 struct disseminated;
 struct down_member;
+struct entity_deleted;
 struct entity_ends;
 struct returned_message;
 struct entity_info;
 struct entity_key_page;
 struct entity_state_unreadable;
 struct entity_states_lost;
+struct event_page;
 struct event_stats;
 struct get_blocked;
 struct get_event_stats;
@@ -118,6 +120,7 @@ struct unblock_member;
 struct unsubscribe_events;
 struct unsubscribe_state;
 struct unwatch_names;
+struct watch_failed;
 struct watch_name;
 struct withdraw_actor;
 
@@ -228,5 +231,8 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::returned_message))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::bind_transport))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::stop_transport))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::refused))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_deleted))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::event_page))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::watch_failed))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)

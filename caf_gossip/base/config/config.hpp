@@ -225,6 +225,8 @@ struct config {
   std::uint32_t host_weight = 100;
   /// This host owns at most an eighth more shards than its share. Rebalancing then moves more.
   bool host_share_capped = false;
+  /// This host deletes older events from the feed, once all followers have passed them; 0 = never.
+  milliseconds feed_retention{0};
 
   friend bool operator==(const config&, const config&) = default;
 };

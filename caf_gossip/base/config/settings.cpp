@@ -377,6 +377,9 @@ constexpr setting settings_table[] = {
      "Own at most an eighth more shards than the share; rebalancing moves more shards",
      {},
      behavior},
+    {"feed-retention", &config::feed_retention,
+     "Age at which events leave the feed, once all followers have passed them; 0 = never",
+     from_to(0, 120 * one_month), behavior},
     {"metrics-enabled", &config::metrics_enabled, "Collect and serve metrics", {}, behavior},
     {"enabled", &config::gossip_enabled, "Enable gossip", {}, behavior},
 

@@ -1,0 +1,120 @@
+/// The event feed: events that commit with their entity's state, in one order for each database.
+/// Docs: feed.md.
+#pragma once
+
+#include <concepts>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <caf/message.hpp>
+
+#include "caf_gossip/any_actor.hpp"
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/feed_event.hpp"
+#include "caf_gossip/participant.hpp"
+
+namespace caf_gossip {
+
+/// An entity id as in `feed_event::id`, or an integer.
+struct id_filter {
+  id_filter() = default;
+  template <std::convertible_to<std::string_view> Text>
+  id_filter(const Text& id) : text(std::string_view{id}) {}
+  template <std::integral Number>
+  id_filter(Number id) : text(std::to_string(id)) {}
+
+  std::optional<std::string> text;
+};
+
+struct event_query {
+  static constexpr std::size_t page_size_max = 10'000;
+
+  /// A cursor. Empty = the start of the feed.
+  std::string after{};
+  /// Empty = all entity types.
+  std::string type{};
+  /// One entity of `type`.
+  id_filter id{};
+  /// A page may be shorter, or longer to complete a commit.
+  std::size_t page_size = 500;
+};
+
+struct follow_options {
+  /// The cursor of a new follower. Empty = the start of the feed.
+  std::string after{};
+};
+
+namespace detail {
+
+struct participant_access {
+  static participant_copy& copy_of(const auto& entity) { return *entity.copy_; }
+};
+
+template <class... Values>
+[[nodiscard]] durable_send make_event(const Values&... values) {
+  static_assert(sizeof...(Values) > 0, "an event needs at least one value, whose type names it");
+  return {nullptr, caf::make_message(values...), true};
+}
+
+/// `addressed` starts with the follower's id.
+expected<void> add_follower(const cluster& node, const std::string& name, const any_actor& sources,
+                            const any_actor& followers, const caf::message& addressed,
+                            const follow_options& options);
+
+} // namespace detail
+
+/// Adds an event to the feed if the present turn commits. The entity type needs
+/// `entity_options::events`. The values are stored like those of a durable message.
+///
+/// An error also rolls the turn back: invalid_argument, invalid_state, limit_reached.
+template <class... Values>
+expected<void> add_event(caf::scheduled_actor* self, const Values&... values) {
+  return detail::send_from_entity(self, detail::make_event(values...));
+}
+
+/// The same if the transaction commits. An error also fails the transaction.
+template <class State, class Key, class... Values>
+expected<void> add_event(const participant<State, Key>& source, const Values&... values) {
+  return detail::participant_access::copy_of(source).send(detail::make_event(values...));
+}
+
+/// Lets each event of the type `sources` change the entity `id` of the type `followers` exactly
+/// once, in order for each source. Its handler gets the source's id and the event's values.
+///
+/// The database keeps the position under `name`, so call it on each start of each host of
+/// `followers`. It blocks for the store. Errors: invalid_argument; wrong_protocol beside a host of
+/// 0.5.0; those of the store.
+template <class Key>
+[[nodiscard]] expected<void> follow(const cluster& node, const std::string& name,
+                                    const any_actor& sources, const any_actor& followers,
+                                    const Key& id, const follow_options& options = {}) {
+  return detail::add_follower(node, name, sources, followers, caf::make_message(id, true), options);
+}
+
+/// Reads one page. It blocks, only reads, and needs no node. Errors: invalid_argument, also for a
+/// cursor that has expired or is from before a restore; any other error is worth a retry.
+[[nodiscard]] expected<event_page> read_events(const std::shared_ptr<entity_store>& store,
+                                               const event_query& query = {});
+
+/// Returns the cursor after the last event. It blocks.
+[[nodiscard]] expected<std::string> feed_head(const std::shared_ptr<entity_store>& store);
+
+/// Returns what a follower gets: the source's id, and the event's values in this program's
+/// versions. Errors: wrong_interface for an unknown type or version; invalid_argument.
+[[nodiscard]] expected<caf::message> event_values(caf::actor_system& sys, const feed_event& event);
+
+/// Sends `watcher` the selected events, stored and future, as requests with an `event_page`. No
+/// page is empty, and the next one waits for the response: the handler's return, or its promise.
+/// The node need not host entities. The call does not block, and store outages only delay pages.
+///
+/// The watch ends when the actor terminates, responds with an error, or gets `watch_failed`.
+/// Errors: invalid_argument, limit_reached, not_started, already_stopped.
+[[nodiscard]] expected<void> watch_events(const cluster& node,
+                                          const std::shared_ptr<entity_store>& store,
+                                          const event_query& query, const any_actor& watcher);
+
+} // namespace caf_gossip
