@@ -81,6 +81,7 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::inbox_notice))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::call_origin))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::calls_request))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::calls_response))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::traced_header))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_internal)
 

@@ -24,6 +24,8 @@ inline constexpr std::uint8_t inbox_revision = 4;
 /// From this revision on, an owner runs the factory of a new participant, and a coordinator names
 /// the cause `unreadable`.
 inline constexpr std::uint8_t factory_revision = 4;
+/// From this revision on, regions and coordinators take a trace context beside a message.
+inline constexpr std::uint8_t trace_revision = 4;
 
 /// One actor under one name.
 struct published_actor {

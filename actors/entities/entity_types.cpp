@@ -21,6 +21,7 @@
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/region_manager.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/spans/traced_handle.hpp"
 #include "actors/error.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/stores/store_executor.hpp"
@@ -252,7 +253,10 @@ std::shared_ptr<shard_region> entity_types::find(const std::string& name) const 
 
 std::shared_ptr<shard_region> entity_types::region_of(const caf::strong_actor_ptr& handle) {
   const auto* proxy = handle ? dynamic_cast<const region_proxy*>(handle->get()) : nullptr;
-  return proxy == nullptr ? nullptr : proxy->region();
+  if (proxy != nullptr)
+    return proxy->region();
+  const auto* binding = trace_binding_of(handle);
+  return binding != nullptr ? region_of(binding->target) : nullptr;
 }
 
 caf::actor entity_types::hosting_manager(const std::string& name) const {

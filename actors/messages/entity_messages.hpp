@@ -34,6 +34,13 @@ struct control_header {
   member_ref from;
 };
 
+/// Replaces the `entity_header` of a message that has a trace context. Needs `trace_revision`.
+struct traced_header {
+  entity_header header;
+  /// From `encode_context`.
+  std::string context;
+};
+
 /// Follows the messages that a `message_recall` has brought back.
 struct recall_ack {
   std::uint64_t number = 0;
@@ -212,5 +219,7 @@ compat::inspect_result<Inspector> inspect(Inspector& f, entity_header& whole) {
   }
   return compat::to_inspect_result(f, std::move(failed));
 }
+
+CAF_GOSSIP_FIELDS(traced_header, header, context)
 
 } // namespace caf_gossip

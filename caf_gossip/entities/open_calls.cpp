@@ -10,6 +10,8 @@ namespace caf_gossip::detail {
 namespace {
 
 constexpr std::uint8_t open_calls_format = 1;
+/// Beside a `caller_kind`: the token ends with a trace context.
+constexpr std::uint8_t traced_token_flag = 0x80;
 
 call_number take_call_number(open_calls& calls, std::uint64_t seed) {
   // A token is a number in the JSON of a state, whose readers have 53 bits.
@@ -51,6 +53,12 @@ call_number open_calls::add_request(awaited_request request, std::uint64_t seed)
 
 call_number open_calls::add_token(waiting_caller caller, std::uint64_t seed) {
   const auto number = take_call_number(*this, seed);
+  if (auto trace_bytes = caller.trace.size(); trace_bytes > 0) {
+    for (const auto& [token, waiting] : tokens)
+      trace_bytes += waiting.trace.size();
+    if (trace_bytes > trace_bytes_max)
+      std::string{}.swap(caller.trace);
+  }
   tokens.emplace(number, std::move(caller));
   return number;
 }
@@ -86,13 +94,17 @@ std::string open_calls::encode() const {
   append_number(bytes, static_cast<std::uint32_t>(tokens.size()));
   for (const auto& [number, caller] : tokens) {
     append_number(bytes, number);
-    append_number(bytes, caller.kind);
+    append_number(bytes,
+                  static_cast<std::uint8_t>(static_cast<std::uint8_t>(caller.kind)
+                                            | (caller.trace.empty() ? 0 : traced_token_flag)));
     append_number(bytes, caller.since);
     append_row_id(bytes, caller.entity);
     append_number(bytes, caller.request);
     for (const auto* text : {&caller.context, &caller.receipt_id, &caller.receipt_prefix})
       append_text(bytes, *text);
     append_number(bytes, caller.expires_at);
+    if (!caller.trace.empty())
+      append_text(bytes, caller.trace);
   }
   return bytes;
 }
@@ -108,9 +120,17 @@ std::optional<open_calls> open_calls::decode(std::string_view bytes) {
                               std::string{reader.text()}, reader.number<wake_time>()});
   for (auto left = reader.number<std::uint32_t>(); left > 0 && !reader.has_failed(); --left) {
     auto& caller = calls.tokens[reader.number<call_number>()];
-    caller = {reader.number<caller_kind>(), reader.number<wake_time>(), read_row_id(reader),
-              reader.number<call_number>(), std::string{reader.text()}, std::string{reader.text()},
-              std::string{reader.text()},   reader.number<wake_time>()};
+    const auto kind = reader.number<std::uint8_t>();
+    caller = {static_cast<caller_kind>(kind & ~traced_token_flag),
+              reader.number<wake_time>(),
+              read_row_id(reader),
+              reader.number<call_number>(),
+              std::string{reader.text()},
+              std::string{reader.text()},
+              std::string{reader.text()},
+              reader.number<wake_time>()};
+    if ((kind & traced_token_flag) != 0)
+      caller.trace = reader.text();
     if (caller.kind > caller_kind::promised)
       return std::nullopt;
   }

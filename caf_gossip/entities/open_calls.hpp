@@ -62,6 +62,9 @@ struct waiting_caller {
   /// As the caller has asked for it.
   wake_time expires_at = 0;
 
+  /// The trace context of the durable request or message. The reply continues that trace.
+  std::string trace{};
+
   friend bool operator==(const waiting_caller&, const waiting_caller&) = default;
 };
 
@@ -71,6 +74,8 @@ struct open_calls {
   /// Each commit of the entity rewrites its tokens.
   static constexpr std::size_t tokens_max = 10'000;
   static constexpr std::size_t token_bytes_max = std::size_t{4} << 20U;
+  /// Further tokens lose their trace contexts, because tracing must fail no request.
+  static constexpr std::size_t trace_bytes_max = std::size_t{1} << 20U;
 
   call_number first_number = 0;
   call_number next_number = 0;

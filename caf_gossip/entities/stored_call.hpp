@@ -21,6 +21,8 @@ struct stored_call {
   std::string id;
   wake_time expires_at = 0;
   std::string message;
+  /// The trace context. An untraced call stores no bytes for it.
+  std::string trace{};
 
   friend bool operator==(const stored_call&, const stored_call&) = default;
 };
@@ -36,6 +38,8 @@ struct stored_call {
   append_text(payload, call.id);
   append_number(payload, call.expires_at);
   append_text(payload, call.message);
+  if (!call.trace.empty())
+    append_text(payload, call.trace);
   return payload;
 }
 
@@ -47,6 +51,8 @@ struct stored_call {
   stored_call call{std::string{reader.text()}, std::string{reader.text()},
                    std::string{reader.text()}, reader.number<wake_time>(),
                    std::string{reader.text()}};
+  if (!reader.is_complete())
+    call.trace = reader.text();
   if (!reader.is_complete())
     return std::nullopt;
   return call;

@@ -25,6 +25,8 @@ struct turn_effects {
   static constexpr std::size_t overhead = 128;
   /// Of the receipts and messages of one turn, and of those that wait for one row.
   static constexpr std::size_t bytes_max = std::size_t{32} << 20U;
+  /// Further messages lose their trace contexts, because baggage must fail no turn.
+  static constexpr std::size_t context_bytes_max = std::size_t{8} << 20U;
 
   /// Its type and row are set for the commit.
   entity_change change{};
@@ -34,6 +36,7 @@ struct turn_effects {
   std::size_t bytes = 0;
   /// The host moves them into `change`, because a turn does not know its entity's id.
   std::vector<work_report> interrupted{};
+  std::size_t context_bytes = 0;
 
   void add_receipt(std::shared_ptr<const keyed_call> call) {
     change.added_receipts[call->id] = {encode_receipt(*call, std::nullopt), call->expires_at};
@@ -59,7 +62,7 @@ struct turn_effects {
 
   void send(outbox_message message) {
     bytes += overhead + message.receiver.key.size() + message.payload.size();
-    change.sent.push_back(std::move(message));
+    add_sent(std::move(message));
   }
 
   /// Adds the effects of a later turn.
@@ -71,7 +74,8 @@ struct turn_effects {
       set_receipt(id, std::move(receipt));
     for (const auto& [id, expiry] : later.change.receipt_expiries)
       set_expiry(id, expiry);
-    std::ranges::move(later.change.sent, std::back_inserter(change.sent));
+    for (auto& message : later.change.sent)
+      add_sent(std::move(message));
     if (later.change.clears_items)
       change.items.clear();
     change.clears_items |= later.change.clears_items;
@@ -83,6 +87,13 @@ struct turn_effects {
   }
 
 private:
+  void add_sent(outbox_message&& message) {
+    if (context_bytes + message.context.size() > context_bytes_max)
+      std::string{}.swap(message.context);
+    context_bytes += message.context.size();
+    change.sent.push_back(std::move(message));
+  }
+
   void set_expiry(const std::string& id, wake_time expiry) {
     const auto added = change.added_receipts.find(id);
     (added != change.added_receipts.end() ? added->second.expires_at

@@ -11,6 +11,7 @@
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/error.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
@@ -31,6 +32,7 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
   if (!rejection && config.request_age_max && envelope.is_request() && !envelope.is_command())
     rejection = detail::arrival_expiry(config, load, mailbox_.note_arrival(region_->now()));
   if (rejection && !envelope.is_command()) {
+    trace_rejection(*region_, message, *rejection);
     const auto element =
         entity_envelope::address(entity_envelope::addressee::activation, std::move(message));
     return region_->shed(key_, entity_envelope::in(*element)->element(), kind, *rejection);
@@ -58,6 +60,7 @@ caf::invoke_message_result entity_activation::take_measured_turn(entity_body& bo
       compat::signature_of((envelope != nullptr ? envelope->element() : element).content());
   mailbox_.note_turn();
   monitor.begin_turn(probe_, signature_, begun);
+  const auto traced_turn = trace_.begin_turn(body.as_actor(), element, input, envelope);
   const auto result = take_turn(body, element, input);
   sample.is_skipped = result == caf::invoke_message_result::skipped;
   if (envelope != nullptr && !sample.is_skipped)
@@ -87,6 +90,7 @@ bool entity_activation::shed_if_expired(entity_envelope& envelope, duration wait
   if (!expiry)
     return false;
   machine_.passivation().note_delivery();
+  trace_.fail(*expiry);
   region_->shed(key_, request, request_failure::expired, *expiry);
   return true;
 }
@@ -98,6 +102,7 @@ bool entity_activation::report_unhandled() {
   auto& call = *invocation_;
   call.is_unhandled = true;
   const std::string text = "no handler matches the message";
+  trace_.fail({errc::wrong_interface, text});
   region_->monitor().count_failure(request_failure::unhandled, key_, text, &signature_,
                                    machine_.handled_message() != nullptr);
   if (!call.is_intercepted)

@@ -122,6 +122,7 @@ void entity_activation::fire(entity_body& body, const reminder_entry& fired, wak
     return;
   }
   machine_.begin_reminder(fired, now);
+  trace_.begin_reminder(self, fired.name);
   note_decoded(*element);
   call_handler(body, *element, call);
   if (call.result == caf::invoke_message_result::skipped || outcome.is_unhandled)

@@ -105,6 +105,7 @@ expected<void> entity_activation::restore(entity_body& body) {
     region_->reports().report_load(key_, *stored, loaded);
     if (!loaded) {
       turn().fail(loaded.error());
+      trace_.fail_load(loaded.error());
       return loaded;
     }
   }
@@ -121,7 +122,7 @@ expected<void> entity_activation::restore(entity_body& body) {
 }
 
 void entity_activation::enter_factory(entity_body& body, const std::function<void()>& factory) {
-  run_own_code(factory);
+  trace_.run_factory(body.as_actor(), [&] { run_own_code(factory); });
   // Its calls leave with the first turn, for which no other input may be admitted.
   if (has_held_calls_ && actor_control::is_awaiting(body.as_actor()))
     post([](detail::activation_machine&) {});
@@ -318,6 +319,8 @@ caf::invoke_message_result entity_activation::take_turn(entity_body& body,
     first_message_ = nullptr;
     compat::retry_urgent_messages(self);
   }
+  if (!is_skipped)
+    trace_.end_handler(signature_);
   actor_adapter actor{self, *region_};
   machine_.prepare(end_of(self, call), actor, [&] { return serialize(body); });
   finish_turn(body, call);
@@ -533,11 +536,14 @@ turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
       if (!core.fits_into_shard(key_, *size))
         turn().fail_for_size();
       result = machine_.finish();
+      trace_.note_result(result);
       core.commit(key_, result, now);
       is_submitted = true;
     });
-  if (!is_submitted)
+  if (!is_submitted) {
     result = machine_.finish();
+    trace_.note_result(result);
+  }
   if (request != nullptr && result.failure)
     request->is_rolled_back = true;
   if (turn().is_deleted())

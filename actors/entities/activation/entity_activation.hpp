@@ -27,6 +27,7 @@
 #include "actors/entities/activation/actor_renewal.hpp"
 #include "actors/entities/activation/mailbox_meter.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
+#include "actors/entities/spans/activation_trace.hpp"
 #include "actors/messages/activation_signals.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/durable_messages.hpp"
@@ -88,6 +89,7 @@ public:
   [[nodiscard]] detail::activation_machine& machine() { return machine_; }
   [[nodiscard]] entity_turn& turn() { return machine_.turn(); }
   [[nodiscard]] actor_renewal& renewal() { return renewal_; }
+  [[nodiscard]] activation_trace& trace() { return trace_; }
   [[nodiscard]] bool is_in_factory() const {
     return (machine_.turn().number() == 1 && !is_in_handler()) || renewal_.is_in_factory();
   }
@@ -302,6 +304,7 @@ private:
   /// The calls of transactions that the actor may be awaiting.
   std::vector<caf::message_id> transactions_;
   actor_renewal renewal_{*this};
+  activation_trace trace_{*this};
   compat::sender_table senders_;
   /// The predecessor's last message, until it is read. Urgent messages wait for that.
   const caf::mailbox_element* first_message_ = nullptr;

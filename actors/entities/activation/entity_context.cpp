@@ -43,6 +43,7 @@ expected<void> add_reminder(caf::scheduled_actor& self, entity_activation& activ
   else if (time.is_relative)
     time.due = std::chrono::ceil<std::chrono::milliseconds>(region.time_of_day())
                + std::clamp(time.due, -delay_max, delay_max);
+  activation.trace().note_reminder_set(name);
   return put_reminder(turn.edit_header(), {name, time.due.count(), period_ms, std::move(*bytes)})
       .map([&] { activation.announce_next_reminder(self.context()); });
 }

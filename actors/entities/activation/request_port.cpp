@@ -137,7 +137,7 @@ private:
         || detail::is_response(message->payload) || is_returned(message->payload))
       return token;
     return detail::return_if_refused(activation_.turn(), *token, message->sender,
-                                     as_deferred_return(message->payload));
+                                     as_deferred_return(message->payload), message->context);
   }
 
   /// The request leaves the activation, which can then be passivated.

@@ -9,6 +9,7 @@
 #include "actors/passed_message.hpp"
 #include "actors/response_origin.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/actors.hpp"
@@ -102,6 +103,11 @@ caf::error without_false_cause(const entity_activation& activation, const caf::e
 }
 
 void held_response::complete(const std::optional<error>& failure, compat::execution_unit* ctx) {
+  if (commit_span && failure)
+    commit_span->fail(*failure);
+  if (commit_span)
+    return commit_span->finish();
+  const detail::trace_scope untraced{{}}; // The receiver may send for other requests.
   if (!element_)
     return source_->settle(failure, ctx);
   if (failure && failure->code != errc::entity_failed) // A failed turn has counted itself.

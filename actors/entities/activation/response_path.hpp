@@ -13,6 +13,7 @@
 #include <caf/error.hpp>
 #include <caf/mailbox_element.hpp>
 
+#include "actors/entities/spans/entity_span.hpp"
 #include "actors/recycled.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/turn/message_work.hpp"
@@ -43,6 +44,8 @@ public:
 
   /// The first turn of this keyed request may have committed, so no error may claim a rollback.
   bool is_in_doubt = false;
+  /// If set, this output only ends the span.
+  std::unique_ptr<entity_span> commit_span;
 
 private:
   const std::shared_ptr<entity_activation> source_;

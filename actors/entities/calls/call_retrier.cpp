@@ -11,9 +11,11 @@
 #include "actors/links/peer_connection.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/tracing/trace_data.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
+#include "seam/messages.hpp"
 
 namespace caf_gossip {
 
@@ -47,6 +49,37 @@ detail::call_end call_end_of(const retried_call& call, const caf::error& failure
   const bool is_final =
       kind == detail::attempt_failure::permanent || kind == detail::attempt_failure::overload;
   return detail::classify_end(from_caf(failure), !is_final);
+}
+
+/// The trace context follows as a string, if the chosen coordinator is known to take it.
+caf::message transaction_message(actor_directory& directory, const retried_call& call) {
+  auto message =
+      call.origin ? caf::make_message(call.request, *call.origin) : caf::make_message(call.request);
+  if (!call.trace
+      || std::ranges::none_of(*directory.index().find(gate_name), [&](const auto& gate) {
+           return gate->member.id == call.coordinator.chosen()
+                  && (gate->local || gate->revision >= trace_revision);
+         }))
+    return message;
+  return compat::concat_copies(message,
+                               caf::make_message(detail::encode_context(call.span.context())));
+}
+
+void start_call_span(caf::actor_system& sys, retried_call& call) {
+  call.span = {sys, call.trace};
+  if (call.region)
+    call.span.describe("call", *call.region, call.target, span_kind::client);
+  else
+    call.span.describe("call", call.target, span_kind::client);
+}
+
+void finish_call_span(const retried_call& call, const caf::message& response) {
+  if (!call.span.is_recording())
+    return;
+  if (response.match_elements<caf::error>() && response.get_as<caf::error>(0))
+    call.span.fail(from_caf(response.get_as<caf::error>(0)));
+  call.span.set_attribute("caf.attempts", std::int64_t{call.attempt});
+  call.span.finish();
 }
 
 } // namespace
@@ -83,6 +116,8 @@ void call_retrier::add(std::shared_ptr<retried_call> call) {
         });
   if (call->request.id.empty())
     call->request.id = key_prefix_ + std::to_string(last_number_);
+  if (call->trace)
+    start_call_span(system(), *call);
   bytes_ += call->request.message.size();
   const auto entry = calls_.emplace_hint(calls_.end(), ++last_number_, std::move(call));
   if (calls_.size() <= calls_max && bytes_ <= bytes_max)
@@ -104,19 +139,17 @@ time_point call_retrier::proceed(time_point now) {
 
 void call_retrier::attempt(call_map::iterator entry) {
   auto& call = *entry->second;
-  const auto id = caf::make_message_id(entry->first << attempt_bits | ++call.attempt);
+  const auto id = caf::make_message_id(entry->first << attempt_bits
+                                       | static_cast<std::uint8_t>(++call.attempt));
   call.is_in_flight = true;
   call.request.needs_lookup |= call.schedule.is_in_doubt();
   set_due(entry, call.schedule.attempt_deadline(clock().now()));
   if (call.region)
     call.region->send(call.target,
                       compat::make_element(sender_, id, caf::make_message(true, call.request)),
-                      context());
+                      context(), call.span.context());
   else if (const auto receiver = choose_coordinator(call))
-    compat::enqueue(receiver, sender_, id,
-                    call.origin ? caf::make_message(call.request, *call.origin)
-                                : caf::make_message(call.request),
-                    context());
+    compat::enqueue(receiver, sender_, id, transaction_message(*directory_, call), context());
   else
     on_failure(entry, as_not_delivered(to_caf(
                           {errc::actor_not_found,
@@ -149,13 +182,16 @@ void call_retrier::on_response(std::uint64_t request_id, const caf::message& res
   if (response.match_elements<keyed_response>()) {
     if (call.on_end)
       call.on_end(detail::call_end::responded);
-    if (const auto& bytes = response.get_as<keyed_response>(0).response; call.on_outcome)
+    const auto& bytes = response.get_as<keyed_response>(0).response;
+    auto values = call.on_outcome ? caf::message{} : decode_response(system(), bytes);
+    finish_call_span(call, values);
+    if (call.on_outcome)
       call.on_outcome(bytes);
     else
-      call.caller.respond(decode_response(system(), bytes), context());
+      call.caller.respond(std::move(values), context());
     erase(entry);
   } else if (response.match_elements<caf::error>() && call.is_in_flight
-             && static_cast<std::uint8_t>(request_id) == call.attempt) {
+             && static_cast<std::uint8_t>(request_id) == static_cast<std::uint8_t>(call.attempt)) {
     on_failure(entry, response.get_as<caf::error>(0));
   }
 }
@@ -201,6 +237,7 @@ void call_retrier::fail_call(retried_call& call, caf::error failure) {
 }
 
 void call_retrier::give_up(call_map::iterator entry, const caf::error& failure) {
+  finish_call_span(*entry->second, caf::make_message(failure));
   fail_call(*entry->second, failure);
   erase(entry);
 }

@@ -13,6 +13,7 @@
 
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/calls/service_actor.hpp"
+#include "actors/entities/spans/entity_span.hpp"
 #include "actors/messages/call_messages.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/entities/calls/coordinator_choice.hpp"
@@ -40,8 +41,11 @@ struct retried_call {
   /// For a call queue. The function replaces `caller`, and gets the bytes of the response.
   std::optional<call_origin> origin;
   std::function<void(const expected<std::string>&)> on_outcome;
+  trace_context trace;
 
-  std::uint8_t attempt = 0;
+  entity_span span;
+  /// A request id has its low byte.
+  std::uint32_t attempt = 0;
   bool is_in_flight = false;
   /// Of the next attempt, or of the timeout.
   time_point due = never;

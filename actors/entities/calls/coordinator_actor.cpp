@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/tracing/trace_data.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -54,7 +55,9 @@ coordinator_actor::make_entry(const caf::actor& coordinator,
   const auto receive = [=, weak = std::move(transaction)](caf::mailbox_element& element) {
     auto caller = std::make_shared<open_request>(element);
     if (!element.content().match_elements<keyed_request>()
-        && !element.content().match_elements<keyed_request, call_origin>())
+        && !element.content().match_elements<keyed_request, call_origin>()
+        && !element.content().match_elements<keyed_request, std::string>()
+        && !element.content().match_elements<keyed_request, call_origin, std::string>())
       return caller->fail(to_caf({errc::invalid_argument,
                                   "call a transaction through the handle from `transaction`"}),
                           false);
@@ -72,6 +75,10 @@ coordinator_actor::make_entry(const caf::actor& coordinator,
 void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& transaction,
                                std::shared_ptr<open_request> caller, const caf::message& request) {
   auto call = std::make_unique<transaction_request>(transaction, std::move(caller));
+  const auto last = request.size() - 1;
+  const bool is_durable = last > 0 && request.match_element<call_origin>(1);
+  if (last > 0 && request.match_element<std::string>(last))
+    call->start_span(detail::decode_context(request.get_as<std::string>(last)));
   // An excluded host may have another database than the owners.
   if (!std::ranges::all_of(transaction->regions, &shard_region::is_admitted))
     call->reject(
@@ -79,10 +86,10 @@ void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& 
             errc::invalid_state, detail::failure_cause::store,
             "its coordinator does not host all its entity types now; see gossipctl entities"),
         false, context());
-  else if (const auto decoded = call->decode(request.get_as<keyed_request>(0), request.size() > 1);
+  else if (const auto decoded = call->decode(request.get_as<keyed_request>(0), is_durable);
            !decoded)
     call->reject(decoded.error(), false, context());
-  else if (request.size() == 1 || call->accept_origin(request.get_as<call_origin>(1), context()))
+  else if (!is_durable || call->accept_origin(request.get_as<call_origin>(1), context()))
     core_->submit(std::move(call), clock().now());
 }
 

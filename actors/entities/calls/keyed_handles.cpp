@@ -23,9 +23,12 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/spans/traced_handle.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/state_schema.hpp"
+#include "actors/tracing/trace_data.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
@@ -87,7 +90,8 @@ void hold_nested_call(entity_activation& entity, const caf::mailbox_element& ele
   if (request.id.empty())
     request.id = generate_nested_key();
   const auto held = entity.hold_call(element, {call.region ? call.region->name() : "", call.target,
-                                               request.id, request.expires_at, request.message});
+                                               request.id, request.expires_at, request.message,
+                                               detail::encode_context(call.trace)});
   if (!held)
     return;
   call.on_end = [held, caller = entity.weak_from_this()](detail::call_end outcome) {
@@ -195,6 +199,7 @@ private:
     call->region = target_.region;
     call->request = std::move(*request);
     call->target = std::move(name);
+    call->trace = detail::trace_scope::current();
     return call;
   }
 
@@ -276,7 +281,8 @@ expected<void> check_participant(shard_region* region, const detail::participant
 } // namespace
 
 std::optional<std::string> transaction_behind(const caf::strong_actor_ptr& handle) {
-  const auto* keyed = handle ? dynamic_cast<const keyed_handle*>(handle->get()) : nullptr;
+  const auto* keyed =
+      handle ? dynamic_cast<const keyed_handle*>(without_trace(handle)->get()) : nullptr;
   if (keyed == nullptr || keyed->target().key || keyed->target().transaction.empty())
     return std::nullopt;
   return keyed->target().transaction;
@@ -290,6 +296,9 @@ caf::strong_actor_ptr detail::make_keyed_handle(const caf::strong_actor_ptr& tar
   if (const auto* binding = entity_binding_of(target))
     return make_entity_ref({make_keyed_handle(binding->entities, std::move(key), options),
                             binding->id, binding->make_interface});
+  if (const auto* binding = trace_binding_of(target))
+    return make_traced_handle(make_keyed_handle(binding->target, std::move(key), options),
+                              binding->context);
   const auto* keyed = dynamic_cast<const keyed_handle*>(target->get());
   auto result = keyed != nullptr ? keyed->target() : keyed_target{entity_types::region_of(target)};
   if (key)

@@ -11,8 +11,10 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/spans/traced_handle.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/tracing/trace_data.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
@@ -108,6 +110,7 @@ expected<outbox_message> make_outbox_message(shard_region& senders, const std::s
       .and_then([&] { return encode_durable(senders.system(), message.content); })
       .map([&](std::string payload) {
         result.payload = std::move(payload);
+        result.context = detail::encode_context(context_for(message.receivers));
         return std::move(result);
       })
       .map_error([](const error& failure) {
@@ -138,6 +141,7 @@ make_outgoing_request(shard_region& senders, const std::string& key, detail::dur
       })
       .map([&](std::string encoded_context) {
         result.context = std::move(encoded_context);
+        result.trace = detail::encode_context(context_for(request.receivers));
         result.label = request_label(sys, request.content);
         result.now = senders.time_of_day() / std::chrono::milliseconds{1};
         return std::move(result);

@@ -15,6 +15,8 @@
 #include "actors/serialization/state_codec.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/tracing/trace_data.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "actors/type_ids.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -115,6 +117,21 @@ caf::actor_system& transaction_request::system() const {
   return transaction_->regions.front()->system();
 }
 
+void transaction_request::start_span(const trace_context& parent) {
+  span_ = {system(), parent};
+  span_.describe("transaction", transaction_->name, span_kind::server);
+}
+
+void transaction_request::finish_span(const error* failure) const {
+  if (failure != nullptr)
+    span_.fail(*failure);
+  else if (run_end_ != never)
+    span_.child("commit", run_end_).finish();
+  else
+    span_.set_attribute("caf.stored_response", true);
+  span_.finish();
+}
+
 expected<void> transaction_request::decode(const keyed_request& request, bool is_durable) {
   auto arguments = decode_reminder_message(system(), request.message);
   if (!arguments)
@@ -159,14 +176,17 @@ bool transaction_request::accept_origin(const call_origin& origin, compat::execu
           : fail(errc::invalid_argument, "its participants must use the database of its caller");
   if (valid)
     respond_in_group({origin.caller_type, detail::call_queue_key(transaction_->name)},
-                     {{origin.position, origin.sender_tag},
-                      {origin.caller_type, origin.caller_key},
-                      origin.payload});
+                     {.id = {origin.position, origin.sender_tag},
+                      .sender = {origin.caller_type, origin.caller_key},
+                      .payload = origin.payload,
+                      .context = detail::encode_context(span_.context())});
   else
     caller_->respond(caf::make_message(keyed_response{detail::encode_refusal(
                          {valid.error().code, "transaction " + in_quotes(transaction_->name) + ": "
                                                   + valid.error().text})}),
                      ctx);
+  if (!valid)
+    finish_span(&valid.error());
   return valid.has_value();
 }
 
@@ -177,13 +197,20 @@ transaction_request::call_function(std::vector<detail::participant_copy*>& bound
   entity_monitor::probe probe{participants.front().key};
   const auto start = monitor.now();
   entity_monitor::turn_sample sample{.mailbox_time = {}, .state_bytes = state_bytes};
+  span_.child("loans", arrival_.value_or(run_end_)).finish();
+  const auto run_span = span_.child("run");
+  const detail::trace_scope scope{run_span.context()};
   if (const auto arrival = std::exchange(arrival_, std::nullopt))
     sample.mailbox_time = start - *arrival;
   monitor.begin_turn(probe, compat::signature_of(arguments_), start);
   caf::message result;
   const auto thrown =
       thrown_by([&] { result = transaction_->definition.run(arguments_, bound.begin()); });
-  monitor.end_turn(probe, sample, monitor.now());
+  run_end_ = monitor.now();
+  monitor.end_turn(probe, sample, run_end_);
+  if (thrown)
+    run_span.fail({errc::entity_failed, "thrown: " + *thrown});
+  run_span.finish();
   refusal_.reset();
   if (thrown)
     return detail::fail_with(errc::entity_failed, detail::failure_cause::none,
@@ -239,6 +266,7 @@ void transaction_request::respond(expected<std::string> response, compat::execut
   if (refusal_)
     regions_.front()->monitor().count_failure(request_failure::application_error,
                                               participants.front().key, *refusal_, nullptr);
+  finish_span(response ? nullptr : &response.error());
   caller_->respond(caf::make_message(keyed_response{
                        queued ? "" : response_or_error(system(), std::move(response))}),
                    ctx);
@@ -247,6 +275,8 @@ void transaction_request::respond(expected<std::string> response, compat::execut
 void transaction_request::reject(const error& failure, bool is_in_doubt,
                                  compat::execution_unit* ctx) {
   const auto text = "transaction " + in_quotes(transaction_->name) + ": " + failure.text;
+  finish_span(&failure);
+  const detail::trace_scope scope{span_.context()}; // For the log.
   if (!participants.empty() && failure.code != errc::invalid_argument)
     regions_.front()->monitor().count_failure(failure_kind_of(failure), participants.front().key,
                                               text, nullptr);

@@ -13,6 +13,7 @@
 #include <caf/message.hpp>
 
 #include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/spans/entity_span.hpp"
 #include "actors/messages/call_messages.hpp"
 #include "caf_gossip/entities/calls/transaction_batch.hpp"
 #include "caf_gossip/transaction_support.hpp"
@@ -37,6 +38,8 @@ public:
                       std::shared_ptr<open_request> caller)
       : transaction_(std::move(transaction)), caller_(std::move(caller)) {}
 
+  /// Before all other calls, if the request is traced.
+  void start_span(const trace_context& parent);
   /// Sets the key and the participants. Errors: invalid_argument.
   [[nodiscard]] expected<void> decode(const keyed_request& request, bool is_durable);
   /// After `decode`. Returns false if it has refused the durable request.
@@ -50,6 +53,7 @@ public:
 
 private:
   [[nodiscard]] caf::actor_system& system() const;
+  void finish_span(const error* failure) const;
   /// The monitor sees the call as a turn of the first participant. Errors: entity_failed.
   [[nodiscard]] expected<caf::message> call_function(std::vector<detail::participant_copy*>& bound,
                                                      std::size_t state_bytes);
@@ -61,6 +65,9 @@ private:
   std::optional<time_point> arrival_;
   /// The error that the last run has returned.
   std::optional<std::string> refusal_;
+  entity_span span_;
+  /// When the last run has ended.
+  time_point run_end_ = never;
   /// Of each participant.
   std::vector<shard_region*> regions_;
   /// The participant for each id of the call.

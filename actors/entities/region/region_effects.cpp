@@ -7,9 +7,11 @@
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/services/call_starter.hpp"
+#include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/error.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/tracing/trace_data.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "seam/entities/entity_envelope.hpp"
@@ -38,6 +40,7 @@ void shard_region::receive(const member_ref& from, const detail::entity_notice& 
 void shard_region::run(entity_action::replay& action, const action_context& context) {
   const bool is_deferred =
       !action.response && action.response.error() == detail::response_deferred();
+  trace_replay(*this, *action.request);
   answer_request(static_cast<entity_envelope&>(*action.request).element(), nullptr,
                  is_deferred ? caf::make_message(to_caf(action.response.error()))
                              : caf::make_message(keyed_response{
@@ -46,9 +49,11 @@ void shard_region::run(entity_action::replay& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::deliver_durable& action, const action_context& context) {
-  if (auto& unstarted = entities_[action.index]; !unstarted.is_started && action.message)
+  if (auto& unstarted = entities_[action.index]; !unstarted.is_started && action.message) {
+    unstarted.activation->trace().set_cause(detail::decode_context(action.message->context));
     unstarted.is_started =
         unstarted.activation->consume_without_actor(*action.message, context.unit);
+  }
   const auto& entity = start(action.index, context.unit);
   if (action.reports_start && entity.actor)
     entity.activation->await_worker(context.unit);

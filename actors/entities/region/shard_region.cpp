@@ -25,12 +25,15 @@
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/services/service_provider.hpp"
+#include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
+#include "actors/tracing/trace_data.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "actors/type_ids.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -116,7 +119,8 @@ caf::mailbox_element_ptr for_region(entity_message message) {
 }
 
 std::unique_ptr<entity_payload> make_envelope(caf::actor_system& sys,
-                                              caf::mailbox_element_ptr element, bool may_be_seen) {
+                                              caf::mailbox_element_ptr element, bool may_be_seen,
+                                              trace_context trace) {
   std::shared_ptr<const detail::keyed_call> call;
   if (const auto& content = element->content();
       content.size() == 2 && content.match_element<keyed_request>(1)) {
@@ -125,6 +129,7 @@ std::unique_ptr<entity_payload> make_envelope(caf::actor_system& sys,
   }
   auto envelope = std::make_unique<entity_envelope>(std::move(element), may_be_seen);
   envelope->call = std::move(call);
+  envelope->trace = std::move(trace);
   return envelope;
 }
 
@@ -276,25 +281,33 @@ void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_u
     return; // The proxy outlives the actors that are linked to it.
   const bool has_header = content.size() > 1 && content.match_element<entity_header>(0);
   entity_message message;
-  if (has_header)
+  trace_context trace;
+  if (has_header) {
     message.header = content.get_as<entity_header>(0);
-  else if (const auto key = type_.key_of(content))
+  } else if (const auto key = type_.key_of(content)) {
     message.header = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*element)};
-  else
+    trace = detail::trace_scope::current();
+  } else if (content.size() > 1 && content.match_element<traced_header>(0)) {
+    message.header = content.get_as<traced_header>(0).header;
+    trace = detail::decode_context(content.get_as<traced_header>(0).context);
+  } else {
     return wire().give_up(*element, to_caf(key.error()));
+  }
   if (has_header && entity_envelope::in(*element) != nullptr) // It could not be sent.
     message = entity_envelope::unwrap(std::move(element));
   else
-    message.payload = make_envelope(system_, std::move(element), message.header.may_be_seen);
+    message.payload =
+        make_envelope(system_, std::move(element), message.header.may_be_seen, std::move(trace));
   // A tool that knows an id only as bytes sends a header without an origin or a number.
   const bool is_new = message.header.origin == 0 && !message.header.is_inherited();
   route(std::move(message), is_new, ctx);
 }
 
 void shard_region::send(std::string key, caf::mailbox_element_ptr element,
-                        compat::execution_unit* ctx) {
+                        compat::execution_unit* ctx, trace_context trace) {
   const bool is_seen = may_be_seen(*element);
-  route({{std::move(key), 0, 0, 0, is_seen}, make_envelope(system_, std::move(element), is_seen)},
+  route({{std::move(key), 0, 0, 0, is_seen},
+         make_envelope(system_, std::move(element), is_seen, std::move(trace))},
         true, ctx);
 }
 
@@ -321,8 +334,8 @@ void shard_region::recall(const message_recall& request, const caf::strong_actor
     drive(ctx, [&](entity_core& core, time_point) { recalled = core.recall(request); });
   if (!recalled)
     return;
-  for (auto& message : *recalled)
-    origin->enqueue(for_region(std::move(message)), ctx);
+  for (auto& message : *recalled) // Only their origin can have given them a context.
+    origin->enqueue(address_with_context(std::move(message)), ctx);
   link->proxy_of(remoting::gate_number, {})
       ->enqueue(compat::make_trailing(nullptr, caf::make_message(control_header{name_, {}},
                                                                  recall_ack{request.number})),
@@ -506,6 +519,7 @@ void shard_region::execute(std::unique_lock<std::mutex>& guard, compat::executio
   if (!core_ || !become_executor(guard))
     return;
   ++executing_regions;
+  const detail::trace_scope untraced{{}}; // The actions belong to any thread's requests.
   for (std::size_t batches = 1; core_->pending_actions() > 0; ++batches) {
     {
       auto actions = core_->take_actions();
@@ -577,14 +591,17 @@ void shard_region::run(entity_action::forward& action, const action_context& con
   if (action.message.header.is_inherited())
     keep_response_route(wire(), envelope);
   const auto* region = context.to.proxies.find(action.to.id);
+  const auto* gate = envelope.trace ? context.to.gates.find(action.to.id) : nullptr;
+  const auto address = gate != nullptr && ((*gate)->local || (*gate)->revision >= trace_revision)
+                           ? address_with_context
+                           : for_region;
   if (region == nullptr)
     decide([&](entity_core& core, time_point at) { core.receive(std::move(action.message), at); });
   else if ((*region)->local)
-    (*region)->local->enqueue(for_region(std::move(action.message)), context.unit);
+    (*region)->local->enqueue(address(std::move(action.message)), context.unit);
   else
     remote_proxy::of(handle_of(**region))
-        .enqueue_for(context.to.own.proxy.get(), for_region(std::move(action.message)),
-                     context.unit);
+        .enqueue_for(context.to.own.proxy.get(), address(std::move(action.message)), context.unit);
 }
 
 caf::strong_actor_ptr shard_region::handle_of(const listed_actor& region) {
@@ -614,6 +631,7 @@ void shard_region::run(entity_action::recall& action, const action_context& cont
 void shard_region::run(entity_action::reject& action, const action_context&) {
   monitor_.count_failure(failure_kind_of(action.reason), action.message.header.key,
                          action.reason.text, nullptr);
+  trace_rejection(*this, action.message, action.reason);
   wire().give_up(*for_region(std::move(action.message)),
                  to_caf({action.reason.code, name_ + ": " + action.reason.text}));
 }
@@ -677,6 +695,8 @@ void shard_region::run(entity_action::deliver& action, const action_context& con
     if (unstarted.activation->close_if_unsubscribed(action.message, context.unit))
       return;
     unstarted.is_started = false;
+    const auto& envelope = static_cast<entity_envelope&>(*action.message.payload);
+    unstarted.activation->trace().set_cause(envelope.trace, envelope.arrival);
   }
   const auto& entity = start(action.index, context.unit);
   entity.activation->deliver(entity.actor, std::move(action.message), context.unit);
@@ -718,11 +738,12 @@ void shard_region::run(entity_action::reap& action, const action_context&) {
 }
 
 void shard_region::run(entity_action::respond& action, const action_context& context) {
-  if (action.held_since != never) {
+  auto& output = static_cast<held_response&>(*action.payload);
+  if (action.held_since != never && !output.commit_span) {
     const auto released = now();
     monitor_.note_commit(released - action.held_since, released);
   }
-  static_cast<held_response&>(*action.payload).complete(action.failure, context.unit);
+  output.complete(action.failure, context.unit);
 }
 
 // -- actions: events ------------------------------------------------------------------------------

@@ -48,6 +48,7 @@
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/host_wakeups.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/trace_context.hpp"
 
 namespace caf_gossip {
 
@@ -118,7 +119,8 @@ public:
   void receive(const member_ref& from, const detail::entity_notice& notice,
                compat::execution_unit* ctx);
   /// Sends to an entity wherever it is. The first value of the element stands in for the id.
-  void send(std::string key, caf::mailbox_element_ptr element, compat::execution_unit* ctx);
+  void send(std::string key, caf::mailbox_element_ptr element, compat::execution_unit* ctx,
+            trace_context trace = {});
   /// The proxy `origin` of another process recalls its messages.
   void recall(const message_recall& request, const caf::strong_actor_ptr& origin,
               compat::execution_unit* ctx);

@@ -7,6 +7,7 @@
 #include "actors/error.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/tracing.hpp"
 #include "seam/actors.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
@@ -29,8 +30,11 @@ void actor_provider::call(shard_region& region, caf::message request, completion
     if (element.mid.is_response())
       finish(compat::take_content(element));
   };
-  compat::enqueue(actor, function_actor::make(region.system(), std::move(receive)),
-                  caf::make_message_id(1), std::move(request), nullptr);
+  auto requester = function_actor::make(region.system(), std::move(receive));
+  if (const auto trace = current_context()) // For `current_context(self)`.
+    requester = make_traced_handle(requester, trace);
+  compat::enqueue(actor, std::move(requester), caf::make_message_id(1), std::move(request),
+                  nullptr);
 }
 
 std::size_t actor_provider::close() {

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "actors/entities/calls/call_retrier.hpp"
@@ -10,9 +11,12 @@
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/services/service_provider.hpp"
+#include "actors/entities/spans/entity_span.hpp"
 #include "actors/error.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/tracing/trace_data.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -36,8 +40,13 @@ static_assert(keyed_attempt_time < detail::call_settings{}.timeout);
 struct running_attempt {
   std::weak_ptr<shard_region> region;
   entity_action::start_call call;
+  /// Only for a service, because the retrier records the other calls.
+  entity_span span{};
 
   void finish(outcome_kind result, std::string content = {}) const {
+    if (result == outcome_kind::failure)
+      span.fail({errc::entity_failed, content});
+    span.finish();
     if (const auto owner = region.lock())
       owner->drive(nullptr, [&](entity_core& core, time_point now) {
         core.finish_call(call, {result, std::move(content)}, now);
@@ -73,8 +82,14 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
     attempt.report_defect(*region, encoded.error().text);
 }
 
-void call_provider(shard_region& region, const running_attempt& attempt) {
+void call_provider(shard_region& region, running_attempt attempt) {
   const auto& request = *attempt.call.request;
+  attempt.span = {region.system(), detail::decode_context(request.context)};
+  attempt.span.describe("service",
+                        std::string_view{region.name()}.substr(detail::service_type_prefix.size()),
+                        span_kind::consumer);
+  attempt.span.set_attribute("caf.attempts", std::int64_t{request.attempts});
+  const detail::trace_scope scope{attempt.span.context()};
   expected<caf::message> values;
   if (const auto thrown =
           thrown_by([&] { values = decode_durable(region.system(), request.payload); }))
@@ -123,6 +138,7 @@ void call_transaction(shard_region& region, const running_attempt& attempt,
   call->target = detail::transaction_of_queue(attempt.call.queue);
   call->request = {'q' + detail::key_of_call(request.id, request.sender), 0, request.attempts > 1,
                    std::move(*values)};
+  call->trace = detail::decode_context(request.context);
   call->origin = {
       region.store().identity(), region.name(),
       request.sender.key,        request.id.position,
@@ -151,6 +167,7 @@ void repeat_keyed_call(shard_region& region, const running_attempt& attempt,
     return attempt.finish(outcome_kind::failure, "this host has no handle of the entity type "
                                                      + in_quotes(stored.type)
                                                      + "; call `entities` for it at the start");
+  call->trace = detail::decode_context(stored.trace);
   call->target = std::move(stored.target);
   call->request = {std::move(stored.id), stored.expires_at, true, std::move(stored.message)};
   submit_keyed_attempt(region, std::move(call));

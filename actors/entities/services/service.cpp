@@ -14,6 +14,7 @@
 #include "actors/entities/services/service_provider.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/stores/store_backend.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -62,8 +63,10 @@ private:
     caf::message request;
     std::optional<caf::message> result{};
     std::optional<std::string> thrown{};
+    trace_context trace = detail::trace_scope::current();
 
     void run() {
+      const detail::trace_scope scope{trace};
       thrown = thrown_by([this] { result = (*function)(request); });
     }
     [[nodiscard]] caf::message response() const {

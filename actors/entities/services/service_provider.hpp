@@ -26,7 +26,7 @@ public:
   explicit service_provider(const call_settings& chosen) : settings(chosen) {}
   virtual ~service_provider() = default;
 
-  /// `request` starts with the idempotency key.
+  /// `request` starts with the idempotency key. The call's trace context is current.
   virtual void call(shard_region& region, caf::message request, completion finish) = 0;
   /// Releases the program's code. Returns how many calls of a function have not returned.
   virtual std::size_t close() = 0;

@@ -58,6 +58,10 @@ template <class Handle>
       detail::make_traced_handle(caf::actor_cast<caf::strong_actor_ptr>(target), context));
 }
 
+/// For a service's actor on the hosting node: the context of the call that it is handling. Read it
+/// before `make_response_promise`. For any other message it is `current_context()`.
+[[nodiscard]] trace_context current_context(caf::local_actor* self);
+
 /// Passes this node's sampled spans to `sink`, one at a time, on a thread of the library. The OTLP
 /// export is independent of the sink. An empty function removes the sink. The call waits until the
 /// previous sink has its queued spans, so a sink must not make it.

@@ -62,8 +62,9 @@ expected<std::string> transaction_batch::run(transaction_call& call) {
     auto& queue = used.back()->change;
     queue.consumed.insert(request->id);
     // The receipt needs no copy of the response.
-    queue.sent.push_back(
-        {request->sender, 0, response_to(request->payload, std::exchange(output->response, {}))});
+    queue.sent.push_back({request->sender, 0,
+                          response_to(request->payload, std::exchange(output->response, {})),
+                          request->context});
   }
   auto& root = root_of(*used.front());
   for (auto* member : used)

@@ -105,8 +105,8 @@ void call_queue::finish(const entity_action::start_call& call, attempt_outcome o
     return;
   if (const auto& caller = call.request->sender; outcome.result == kind::response) {
     schedule_.finish(attempt.call);
-    writer_.add(attempt.call,
-                {caller, shard_of(caller.key, context_.config.shards), std::move(outcome.content)});
+    writer_.add(attempt.call, {caller, shard_of(caller.key, context_.config.shards),
+                               std::move(outcome.content), call.request->context});
   } else if (outcome.result == kind::committed) {
     context_.receivers.push_back(caller);
     complete(attempt.call);

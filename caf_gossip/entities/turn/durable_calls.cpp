@@ -17,7 +17,8 @@ namespace {
 outbox_message reply_message(waiting_caller caller, const std::string& response) {
   const auto shard = shard_of(caller.entity.key, shard_count);
   return {std::move(caller.entity), shard,
-          encode_reply({caller.request, std::move(caller.context), response})};
+          encode_reply({caller.request, std::move(caller.context), response}),
+          std::move(caller.trace)};
 }
 
 expected<call_number> add_checked_token(entity_turn& turn, waiting_caller caller,
@@ -56,7 +57,7 @@ expected<call_number> send_request(entity_turn& turn, outgoing_request request,
   const auto shard = shard_of(request.receiver.key, shard_count);
   return turn
       .send({std::move(request.receiver), shard,
-             encode_request({number, request.context, request.values})})
+             encode_request({number, request.context, request.values}), std::move(request.trace)})
       .map([number] { return number; });
 }
 
@@ -97,11 +98,12 @@ expected<call_number> open_token(entity_turn& turn, const keyed_call* call, wake
 }
 
 expected<call_number> return_if_refused(entity_turn& turn, call_number token, row_id sender,
-                                        std::string returned) {
+                                        std::string returned, std::string trace) {
   auto caller = turn.edit_calls().remove_token(token);
   assert(caller.kind == caller_kind::ordinary);
   caller.entity = std::move(sender);
   caller.context = std::move(returned);
+  caller.trace = std::move(trace);
   return add_checked_token(turn, std::move(caller), token);
 }
 
@@ -119,7 +121,8 @@ void reply_to_token(entity_turn& turn, call_number token, const std::string& res
     turn.effects().send(reply_message(std::move(caller), response));
   } else if (!caller.context.empty() && decode_refusal(response)) {
     const auto shard = shard_of(caller.entity.key, shard_count);
-    turn.effects().send({std::move(caller.entity), shard, std::move(caller.context)});
+    turn.effects().send(
+        {std::move(caller.entity), shard, std::move(caller.context), std::move(caller.trace)});
   }
   if (const auto fits = turn.check_effect_bytes(); !fits)
     turn.fail(fits.error());
@@ -177,6 +180,8 @@ call_handling::call_handling(const inbox_message& message, turn_number first_tur
                std::string{request->context}};
   else if (const auto reply = decode_reply(message.payload))
     request_ = reply->number;
+  if (caller_)
+    caller_->trace = message.context;
 }
 
 waiting_caller call_handling::take_caller() {

@@ -29,6 +29,8 @@ struct outgoing_request {
   std::string context{};
   std::string label{};
   wake_time now = 0;
+  /// See `outbox_message::context`.
+  std::string trace{};
 };
 
 /// Also after `prepare`.
@@ -46,7 +48,8 @@ void consume_without_handler(entity_turn& turn, const inbox_message& message);
 /// Replaces the token of a durable message by a token whose refusal sends the payload `returned`.
 /// Its `waiting_caller` is ordinary, with that payload as the context.
 [[nodiscard]] expected<call_number> return_if_refused(entity_turn& turn, call_number token,
-                                                      row_id sender, std::string returned);
+                                                      row_id sender, std::string returned,
+                                                      std::string trace = {});
 /// The token must be open. Fails the turn if its effects become too large.
 void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
                     wake_time now);

@@ -8,7 +8,8 @@ namespace caf_gossip::detail {
 expected<void> reply_to(entity_turn& turn, const inbox_message& message,
                         const handler_result& result) {
   if (!result.reply.empty())
-    return turn.send({message.sender, shard_of(message.sender.key, shard_count), result.reply});
+    return turn.send(
+        {message.sender, shard_of(message.sender.key, shard_count), result.reply, message.context});
   if (result.is_error())
     return fail(errc::entity_failed,
                 std::string{"a durable message failed: "}

@@ -22,6 +22,7 @@
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
+#include "caf_gossip/trace_context.hpp"
 #include "seam/links/counted_message.hpp"
 #include "seam/mailbox.hpp"
 
@@ -69,6 +70,7 @@ public:
     auto envelope = std::make_unique<entity_envelope>(std::move(original), may_be_seen());
     envelope->bytes_ = bytes_;
     envelope->arrival = arrival;
+    envelope->trace = trace;
     envelope->call = call ? std::make_shared<detail::keyed_call>(*call) : nullptr;
     return {*static_cast<const entity_header*>(header_.get()), std::move(envelope)};
   }
@@ -109,6 +111,8 @@ public:
   const caf::type_erased_tuple& content() const override { return *this; }
   caf::message move_content_to_message() override { return copy_content_to_message(); }
   caf::message copy_content_to_message() const override { return caf::message::copy(*this); }
+
+  trace_context trace;
 
 private:
   [[nodiscard]] compat::counted_message* counted() const {

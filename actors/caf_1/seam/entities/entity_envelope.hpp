@@ -21,6 +21,7 @@
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
+#include "caf_gossip/trace_context.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"
 
@@ -86,6 +87,7 @@ public:
     envelope->is_command_ = is_command_;
     envelope->has_id_ = has_id_;
     envelope->arrival = arrival;
+    envelope->trace = trace;
     envelope->call = call ? std::make_shared<detail::keyed_call>(*call) : nullptr;
     return {*header_, std::move(envelope)};
   }
@@ -110,6 +112,8 @@ public:
   }
   /// `address` releases the values that a sample refers to.
   void stop_counting() {}
+
+  trace_context trace;
 
 private:
   static entity_message& boxed_in(const caf::mailbox_element& element) {

@@ -1,0 +1,21 @@
+/// The trace context of a message on its way between regions.
+#pragma once
+
+#include <caf/mailbox_element.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+
+namespace caf_gossip {
+
+class shard_region;
+
+/// Addresses a message to a region that has `trace_revision`. Only a message with a context gets a
+/// `traced_header`.
+[[nodiscard]] caf::mailbox_element_ptr address_with_context(entity_message message);
+
+/// Record a span for a message that reaches no handler.
+void trace_rejection(shard_region& region, const entity_message& message, const error& reason);
+void trace_replay(shard_region& region, const entity_payload& request);
+
+} // namespace caf_gossip
