@@ -13,6 +13,10 @@
 
 #include "caf_gossip/base/time.hpp"
 
+namespace caf_gossip {
+struct span_record;
+} // namespace caf_gossip
+
 namespace caf_gossip::detail {
 
 /// The time of day, since 1970, at which a virtual clock shows 0.
@@ -27,6 +31,7 @@ struct test_hooks {
   std::function<std::uint64_t()> next_seed;
   std::function<void(const std::string& text)> on_defect;
   std::function<void(const std::string& text)> on_step;
+  std::function<void(const span_record&)> on_span{};
 };
 
 /// The configuration of the test kit's nodes, whose actors run only on the thread of the test.

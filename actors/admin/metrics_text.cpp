@@ -11,6 +11,7 @@
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/inspect.hpp"
 #include "caf_gossip/net/transport.hpp"
+#include "caf_gossip/tracing.hpp"
 
 namespace caf_gossip {
 
@@ -22,6 +23,8 @@ CAF_GOSSIP_FIELDS(transport_stats, frames_sent, bytes_sent, frames_received, byt
                   connections_timed_out, datagrams_sent, datagrams_received, connections_opened,
                   connections_accepted, rejects_sent, discarded_at_stop, connections_open,
                   probes_refused, lookups, lookups_refused)
+CAF_GOSSIP_FIELDS(tracing_metrics, spans_exported, spans_dropped, spans_truncated,
+                  traces_rate_limited, headers_malformed)
 
 namespace {
 
@@ -152,6 +155,7 @@ std::string metrics_text(const cluster& node, const process_counters& more) {
                remote != nullptr ? remote->relay_searches_deferred.load() : 0);
   actors.write("uncounted", more.actors_uncounted);
   metric_writer{result, "state"}.write("undecodable", node.undecodable());
+  append(result, "tracing", tracing_metrics_of(node));
   metric_writer{result, "admin"}.write("refused", more.admin_refused);
   return result;
 }

@@ -38,22 +38,6 @@ unsigned status_of(errc code) {
 
 } // namespace
 
-std::string decode_url(std::string_view text) {
-  std::string result;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned code = 0;
-    const auto* digits = text.data() + i + 1;
-    if (text[i] == '%' && i + 2 < text.size()
-        && std::from_chars(digits, digits + 2, code, 16).ptr == digits + 2) {
-      result += static_cast<char>(code);
-      i += 2;
-    } else {
-      result += text[i];
-    }
-  }
-  return result;
-}
-
 http_response json_answer(const json& body) {
   return {200, "application/json", body.dump(2, ' ', false, json::error_handler_t::replace) + "\n"};
 }

@@ -7,6 +7,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/text/percent_encoding.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/net/http_server.hpp"
 
@@ -20,8 +21,8 @@ struct admin_request {
 
 namespace route_support {
 
-/// Returns the bytes of a part of a URL, where "%2F" stands for '/'.
-[[nodiscard]] std::string decode_url(std::string_view text);
+using detail::decode_url;
+
 /// Returns what follows "NAME=" in the query of a URL; empty if it is not there.
 [[nodiscard]] std::string_view query_value(std::string_view target, std::string_view name);
 /// Returns a decoded value of the query. A value that is too long for a URL comes as the body.

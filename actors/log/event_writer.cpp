@@ -13,6 +13,7 @@
 #include "actors/clocks.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
+#include "actors/tracing/trace_data.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "seam/sending.hpp"
 
@@ -47,6 +48,9 @@ std::string to_sentence(const nlohmann::json& what) {
 /// Returns a line of JSON. The longest texts are cut and the longest lists left out until it is
 /// short enough, because a part of a line is no JSON.
 std::string to_line(nlohmann::json what) {
+  const auto sentence = what.value("text", "");
+  if (const auto id = detail::trace_id_in(sentence); !id.empty())
+    what["trace_id"] = std::string{id};
   auto result = lines::to_text(what);
   while (result.size() >= line_output::line_bytes_max) {
     const auto longest =

@@ -23,6 +23,7 @@
 #include "actors/log/loss_output.hpp"
 #include "actors/module/config_file.hpp"
 #include "actors/module/exit_watchdog.hpp"
+#include "actors/module/node_tracer.hpp"
 #include "actors/module/options.hpp"
 #include "actors/module/settings_audit.hpp"
 #include "actors/module/state_key_check.hpp"
@@ -294,6 +295,7 @@ void cluster_module::open_keys() {
 }
 
 void cluster_module::start() {
+  tracer_ = detail::make_node_tracer(system_, settings_.value_or(config{}));
   compat::set_module_address(system_, static_cast<entity_services*>(this));
   events_ = compat::event_group{system_};
   // The test scheduler runs nothing by itself, and its time is virtual.
@@ -444,6 +446,8 @@ void cluster_module::stop() {
   if (directory_ && directory_->wire() && !is_killed_by_test(detail::test_kit_of(system_)))
     if (const auto unreported = directory_->wire()->losses().take())
       detail::write_loss(*settings_, *unreported);
+  watchdog_->enter("exporting the last spans");
+  tracer_->stop();
   topics_->detach();
   compat::set_module_address(system_, nullptr);
   watchdog_->enter("waiting for a handler or a store call to return");
@@ -461,6 +465,10 @@ void cluster_module::leave_and_dismiss() {
   watchdog_->enter("waiting for actors to terminate");
   dismiss_users();
   release_program_objects();
+  // The sink may refer to objects of `main`.
+  watchdog_->enter("waiting for the span sink to return");
+  tracer_->set_sink({});
+  watchdog_->enter("waiting for actors to terminate");
   watchdog_->probe_workers(system_);
 }
 

@@ -229,6 +229,15 @@ std::vector<std::vector<std::string>> test_cluster::query(const std::string& sql
   return impl_->database().query(sql);
 }
 
+std::vector<span_record> test_cluster::spans(const trace_context& trace) {
+  run();
+  return impl_->spans().select(trace);
+}
+
+void test_cluster::clear_spans() {
+  impl_->spans() = {};
+}
+
 void test_cluster::partition(const std::vector<node_id>& side) {
   if (side.empty())
     throw test_failure{"a partition needs at least one host"};

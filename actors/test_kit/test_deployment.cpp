@@ -110,7 +110,8 @@ void test_deployment::launch(machine& target) {
   const scoped_flag launching{is_in_lifecycle_call_};
   const test_hooks hooks{[this] { return seeds_(); },
                          [this](const std::string& text) { strict_.report(text); },
-                         [&](const std::string& text) { count_step(target.name, text); }};
+                         [&](const std::string& text) { count_step(target.name, text); },
+                         [this](const span_record& span) { spans_.add(span); }};
   auto& process =
       processes_.emplace_back(*this, target.name, target.address, options_.configure, hooks);
   target.process = &process;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/test_kit/fault_plan.hpp"
+#include "actors/test_kit/recorded_spans.hpp"
 #include "actors/test_kit/strict_mode.hpp"
 #include "actors/test_kit/test_database.hpp"
 #include "actors/test_kit/test_process.hpp"
@@ -41,6 +42,7 @@ public:
   [[nodiscard]] const test_options& options() const { return options_; }
   [[nodiscard]] test_database& database() { return database_; }
   [[nodiscard]] fault_plan& plan() { return plan_; }
+  [[nodiscard]] recorded_spans& spans() { return spans_; }
   [[nodiscard]] std::chrono::system_clock::time_point time_of_day() const;
 
   [[nodiscard]] machine& caller() { return machines_.front(); }
@@ -87,6 +89,7 @@ private:
   std::mt19937_64 seeds_;
   fault_plan plan_;
   strict_mode strict_;
+  recorded_spans spans_;
   /// Inside a node's `setup`, `start` or `stop`, which neither a fault nor a defect may interrupt.
   bool is_in_lifecycle_call_ = false;
   /// The host whose running job has written to the store.

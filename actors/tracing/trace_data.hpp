@@ -22,6 +22,8 @@ struct trace_data {
   std::uint8_t flags = 0;
   /// The program has parsed this context from headers.
   bool is_incoming = false;
+  /// Parsing has dropped a header or an entry.
+  bool was_malformed = false;
   /// The durable messages between the root and this span.
   std::uint32_t durable_hops = 0;
   /// Null if empty. The spans of a trace share these strings.
@@ -33,6 +35,8 @@ struct trace_data {
   [[nodiscard]] trace_context to_context() const;
 };
 
+[[nodiscard]] std::string trace_hex(std::uint64_t value, std::size_t digits = 16);
+
 /// Printable ASCII: "TRACEPARENT HOPS BAGGAGE TRACESTATE". Empty for the untraced context.
 [[nodiscard]] std::string encode_context(const trace_context& context);
 /// Returns the untraced context if `text` is malformed.
@@ -40,5 +44,7 @@ struct trace_data {
 
 /// Appends " trace_id=..." to a log line, if `context` has a trace.
 [[nodiscard]] std::string with_trace_id(std::string line, const trace_context& context);
+/// Returns the id that `with_trace_id` has appended, or an empty string.
+[[nodiscard]] std::string_view trace_id_in(std::string_view line);
 
 } // namespace caf_gossip::detail

@@ -1,6 +1,7 @@
 /// Starts and records the spans of one node.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 
@@ -10,7 +11,6 @@
 namespace caf_gossip::detail {
 
 struct tracer_setup;
-struct tracing_metrics;
 
 /// A span that has its id. Finish it if other spans may name it as their parent.
 struct open_span {
@@ -24,13 +24,20 @@ struct open_span {
 /// Times are those of the actor system's clock.
 class tracer {
 public:
+  /// `finish` cuts what exceeds these limits.
+  static constexpr std::size_t attributes_max = 128;
+  static constexpr std::size_t text_bytes_max = 4096;
+
   explicit tracer(tracer_setup setup);
   ~tracer();
 
+  /// Whether this node has a collector or a sink. If not, the library must start no trace itself.
+  [[nodiscard]] bool is_enabled() const;
   /// Whether a child of `parent` would be recorded. Ask before building names and attributes.
   [[nodiscard]] bool records(const trace_context& parent) const;
   /// Whether entity ids may be attributes.
   [[nodiscard]] bool records_entity_ids() const;
+  void record_entity_ids(bool is_wanted);
 
   /// The child of the untraced context is untraced. Any other `parent` without a span gets a root.
   [[nodiscard]] open_span start(const trace_context& parent);

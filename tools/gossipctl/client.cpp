@@ -1,6 +1,5 @@
 #include "tools/gossipctl/client.hpp"
 
-#include <cctype>
 #include <cerrno>
 #include <chrono>
 #include <filesystem>
@@ -11,109 +10,40 @@
 #include <system_error>
 #include <utility>
 
-#include <boost/asio/generic/stream_protocol.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/local/stream_protocol.hpp>
-#include <boost/beast/core/basic_stream.hpp>
-#include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/http/message.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/read.hpp>
-#include <boost/beast/http/string_body.hpp>
-#include <boost/beast/http/write.hpp>
-
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/text/lines.hpp"
+#include "caf_gossip/net/asio/addresses.hpp"
+#include "caf_gossip/net/http_client.hpp"
 
 namespace caf_gossip::tools {
 
 namespace {
 
-namespace asio = boost::asio;
-namespace http = boost::beast::http;
-
 /// A node answers at once, and while nothing happens it says so every ten seconds.
 constexpr std::chrono::seconds patience{15};
 
-using protocol = asio::generic::stream_protocol;
-
-/// Returns where to connect to. Throws when there is no such host.
-std::vector<protocol::endpoint> endpoints(asio::io_context& context, const std::string& where) {
-  constexpr std::string_view unix_prefix = "unix:";
-  if (where.starts_with(unix_prefix))
-    return {asio::local::stream_protocol::endpoint{where.substr(unix_prefix.size())}};
-  const auto at = parse_authority(where);
-  if (!at)
-    throw std::runtime_error{at.error().text};
-  asio::ip::tcp::resolver names{context};
-  std::vector<protocol::endpoint> result;
-  for (const auto& one : names.resolve(at->host, std::to_string(at->port)))
-    result.emplace_back(one.endpoint());
-  return result;
+reply call_node(const std::string& address, const std::string& token, net::http_call call) {
+  if (const auto parsed = parse_authority(address); !parsed && !address.starts_with("unix:"))
+    throw std::runtime_error{parsed.error().text};
+  if (!token.empty())
+    call.fields.emplace_back("Authorization", "Bearer " + token);
+  call.response_bytes_max = std::uint64_t{1} << 30U;
+  auto response = net::http_client{address, patience}.send(call);
+  if (response)
+    return {response->status, std::move(response->body)};
+  using cause = net::http_failure::cause;
+  const auto& [reason, text] = response.error();
+  if (reason == cause::permission_denied)
+    throw std::runtime_error{"permission denied for the node at " + address
+                             + ": only the user that runs the node and root have access"};
+  if (reason == cause::unreachable)
+    throw no_answer{"cannot connect to a node at " + address + ": " + text
+                    + "; check --address, and that the node sets gossip.admin-address"};
+  if (reason == cause::timeout)
+    throw std::runtime_error{"the node accepts connections, but did not respond within "
+                             + std::to_string(patience.count()) + " s"};
+  throw no_answer{"the node closed the connection and may be shutting down: " + text};
 }
-
-/// A connection over which one request goes.
-class connection {
-public:
-  explicit connection(const std::string& where) {
-    boost::system::error_code failure;
-    try {
-      const auto found = endpoints(context_, where);
-      failure = run([&](auto done) {
-        stream_.async_connect(found, [done](auto why, const auto&) { done(why); });
-      });
-    } catch (const boost::system::system_error& unknown) {
-      failure = unknown.code();
-    }
-    if (failure == boost::system::errc::permission_denied)
-      throw std::runtime_error{"permission denied for the node at " + where
-                               + ": only the user that runs the node and root have access"};
-    if (failure)
-      throw no_answer{"cannot connect to a node at " + where + ": " + failure.message()
-                      + "; check --address, and that the node sets gossip.admin-address"};
-  }
-
-  /// Begins an operation, and returns how it has ended.
-  template <class Begin>
-  boost::system::error_code run(const Begin& begin) {
-    boost::system::error_code result;
-    stream_.expires_after(patience);
-    begin([&result](boost::system::error_code why, std::size_t = 0) { result = why; });
-    context_.restart();
-    context_.run();
-    return result;
-  }
-
-  /// The same, and throws if it has failed.
-  template <class Begin>
-  void need(const Begin& begin) {
-    const auto failure = run(begin);
-    if (failure == boost::beast::error::timeout)
-      throw std::runtime_error{"the node accepts connections, but did not respond within "
-                               + std::to_string(patience.count()) + " s"};
-    if (failure)
-      throw no_answer{"the node closed the connection and may be shutting down: "
-                      + failure.message()};
-  }
-
-  void send(const std::string& method, const std::string& path, const std::string& body,
-            const std::string& host, const std::string& token) {
-    http::request<http::string_body> what{http::string_to_verb(method), path, 11, body};
-    what.set(http::field::host, host.starts_with("unix:") ? "localhost" : host);
-    if (!token.empty())
-      what.set(http::field::authorization, "Bearer " + token);
-    what.keep_alive(false);
-    what.prepare_payload();
-    need([&](auto done) { http::async_write(stream_, what, done); });
-  }
-
-  boost::beast::basic_stream<protocol>& stream() { return stream_; }
-
-private:
-  asio::io_context context_;
-  boost::beast::basic_stream<protocol> stream_{context_};
-};
 
 } // namespace
 
@@ -126,73 +56,27 @@ client::client(std::string where, std::string token)
 
 reply client::ask(const std::string& method, const std::string& path,
                   const std::string& body) const {
-  connection to{where_};
-  to.send(method, path, body, where_, token_);
-  boost::beast::flat_buffer buffer;
-  http::response_parser<http::string_body> answer;
-  answer.body_limit(std::uint64_t{1} << 30U);
-  to.need([&](auto done) { http::async_read(to.stream(), buffer, answer, done); });
-  return {answer.get().result_int(), answer.get().body()};
+  return call_node(where_, token_, {method, path, body});
 }
 
 reply client::follow(const std::string& path,
                      const std::function<bool(const std::string&)>& on_lines) const {
-  connection to{where_};
-  to.send("GET", path, {}, where_, token_);
-  boost::beast::flat_buffer buffer;
-  http::response_parser<http::string_body> head;
-  to.need([&](auto done) { http::async_read_header(to.stream(), buffer, head, done); });
-  if (head.get().result() != http::status::ok) {
-    to.need([&](auto done) { http::async_read(to.stream(), buffer, head, done); });
-    return {head.get().result_int(), head.get().body()};
-  }
-  const auto data = buffer.data();
-  std::string text{static_cast<const char*>(data.data()), data.size()};
-  for (std::string part(4096, '\0');;) {
-    if (const auto end = text.rfind('\n'); end != std::string::npos) {
-      if (!on_lines(text.substr(0, end)))
-        return {200, {}};
-      text.erase(0, end + 1);
-    }
-    // While nothing happens the node says so every ten seconds.
-    std::size_t size = 0;
-    const auto failure = to.run([&](auto done) {
-      to.stream().async_read_some(asio::buffer(part), [done, &size](auto why, std::size_t count) {
-        size = count;
-        done(why);
-      });
-    });
-    if (failure == asio::error::eof || failure == asio::error::connection_reset)
-      return {200, {}};
-    if (failure)
-      throw std::runtime_error{"lost the connection to the node: " + failure.message()};
-    text.append(part, 0, size);
-  }
+  std::string text;
+  const auto on_part = [&](std::string_view part) {
+    const auto end = text.append(part).rfind('\n');
+    return end == std::string::npos
+           || on_lines(std::exchange(text, text.substr(end + 1)).substr(0, end));
+  };
+  return call_node(where_, token_, {.method = "GET", .target = path, .on_part = on_part});
 }
 
 std::vector<std::string> addresses_of(const std::string& where) {
   const auto at = parse_authority(where);
   if (!at)
     return {};
-  asio::io_context context;
-  asio::ip::tcp::resolver names{context};
-  boost::system::error_code unknown;
   std::vector<std::string> result;
-  for (const auto& one : names.resolve(at->host, std::to_string(at->port), unknown))
-    result.push_back(to_string(authority{one.endpoint().address().to_string(), at->port}));
-  return result;
-}
-
-std::string encode_url(const std::string& name) {
-  constexpr const char* digits = "0123456789ABCDEF";
-  std::string result;
-  for (const char c : name) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || c == '-' || c == '.' || c == '_' || c == '~')
-      result += c;
-    else
-      result.append({'%', digits[byte >> 4U], digits[byte & 15U]});
-  }
+  for (const auto& address : net::ask_system(at->host).value_or(net::addresses{}))
+    result.push_back(to_string(authority{address.to_string(), at->port}));
   return result;
 }
 

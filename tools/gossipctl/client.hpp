@@ -8,6 +8,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "caf_gossip/base/text/percent_encoding.hpp"
+
 namespace caf_gossip::tools {
 
 struct reply {
@@ -49,8 +51,7 @@ private:
 /// here.
 [[nodiscard]] std::vector<std::string> addresses_of(const std::string& where);
 
-/// Returns a name as a part of a path.
-[[nodiscard]] std::string encode_url(const std::string& name);
+using caf_gossip::detail::encode_url;
 
 /// The node that the options on the command line name.
 struct node {

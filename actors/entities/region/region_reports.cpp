@@ -10,6 +10,7 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/id_text.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/tracing/trace_data.hpp"
 #include "actors/type_ids.hpp"
 #include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -36,10 +37,14 @@ void region_reports::warn(const std::string& text) const {
   publish(gossip_input_refused{{}, {}, name_, text});
 }
 
+void region_reports::warn(const std::string& key, const std::string& text) const {
+  warn(detail::with_trace_id(label(key) + text, current_context()));
+}
+
 void region_reports::warn_of_loss(const std::string& key, const std::string& text) const {
   warn(key, text);
   if (const auto* module = entity_services::of(system_))
-    module->directory()->print_loss(label(key) + text);
+    module->directory()->print_loss(detail::with_trace_id(label(key) + text, current_context()));
 }
 
 void region_reports::note_unfinished_work(const std::string& key, const std::string& origin) {

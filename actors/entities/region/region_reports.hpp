@@ -45,7 +45,8 @@ public:
   void warn_of_loss(const std::string& key, const std::string& text) const;
   /// Both write to the log.
   void warn(const std::string& text) const;
-  void warn(const std::string& key, const std::string& text) const { warn(label(key) + text); }
+  /// The line has the trace id of this thread's `trace_scope`.
+  void warn(const std::string& key, const std::string& text) const;
   /// Returns "entity TYPE ID: ", for messages.
   [[nodiscard]] std::string label(const std::string& key) const;
   [[nodiscard]] std::string printed_id(const std::string& key) const;

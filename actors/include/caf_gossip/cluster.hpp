@@ -48,6 +48,10 @@
 
 namespace caf_gossip {
 
+namespace detail {
+struct tracing_access;
+} // namespace detail
+
 namespace net {
 struct transport_stats;
 }
@@ -323,6 +327,7 @@ public:
 
 private:
   friend class leave_on_return;
+  friend struct detail::tracing_access;
 
   cluster(caf::actor_system& sys, cluster_module* owner) : actor_access(sys, owner) {}
 

@@ -39,4 +39,15 @@ struct span_record {
 
 using span_sink = std::function<void(const span_record&)>;
 
+/// A span counts once for the collector, and once for the sink.
+struct tracing_metrics {
+  std::uint64_t spans_exported = 0;
+  std::uint64_t spans_dropped = 0;
+  std::uint64_t spans_truncated = 0;
+  /// New traces that the default sampler has left out.
+  std::uint64_t traces_rate_limited = 0;
+  /// Spans whose incoming headers were invalid or too large.
+  std::uint64_t headers_malformed = 0;
+};
+
 } // namespace caf_gossip

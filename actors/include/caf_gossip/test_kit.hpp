@@ -26,6 +26,7 @@
 #include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/portable.hpp"
+#include "caf_gossip/span_record.hpp"
 #include "caf_gossip/test_response.hpp"
 #include "caf_gossip/transaction.hpp"
 
@@ -199,6 +200,13 @@ public:
   void passivate(const any_actor& type, const Key& id) {
     passivate_entity(type, caf::make_message(id, entity_ends{}));
   }
+
+  // -- tracing ------------------------------------------------------------------------------------
+
+  /// Calls `run`, and returns the spans that have ended on any node, in that order. With a context,
+  /// only those of its trace. Throws if more than 100 000 spans have ended since `clear_spans`.
+  [[nodiscard]] std::vector<span_record> spans(const trace_context& trace = {});
+  void clear_spans();
 
   // -- hosts --------------------------------------------------------------------------------------
   // A change advances the clock until the shards have their new owners, by at most 15 s.

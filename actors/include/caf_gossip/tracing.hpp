@@ -1,8 +1,11 @@
 /// Distributed tracing of entity requests. Docs: tracing.md.
 #pragma once
 
+#include <concepts>
+#include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include <caf/actor_cast.hpp>
 #include <caf/actor_control_block.hpp>
@@ -40,6 +43,12 @@ public:
   [[nodiscard]] trace_context context() const;
 
   void set_attribute(std::string key, span_value value) const;
+  /// For sizes, which `span_value` refuses.
+  void set_attribute(std::string key, std::same_as<std::uint64_t> auto value) const {
+    set_attribute(std::move(key), std::in_range<std::int64_t>(value)
+                                      ? span_value{static_cast<std::int64_t>(value)}
+                                      : span_value{std::to_string(value)});
+  }
   void set_error(std::string message) const;
   /// Ends the span now. Later changes have no effect.
   void end() const;
@@ -63,8 +72,13 @@ template <class Handle>
 [[nodiscard]] trace_context current_context(caf::local_actor* self);
 
 /// Passes this node's sampled spans to `sink`, one at a time, on a thread of the library. The OTLP
-/// export is independent of the sink. An empty function removes the sink. The call waits until the
-/// previous sink has its queued spans, so a sink must not make it.
+/// export is independent of the sink. An empty function removes the sink. The previous sink gets
+/// its queued spans for up to 750 ms, and has finished when this call returns.
 void set_span_sink(const cluster& node, span_sink sink);
+
+/// Adds entity ids to this node's spans. Off by default, because erasure cannot reach a collector.
+void trace_entity_ids(const cluster& node, bool is_wanted = true);
+
+[[nodiscard]] tracing_metrics tracing_metrics_of(const cluster& node);
 
 } // namespace caf_gossip
