@@ -17,7 +17,7 @@
 
 namespace caf_gossip::detail {
 
-class inbox_admin;
+class feed_tables;
 
 /// Names an event. The default lies before the first event that the feed ever had.
 struct feed_cursor {
@@ -119,7 +119,8 @@ public:
   /// must have the same source and target.
   expected<void> add_follower(const feed_follower& follower, std::int64_t position) const;
   expected<void> move_follower(const std::string& name, std::int64_t position) const;
-  /// Also discards the events that are still in its inbox.
+  /// Also discards the events in its inbox. Only `move_follower` restores a dropped follower
+  /// entity.
   expected<void> drop_follower(const std::string& name) const;
   /// Copies the follower's next events into its inbox, as messages from their sources, and advances
   /// its cursor in that commit. Copies nothing while the inbox has a backlog.
@@ -132,10 +133,10 @@ public:
                        const std::atomic<bool>& is_cancelled, purge_result& outcome) const;
 
 private:
-  feed_store(transactional_store& store, std::shared_ptr<inbox_admin> tables);
+  feed_store(transactional_store& store, std::shared_ptr<feed_tables> tables);
 
   transactional_store* store_;
-  std::shared_ptr<inbox_admin> tables_;
+  std::shared_ptr<feed_tables> tables_;
 };
 
 } // namespace caf_gossip::detail

@@ -59,7 +59,9 @@ load_inboxes_of(transactional_store& store, std::span<const inbox_query> queries
   return store.read_inboxes(unbounded, limits).map([](std::vector<inbox_page> pages) {
     std::vector<std::vector<inbox_message>> inboxes(pages.size());
     for (std::size_t index = 0; index < pages.size(); ++index)
-      inboxes[index] = std::move(pages[index].messages);
+      for (auto& message : pages[index].messages)
+        if (message.mark != message_mark::parked) // A page includes the parked events.
+          inboxes[index].push_back(std::move(message));
     return inboxes;
   });
 }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/stores/feed_tables.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/session.hpp"
@@ -24,7 +25,8 @@ namespace {
 class faulty_connection final : public transactional_store,
                                 public batching_store,
                                 public json_store,
-                                private inbox_admin {
+                                private inbox_admin,
+                                private feed_tables {
 public:
   faulty_connection(std::shared_ptr<sqlite_store> store, connection_hooks hooks)
       : store_(std::move(store)), hooks_(std::move(hooks)) {}
@@ -142,6 +144,17 @@ public:
                                 std::span<const deletion_marker> markers) override {
     return is_down() ? outage() : store_->inboxes()->remove_markers(type, markers);
   }
+  [[nodiscard]] std::shared_ptr<feed_tables> feed() override {
+    return {store_, static_cast<feed_tables*>(this)};
+  }
+  expected<void> prepare_feed() override { return store_->feed()->prepare_feed(); }
+  expected<feed_progress> number_events(std::size_t pending) override {
+    return write_feed([&] { return store_->feed()->number_events(pending); });
+  }
+  expected<std::vector<feed_values>> execute(const feed_statement& request) override {
+    const auto run = [&] { return is_down() ? outage() : store_->feed()->execute(request); };
+    return request.mode == feed_statement::access::read ? run() : write_feed(run);
+  }
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled) override {
@@ -190,6 +203,12 @@ private:
     if (hooks_.fault())
       results.assign(count, {write_status::unknown, outage_text});
     return results;
+  }
+
+  template <class Write>
+  auto write_feed(const Write& apply) -> decltype(apply()) {
+    auto outcome = is_down() ? outage() : apply();
+    return hooks_.fault() ? outage() : std::move(outcome);
   }
 
   const std::shared_ptr<sqlite_store> store_;

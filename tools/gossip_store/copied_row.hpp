@@ -28,12 +28,20 @@ enum class row_kind : std::uint8_t {
   /// type, key, sender's type, sender's key, payload, last error; position, shard, sender's tag,
   /// mark, send time, attempts, evidence
   message,
+  /// Only numbers: position and stamp of the last expired event
+  feed,
+  /// type, key, trace context, payload; position, stamp, end of the batch, time, inbox position,
+  /// whether it is a deletion. An erased event has no payload.
+  event,
+  /// name, source type, target type, target key; position, stamp, whether it is dropped
+  follower,
 };
 
 inline constexpr std::array row_kind_names{
-    "key types",  "leases",      "erasure epochs", "states and tombstones",
-    "erased ids", "map entries", "receipts",       "durable messages"};
-static_assert(row_kind_names.size() == static_cast<std::size_t>(row_kind::message) + 1);
+    "key types",   "leases",      "erasure epochs", "states and tombstones",
+    "erased ids",  "map entries", "receipts",       "durable messages",
+    "event feeds", "events",      "followers"};
+static_assert(row_kind_names.size() == static_cast<std::size_t>(row_kind::follower) + 1);
 
 struct copied_row {
   row_kind kind = row_kind::state;

@@ -62,10 +62,14 @@ row_counts rename_in_postgres(const std::string& connection_string, const type_n
   if (!session.has_rows("SELECT FROM caf_gossip_meta WHERE format = 2"))
     session.refuse("it contains no complete caf_gossip store of format 2");
   const bool has_effects = session.has_rows("SELECT FROM caf_gossip_group_meta");
-  if (session.has_rows("SELECT FROM caf_gossip_group_meta WHERE format > 1"))
+  if (session.has_rows("SELECT FROM caf_gossip_group_meta WHERE format > 1")
+      || session.has_rows("SELECT FROM caf_gossip_feed_meta WHERE format > 1"))
     session.refuse("its tables have a newer format; upgrade gossip_store");
   auto columns = has_effects ? effect_columns() : std::vector<type_column>{};
   columns.insert(columns.begin(), {"caf_gossip_states", "type", "states and tombstones"});
+  if (session.has_rows("SELECT FROM caf_gossip_feed_meta"))
+    for (const auto& column : feed_columns())
+      columns.push_back(column);
   const rename_plan plan{sql_dialect::postgres, names, columns};
 
   const auto survey = " FROM (" + plan.survey_sql() + ") survey";

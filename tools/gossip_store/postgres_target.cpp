@@ -34,6 +34,16 @@ receipts AS (DELETE FROM caf_gossip_receipts WHERE EXISTS (TABLE claimed)),
 messages AS (DELETE FROM caf_gossip_inbox WHERE EXISTS (TABLE claimed))
 DELETE FROM caf_gossip_key_types WHERE EXISTS (TABLE claimed))";
 
+// It changes nothing once a batch of the new copy has committed.
+constexpr const char* clear_feed_sql = R"(
+WITH claimed AS (UPDATE caf_gossip_copy SET copied = 0 WHERE copied = 0 AND NOT is_complete RETURNING 1),
+events AS (DELETE FROM caf_gossip_events WHERE EXISTS (TABLE claimed)),
+followers AS (DELETE FROM caf_gossip_followers WHERE EXISTS (TABLE claimed))
+UPDATE caf_gossip_feed_meta SET start_position = 0, start_stamp = 0 WHERE EXISTS (TABLE claimed))";
+
+constexpr const char* count_feed_sql =
+    "SELECT count(*), (SELECT count(*) FROM caf_gossip_followers) FROM caf_gossip_events";
+
 // Later messages must sort behind the copied messages.
 constexpr const char* count_copied_sql = R"(
 SELECT (SELECT count(*) FROM caf_gossip_states), (SELECT count(*) FROM caf_gossip_items),
@@ -94,7 +104,25 @@ CAF_GOSSIP_BATCH(
   "OVERRIDING SYSTEM VALUE SELECT sha256(key), r.* "
   "FROM claimed, unnest($4::bytea[], $5::bytea[], $6::bytea[], $7::bytea[], $8::bytea[], "
   "$9::bytea[], array_replace($10::bytea[], '', NULL), $11::bigint[], $12::bigint[], "
-  "$13::bigint[], $14::bigint[], $15::bigint[], $16::bigint[], $17::bigint[]) r(type, key)")};
+  "$13::bigint[], $14::bigint[], $15::bigint[], $16::bigint[], $17::bigint[]) r(type, key)"),
+CAF_GOSSIP_BATCH(
+  "UPDATE caf_gossip_feed_meta "
+  "SET start_position = ($4::bigint[])[1], start_stamp = ($5::bigint[])[1] FROM claimed"),
+CAF_GOSSIP_BATCH(
+  "INSERT INTO caf_gossip_events (type, key_hash, key, context, payload, position, stamp, "
+  "batch_end, time_ms, inbox_position, is_deletion) "
+  "SELECT type, sha256(kept), kept, nullif(context, ''), nullif(payload, ''), position, stamp, "
+  "batch_end, time_ms, inbox_position, is_deletion "
+  "FROM claimed, unnest($4::bytea[], $5::bytea[], $6::bytea[], $7::bytea[], $8::bigint[], "
+  "$9::bigint[], $10::bigint[], $11::bigint[], $12::bigint[], $13::bigint[]) "
+  "r(type, key, context, payload, position, stamp, batch_end, time_ms, inbox_position, "
+  "is_deletion), LATERAL (SELECT CASE WHEN payload <> '' THEN key END AS kept) k"),
+CAF_GOSSIP_BATCH(
+  "INSERT INTO caf_gossip_followers (name, source_type, target_type, target_key, position, stamp, "
+  "is_dropped) SELECT convert_from(name, 'UTF8'), nullif(source_type, ''), target_type, "
+  "target_key, position, stamp, is_dropped FROM claimed, unnest($4::bytea[], $5::bytea[], "
+  "$6::bytea[], $7::bytea[], $8::bigint[], $9::bigint[], $10::bigint[]) "
+  "r(name, source_type, target_type, target_key, position, stamp, is_dropped)")};
 // clang-format on
 static_assert(append_sql.size() == row_kind_names.size());
 
@@ -121,8 +149,8 @@ bool postgres_target::has_entities() {
 }
 
 void postgres_target::begin(const source_summary& source) {
-  if (has_entities())
-    refuse("it already contains entities; copy into an empty database or schema");
+  if (has_entities() || has_rows("SELECT FROM caf_gossip_events LIMIT 1"))
+    refuse("it already contains entities or events; copy into an empty database or schema");
   if (has_rows("SELECT FROM caf_gossip_leases WHERE expires > clock_timestamp() LIMIT 1"))
     refuse("hosts are using it; stop them, and wait until their leases expire (usually 30 s)");
   const auto created =
@@ -139,6 +167,13 @@ void postgres_target::restart(const source_summary& source) {
   // 0.5.0 may have begun the copy.
   require(execute(postgres::add_inbox_details_statement(), batch_timeout));
   require(execute({restart_copy_sql, {binary_bigint(source.digest)}}, table_scan_timeout));
+}
+
+void postgres_target::prepare_feed(const source_summary& source) {
+  if (source.count(row_kind::feed) > 0)
+    require(execute(postgres::create_feed_statement(), batch_timeout));
+  if (has_rows("SELECT FROM caf_gossip_feed_meta"))
+    require(execute({clear_feed_sql}, table_scan_timeout));
 }
 
 void postgres_target::append(const copy_checkpoint& previous, std::span<const copied_row> batch) {
@@ -159,7 +194,7 @@ void postgres_target::append(const copy_checkpoint& previous, std::span<const co
 }
 
 void postgres_target::complete(const source_summary& source) {
-  const auto counts = require(execute({count_copied_sql}, table_scan_timeout));
+  auto counts = require(execute({count_copied_sql}, table_scan_timeout));
   const auto verify = [&](int column, const std::string& table, std::uint64_t copied) {
     if (const auto found = counts.number(0, column); found != copied)
       refuse(table + " has " + std::to_string(found) + " rows, expected " + std::to_string(copied)
@@ -171,6 +206,11 @@ void postgres_target::complete(const source_summary& source) {
   verify(1, "caf_gossip_items", source.count(row_kind::item));
   verify(2, "caf_gossip_receipts", source.count(row_kind::receipt));
   verify(3, "caf_gossip_inbox", source.count(row_kind::message));
+  if (source.count(row_kind::feed) > 0) {
+    counts = require(execute({count_feed_sql}, table_scan_timeout));
+    verify(0, "caf_gossip_events", source.count(row_kind::event));
+    verify(1, "caf_gossip_followers", source.count(row_kind::follower));
+  }
   if (source.count(row_kind::epoch) > 0)
     require(execute(postgres::erasure_guard_statement(), batch_timeout));
   const postgres::statement request{complete_copy_sql,

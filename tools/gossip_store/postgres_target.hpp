@@ -34,6 +34,8 @@ public:
   void begin(const source_summary& source);
   /// Deletes the rows of an unfinished copy.
   void restart(const source_summary& source);
+  /// Creates or empties the tables of the event feed. Must precede the first batch.
+  void prepare_feed(const source_summary& source);
   /// `batch` has rows of one kind, and at least one. Writes nothing unless the checkpoint is
   /// `previous`, so a repeated or late batch is harmless.
   void append(const copy_checkpoint& previous, std::span<const copied_row> batch);

@@ -22,6 +22,12 @@ std::vector<type_column> effect_columns() {
           {"caf_gossip_inbox", "sender_type", "outgoing durable messages"}};
 }
 
+std::vector<type_column> feed_columns() {
+  return {{"caf_gossip_events", "type", "events"},
+          {"caf_gossip_followers", "source_type", "followers of its events"},
+          {"caf_gossip_followers", "target_type", "followers among its entities"}};
+}
+
 std::string rename_plan::literal(std::string_view bytes) const {
   std::string digits;
   for (const char byte : bytes)

@@ -36,6 +36,9 @@ enum class sql_dialect : std::uint8_t { sqlite, postgres };
 /// Both databases have these, once a host has committed a group.
 [[nodiscard]] std::vector<type_column> effect_columns();
 
+/// Likewise, once a host has used the event feed.
+[[nodiscard]] std::vector<type_column> feed_columns();
+
 /// Pure. Names appear in its SQL only as hexadecimal digits.
 class rename_plan {
 public:

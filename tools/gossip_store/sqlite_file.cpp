@@ -30,6 +30,10 @@ sqlite_file::sqlite_file(std::string path) : path_(std::move(path)) {
   is_utf16_ = require(database_.query("PRAGMA encoding")).at(0).bytes != "UTF-8";
 }
 
+bool sqlite_file::has_feed() {
+  return require(sqlite_impl::has_feed_tables(database_));
+}
+
 void sqlite_file::refuse(const std::string& reason) const {
   throw std::runtime_error{"SQLite file " + in_quotes(path_) + ": " + reason};
 }

@@ -18,6 +18,7 @@ public:
   [[nodiscard]] sqlite_impl::connection& database() { return database_; }
   [[nodiscard]] bool is_utf16() const { return is_utf16_; }
   [[nodiscard]] bool has_effects() const { return has_effects_; }
+  [[nodiscard]] bool has_feed();
 
   template <class T>
   T require(sqlite_impl::result<T> outcome) const {

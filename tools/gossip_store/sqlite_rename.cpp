@@ -19,6 +19,9 @@ std::vector<type_column> sqlite_type_columns(sqlite_file& file) {
                   {"caf_gossip_json_rows", "type", "JSON rows", true},
                   {"caf_gossip_tombstones", "type", "erased ids"},
                   {"caf_gossip_leases", "name", "erasure epochs", false, "caf.epoch\t"}});
+  if (file.has_feed())
+    for (const auto& column : feed_columns())
+      columns.push_back(column);
   std::erase_if(columns, [&](const type_column& column) {
     return !file.require(file.database().has_row(
         "SELECT 1 FROM sqlite_master WHERE name = CAST(? AS TEXT)", {column.table}));

@@ -62,6 +62,18 @@ void sqlite_source::for_each_row(const row_visitor& visit) {
       "SELECT type, key, sender_type, sender_key, payload, last_error, context, position, shard, "
       "sender_tag, mark, sent_at, attempts, evidence FROM caf_gossip_inbox ORDER BY position",
       visit);
+  if (!file_.has_feed())
+    return;
+  read_table(row_kind::feed, 0, "SELECT start_position, start_stamp FROM caf_gossip_feed_meta",
+             visit);
+  read_table(row_kind::event, 4,
+             "SELECT type, key, context, payload, position, stamp, batch_end, time_ms, "
+             "inbox_position, is_deletion FROM caf_gossip_events ORDER BY position",
+             visit);
+  read_table(row_kind::follower, 4,
+             "SELECT name, source_type, target_type, target_key, position, stamp, is_dropped FROM "
+             "caf_gossip_followers ORDER BY name",
+             visit);
 }
 
 std::set<std::string> sqlite_source::read_types() {

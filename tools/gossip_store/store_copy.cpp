@@ -63,6 +63,8 @@ private:
     options_.on_progress(checkpoint_.rows, summary_.rows);
     if (checkpoint_.is_complete)
       return;
+    if (checkpoint_.rows == 0)
+      target_.prepare_feed(summary_);
     append_remaining_rows();
     target_.complete(summary_);
   }

@@ -16,6 +16,7 @@
 
 namespace caf_gossip::detail {
 
+class feed_tables;
 class inbox_admin;
 
 /// The part of a batch that belongs to one entity type.
@@ -62,6 +63,8 @@ public:
 
   /// Returns the access for operators, or null. The result must not outlive this store.
   [[nodiscard]] virtual std::shared_ptr<inbox_admin> inboxes() { return nullptr; }
+  /// The same for the event feed.
+  [[nodiscard]] virtual std::shared_ptr<feed_tables> feed() { return nullptr; }
 
 protected:
   ~batching_store() = default;

@@ -113,6 +113,7 @@ public:
                                                         std::span<const std::string> types,
                                                         std::chrono::milliseconds term) override;
   [[nodiscard]] std::shared_ptr<detail::inbox_admin> inboxes() override;
+  [[nodiscard]] std::shared_ptr<detail::feed_tables> feed() override;
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled) override;

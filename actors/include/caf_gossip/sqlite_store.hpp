@@ -133,6 +133,7 @@ public:
   // For the library's scheduler; see `detail::batching_store`.
 
   [[nodiscard]] std::shared_ptr<detail::inbox_admin> inboxes() override;
+  [[nodiscard]] std::shared_ptr<detail::feed_tables> feed() override;
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled) override;

@@ -115,9 +115,7 @@ sent AS (
                                      payload${if_details:, context})
   SELECT type, key_hash, key, number, sender_type, name, tag, value${if_details:,
          nullif(name_hash, '')} FROM applied WHERE kind = 'send'
-  RETURNING (
-    SELECT ('${sequence_behind}' || m.position)::integer FROM caf_gossip_inbox i
-    WHERE (i.type, i.key_hash) = (m.type, m.key_hash) AND i.position > m.position LIMIT 1)),}
+  RETURNING ${in_order}),}
 obsolete AS MATERIALIZED (
   SELECT item.* FROM applied e, LATERAL (
     SELECT ${row_address} FROM caf_gossip_items i

@@ -86,6 +86,7 @@ public:
   explicit row_set(PGresult* rows) : rows_(rows, PQclear) {}
 
   [[nodiscard]] std::size_t size() const;
+  [[nodiscard]] int columns() const { return PQnfields(rows_.get()); }
   [[nodiscard]] bool is_null(std::size_t row, int column) const;
   /// Empty for NULL.
   [[nodiscard]] std::string_view bytes(std::size_t row, int column) const;

@@ -21,7 +21,7 @@ std::int64_t range_width(position_range range) {
 } // namespace
 
 void inbox_floors::end_history() {
-  known_ = {known_.history + 1, 0, 0, known_.is_sequence_ahead};
+  known_ = {known_.history + 1, 0, 0, known_.is_sequence_ahead, 0, known_.origin};
   pending_ = 0;
   awaited_.clear();
   recent_.clear();
@@ -43,7 +43,7 @@ bool inbox_floors::confirm(const view& before, const observation& seen) {
   const std::lock_guard guard{mutex_};
   if (before.history != known_.history)
     return false;
-  if (std::exchange(origin_, seen.origin) != seen.origin
+  if (std::exchange(known_.origin, seen.origin) != seen.origin
       || known_.is_sequence_ahead != (seen.sequence >= std::max(before.highest, seen.highest))) {
     end_history();
     known_.is_sequence_ahead = seen.sequence >= seen.highest;

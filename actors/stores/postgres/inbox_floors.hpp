@@ -58,6 +58,8 @@ public:
     bool is_sequence_ahead = false;
     /// Counts the lists of writers that `settle` has accepted.
     std::uint64_t listings = 0;
+    /// Of the last `observation`.
+    std::uint64_t origin = 0;
 
     /// Returns 0 for a cursor of another history.
     [[nodiscard]] std::int64_t position_of(inbox_cursor cursor) const {
@@ -105,7 +107,6 @@ private:
 
   mutable std::mutex mutex_;
   view known_;
-  std::uint64_t origin_ = 0;
   time_point history_ends_{};
   /// It is settled when none of `awaited_` is left.
   std::int64_t pending_ = 0;

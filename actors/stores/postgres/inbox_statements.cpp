@@ -38,7 +38,8 @@ LEFT JOIN LATERAL (
     FROM (${inbox_rows:position, sender_tag, sender_type, sender_key, mark, payload
       ${if_details:, sent_at, attempts, last_error, evidence, context},
       CASE WHEN (ordinal - 1, sender_type, sender_key) IN (TABLE skipped) THEN NULL
-           WHEN mark <> 3 THEN octet_length(payload) WHEN flags & 1 > 0 THEN 0 END AS bytes}) i
+           WHEN mark <> 3 THEN octet_length(payload)
+           WHEN flags & 1 > 0 OR substr(payload, 1, 2) IN ('fe', 'fd') THEN 0 END AS bytes}) i
     WINDOW w AS (ROWS UNBOUNDED PRECEDING)) numbered
   WHERE bytes IS NOT NULL OR is_last LIMIT greatest(taken_max, 1)) m ON true)"};
 

@@ -258,6 +258,7 @@ result<connection> pool::connect(deadline_clock::time_point& deadline) {
   if (!database)
     return database;
   has_group_tables_ = false;
+  has_feed_tables_ = false;
   const auto found = read_identity(*database, preamble_, deadline);
   if (!found)
     return tl::unexpected<failure>{found.error()};

@@ -79,6 +79,9 @@ public:
     has_group_tables_ = true;
   }
   [[nodiscard]] bool has_group_tables() const { return has_group_tables_; }
+  /// The same for the tables of the event feed.
+  void note_feed_tables(bool exist) { has_feed_tables_ = exist; }
+  [[nodiscard]] bool has_feed_tables() const { return has_feed_tables_; }
   /// The inbox has the columns that 0.5.0 lacks.
   [[nodiscard]] bool has_inbox_details() const { return has_inbox_details_; }
   /// Returns whether the caller should try to add them. That is true twice a minute at most.
@@ -131,6 +134,7 @@ private:
   detail::json_renderers renderers_;
   std::atomic<deadline_clock::time_point> locks_expected_until_{};
   std::atomic<bool> has_group_tables_ = false;
+  std::atomic<bool> has_feed_tables_ = false;
   std::atomic<bool> has_inbox_details_ = false;
   inbox_floors floors_{limits_.first_lock};
   expiry_floor receipt_floor_;

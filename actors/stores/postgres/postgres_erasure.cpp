@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/stores/deletion_markers.hpp"
+#include "actors/stores/feed_store.hpp"
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/calls.hpp"
 #include "actors/stores/postgres/connection.hpp"
@@ -165,7 +166,11 @@ postgres_store::purge_until_cancelled(const std::string& type, std::chrono::mill
       break;
     after = page->bytes(0, 1);
   }
-  return outcome;
+  if (!outcome.has_run || !has_effects.value_or(true))
+    return outcome;
+  return detail::feed_store::of(this)->erase(type, grace, is_cancelled, outcome).map([&] {
+    return outcome;
+  });
 }
 
 } // namespace caf_gossip

@@ -21,6 +21,7 @@
 #include "actors/stores/postgres/inbox_statements.hpp"
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/group_support.hpp"
 #include "caf_gossip/postgres_store.hpp"
@@ -182,7 +183,8 @@ public:
 
   expected<std::vector<std::string>> list_types(const std::set<std::string>& excluded,
                                                 std::size_t limit) override {
-    const std::vector<std::string> names{excluded.begin(), excluded.end()};
+    std::vector<std::string> names{excluded.begin(), excluded.end()};
+    names.emplace_back(detail::feed_receiver_type);
     return query<std::vector<std::string>>(
         inbox_types_sql, {binary_array<std::string>(names, std::identity{}), binary_bigint(limit)},
         [](const row_set& rows) {

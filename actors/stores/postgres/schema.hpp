@@ -37,4 +37,8 @@ result<void> upgrade_tables(connection& database, deadline_clock::time_point& de
 /// Safe when several nodes run it at once.
 [[nodiscard]] statement add_inbox_details_statement();
 
+/// Creates the tables, view and functions of the event feed. Safe when several nodes run it at
+/// once.
+[[nodiscard]] statement create_feed_statement();
+
 } // namespace caf_gossip::postgres

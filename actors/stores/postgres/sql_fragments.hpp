@@ -123,6 +123,10 @@ EXECUTE coalesce('GRANT SELECT ON SEQUENCE ' || ${inbox_sequence} || ' TO PUBLIC
     {"sequence_behind",
      "the sequence of caf_gossip_inbox is behind its messages; grant this role SELECT, UPDATE on "
      "it, or call setval with the highest position; it is at "},
+    // Aborts if the new message `m` goes before a message of the snapshot.
+    {"in_order", R"((
+    SELECT ('${sequence_behind}' || m.position)::integer FROM caf_gossip_inbox i
+    WHERE (i.type, i.key_hash) = (m.type, m.key_hash) AND i.position > m.position LIMIT 1))"},
     // Hashes the server, the tables and the argument. A restore rewrites the row of the format.
     {"origin_hash",
      R"(hashtextextended(concat_ws(' ', date_part('epoch', pg_postmaster_start_time()),

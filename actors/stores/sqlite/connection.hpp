@@ -100,9 +100,8 @@ public:
   }
 
   /// Passes rows to `visit` until that returns false. `sql` must outlive the connection.
-  template <class Visit>
-  result<void> scan(const char* sql, std::initializer_list<parameter> parameters,
-                    const Visit& visit) {
+  template <class Visit, class Parameters = std::initializer_list<parameter>>
+  result<void> scan(const char* sql, const Parameters& parameters, const Visit& visit) {
     auto*& statement = statements_[sql];
     int code = statement != nullptr ? SQLITE_OK
                                     : sqlite3_prepare_v2(handle_, sql, -1, &statement, nullptr);

@@ -97,6 +97,7 @@ private:
     });
   }
 
+  /// A parked event ("fe", "fd") is always returned, because it holds its source's later events.
   result<void> read_headers(const inbox_query& query, inbox_limits limits, inbox_page& page) {
     const std::set<row_id> skipped{query.skipped_senders.begin(), query.skipped_senders.end()};
     page.has_details = true;
@@ -107,15 +108,15 @@ private:
     std::size_t examined = 0;
     return database_.scan(
         "SELECT position, sender_tag, sender_type, sender_key, mark, iif(mark = 3, 0, "
-        "length(payload)) FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position > ?3 "
+        "length(payload)), iif(mark = 3, substr(payload, 1, 2) IN (x'6665', x'6664'), 1) FROM "
+        "caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position > ?3 "
         "ORDER BY position",
         {query.receiver.type, query.receiver.key, page.next.position}, [&](row&& found) {
           inbox_message message{{found[0].integer, static_cast<write_tag>(found[1].integer)},
                                 {std::move(found[2].bytes), std::move(found[3].bytes)},
                                 {},
                                 static_cast<message_mark>(found[4].integer)};
-          if ((query.with_parked || message.mark != message_mark::parked)
-              && !skipped.contains(message.sender)) {
+          if ((query.with_parked || found[6].integer != 0) && !skipped.contains(message.sender)) {
             if (!filler.reserve(static_cast<std::size_t>(found[5].integer)))
               return false;
             page.messages.push_back(std::move(message));

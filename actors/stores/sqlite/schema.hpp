@@ -12,6 +12,7 @@
 #include <sqlite3.h>
 #include <tl/expected.hpp>
 
+#include "actors/stores/feed_tables.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 
 namespace caf_gossip::sqlite_impl {
@@ -137,6 +138,20 @@ inline std::string file_location(const std::string& file_name) {
     if (struct stat status{}; ::stat(path.c_str(), &status) == 0)
       location += ":" + std::to_string(status.st_dev) + "." + std::to_string(status.st_ino);
   return location + ":" + file_name.substr(base_name);
+}
+
+/// Fails if they have an unknown format.
+inline result<bool> has_feed_tables(connection& database) {
+  auto exist = database.has_row("SELECT 1 FROM sqlite_master WHERE name = 'caf_gossip_feed_meta'");
+  if (!exist.value_or(false))
+    return exist;
+  return database.query("SELECT max(format) FROM caf_gossip_feed_meta")
+      .and_then([](const row& meta) -> result<bool> {
+        if (meta[0].integer == detail::feed_format)
+          return true;
+        return tl::unexpected<failure>{
+            failure{SQLITE_ERROR, detail::feed_format_error(meta[0].integer)}};
+      });
 }
 
 } // namespace caf_gossip::sqlite_impl

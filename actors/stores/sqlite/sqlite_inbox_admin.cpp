@@ -12,6 +12,7 @@
 #include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/session.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/group_support.hpp"
 #include "caf_gossip/sqlite_store.hpp"
@@ -77,7 +78,7 @@ public:
         if (!next || next->empty())
           return next.map([](const row&) {});
         type = next->front().bytes;
-        if (!excluded.contains(type))
+        if (!excluded.contains(type) && type != detail::feed_receiver_type)
           types.push_back(type);
       }
       return {};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/stores/deletion_markers.hpp"
+#include "actors/stores/feed_store.hpp"
 #include "actors/stores/inbox_paging.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/entity_rows.hpp"
@@ -260,6 +261,8 @@ expected<purge_result> sqlite_store::purge_until_cancelled(const std::string& ty
     page_time = sqlite_impl::connection::clock::now() - begun;
     outcome.deleted = position.deleted;
   }
+  if (done && outcome.has_run && *has_effects)
+    done = detail::feed_store::of(this)->erase(type, grace, is_cancelled, outcome);
   return done.map([&] { return outcome; });
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip::detail {
@@ -21,6 +22,10 @@ expected<void> backlog_guard::admit(const row_id& receiver) const {
   const auto full = full_.find(receiver);
   if (full == full_.end())
     return {};
+  if (receiver.type == feed_receiver_type)
+    return fail(errc::limit_reached, "too many events wait to be numbered; inbox_max is "
+                                         + std::to_string(inbox_max_)
+                                         + "; look for errors of the event feed in the log");
   const auto inbox = "the inbox of the receiver of type " + in_quotes(receiver.type);
   if (full->second.waiting >= inbox_max_)
     return fail(errc::limit_reached,

@@ -1,0 +1,167 @@
+// The `feed_tables` of `sqlite_store`.
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/stores/feed_tables.hpp"
+#include "actors/stores/sqlite/connection.hpp"
+#include "actors/stores/sqlite/schema.hpp"
+#include "actors/stores/sqlite/session.hpp"
+#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/sqlite_store.hpp"
+
+namespace caf_gossip {
+
+namespace sqlite_impl {
+
+namespace {
+
+using detail::feed_statement;
+
+// Each index ends with the position, which is the rowid.
+constexpr const char* create_feed_sql = R"(
+CREATE TABLE caf_gossip_feed_meta AS
+SELECT 1 AS format, 0 AS version, 0 AS start_position, 0 AS start_stamp;
+CREATE TABLE caf_gossip_events (
+  position INTEGER PRIMARY KEY, stamp INTEGER NOT NULL, batch_end INTEGER NOT NULL,
+  time_ms INTEGER NOT NULL, inbox_position INTEGER NOT NULL, is_deletion INTEGER NOT NULL,
+  type BLOB NOT NULL, key BLOB, context BLOB, payload BLOB);
+CREATE INDEX caf_gossip_events_by_type ON caf_gossip_events (type);
+CREATE INDEX caf_gossip_events_by_entity ON caf_gossip_events (type, key);
+CREATE INDEX caf_gossip_deletions ON caf_gossip_events (type, is_deletion) WHERE is_deletion = 1;
+CREATE TABLE caf_gossip_followers (
+  name TEXT NOT NULL PRIMARY KEY, position INTEGER NOT NULL DEFAULT 0,
+  stamp INTEGER NOT NULL DEFAULT 0, source_type BLOB, target_type BLOB, target_key BLOB,
+  is_dropped INTEGER NOT NULL DEFAULT 0);
+CREATE VIEW caf_gossip_feed AS
+SELECT position, stamp, batch_end,
+       strftime('%Y-%m-%dT%H:%M:%fZ', time_ms / 1000.0, 'unixepoch') AS time,
+       CAST(type AS TEXT) AS type,
+       CAST(substr(payload, name_end + 1, id_end - name_end - 1) AS TEXT) AS id,
+       CAST(substr(payload, 3, name_end - 3) AS TEXT) AS name,
+       nullif(CAST(substr(payload, id_end + 1, instr(substr(payload, id_end + 1), x'00') - 1)
+                   AS TEXT), '') AS data,
+       is_deletion, payload IS NULL AS is_erased, inbox_position
+FROM (SELECT *, name_end + instr(substr(payload, name_end + 1), x'00') AS id_end
+      FROM (SELECT *, instr(payload, x'00') AS name_end FROM caf_gossip_events));
+)";
+
+constexpr const char* next_batch_sql = R"(
+SELECT count(*), (SELECT coalesce(max(position), 0) FROM caf_gossip_events),
+       random() & 4503599627370495
+FROM caf_gossip_inbox WHERE type = ? AND key = x'')";
+
+// SQLite gives a new row the highest position plus one, and the last event never expires.
+constexpr const char* number_events_sql = R"(
+INSERT INTO caf_gossip_events
+  (stamp, batch_end, time_ms, inbox_position, is_deletion, type, key, context, payload)
+SELECT ?2, ?3, ?4, position, substr(payload, 1, 2) = CAST('fd' AS BLOB), sender_type, sender_key,
+       context, payload
+FROM caf_gossip_inbox WHERE type = ?1 AND key = x'' ORDER BY position)";
+
+class sqlite_feed final : public detail::feed_tables {
+public:
+  explicit sqlite_feed(session& file) : session_(file), database_(file.database()) {}
+
+  expected<void> prepare_feed() override {
+    if (session_.is_utf16())
+      return fail(errc::invalid_argument,
+                  session_.description() + " is in UTF-16; the event feed needs UTF-8");
+    if (auto prepared = session_.prepare_groups(); !prepared)
+      return prepared;
+    return session_.read_flag([&] { return has_feed_tables(database_); }).and_then([&](bool exist) {
+      return exist ? expected<void>{} : session_.transact(begin_write, [&] { return create(); });
+    });
+  }
+
+  expected<detail::feed_progress> number_events(std::size_t) override {
+    constexpr auto type = detail::feed_receiver_type;
+    std::int64_t count = 0;
+    const auto move_events = [&] {
+      return database_.query(next_batch_sql, {type})
+          .and_then([&](const row& batch) {
+            count = batch[0].integer;
+            return database_.execute(number_events_sql,
+                                     {type, batch[2].integer, batch[1].integer + count, now_ms()});
+          })
+          .and_then([&] {
+            return database_.changes() != count
+                       ? ignored_write()
+                       : database_.execute("DELETE FROM caf_gossip_inbox WHERE type = ?", {type});
+          });
+    };
+    return prepare_feed()
+        .and_then([&] { return session_.transact(begin_write, move_events); })
+        .map([&] { return detail::feed_progress{static_cast<std::size_t>(count)}; });
+  }
+
+  expected<std::vector<detail::feed_values>> execute(const feed_statement& request) override {
+    std::vector<detail::feed_values> rows;
+    const auto body = [&]() -> result<void> {
+      if (const auto exist = has_feed_tables(database_); !exist.value_or(false))
+        return exist.map([](bool) {});
+      if (!request.guard.empty())
+        if (auto done = run(request.guard, request.arguments, rows);
+            !done || database_.changes() == 0)
+          return done;
+      return run(request.sql, request.arguments, rows);
+    };
+    return session_
+        .transact(request.mode == feed_statement::access::read ? begin_read : begin_write, body)
+        .map([&] { return std::move(rows); });
+  }
+
+private:
+  result<void> create() {
+    return has_feed_tables(database_).and_then([&](bool exist) {
+      return exist ? result<void>{} : database_.execute_script(create_feed_sql);
+    });
+  }
+
+  result<void> run(const std::string& sql, std::vector<parameter> arguments,
+                   std::vector<detail::feed_values>& rows) {
+    arguments.emplace_back(now_ms());
+    // SQLite accepts no argument behind the last one that the statement names.
+    const auto* translated = detail::intern_sql(
+        detail::replace_in_sql("WITH unused AS (SELECT {now}) " + sql,
+                               {{"{name}", "CAST(?1 AS TEXT)"},
+                                {"{key}", "key"},
+                                {"{hash}", ""},
+                                {"{blank_key}", "key = NULL"},
+                                {"{guarded}", "true"},
+                                {"{in}", "IN (SELECT * FROM"},
+                                {"{events_with}", "CROSS JOIN caf_gossip_events e ON"},
+                                {"{end}", ""},
+                                {"{inbox_columns}", "sent_at, context"},
+                                {"{inbox_values}", "{now}, context"},
+                                {"{in_order}", "1"},
+                                {"{now}", '?' + std::to_string(arguments.size())}}));
+    return database_.scan(translated, arguments, [&](row&& found) {
+      auto& values = rows.emplace_back();
+      for (auto& value : found)
+        values.push_back({value.is_null, value.integer, std::move(value.bytes)});
+      return true;
+    });
+  }
+
+  [[nodiscard]] std::int64_t now_ms() const {
+    return database_.time_of_day().time_since_epoch() / std::chrono::milliseconds{1};
+  }
+
+  session& session_;
+  connection& database_;
+};
+
+} // namespace
+
+} // namespace sqlite_impl
+
+std::shared_ptr<detail::feed_tables> sqlite_store::feed() {
+  return std::make_shared<sqlite_impl::sqlite_feed>(*session_);
+}
+
+} // namespace caf_gossip
