@@ -49,7 +49,7 @@ entity_span::entity_span(caf::actor_system& sys, const trace_context& parent, ti
 
 entity_span entity_span::root(caf::actor_system& sys, const trace_context& cause) {
   const auto* module = entity_services::of(sys);
-  if (module == nullptr)
+  if (module == nullptr || (!cause && !module->tracer()->is_enabled()))
     return {};
   auto span = recording::open(module->tracer(), module->tracer()->start_root(cause), never);
   if (span.recording_)
