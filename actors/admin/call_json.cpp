@@ -1,5 +1,6 @@
 #include "actors/admin/call_json.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -17,7 +18,7 @@ using nlohmann::json;
 
 namespace {
 
-/// A previous owner can still have running attempts.
+/// A previous owner can still have attempts, but the new owner counts their calls.
 void add_to_queue_row(json& row, const node_id& host, const detail::queue_status& queue) {
   const auto& calls = queue.calls;
   if (row.is_null() || calls.open > 0)
@@ -31,7 +32,7 @@ void add_to_queue_row(json& row, const node_id& host, const detail::queue_status
          {"oldest_seconds", queue.oldest_seconds},
          {"last_error", calls.oldest_error}});
   for (const auto& [name, count] : {std::pair{"open", calls.open},
-                                    {"running", calls.running},
+                                    {"running", std::min(calls.running, calls.open)},
                                     {"failing", calls.failing},
                                     {"overdue", calls.overdue},
                                     {"parked", queue.parked}})

@@ -119,9 +119,12 @@ void write_request_metrics(family_writer& out, const std::vector<typed_request_m
   add_counters(&request_counters::requests);
   out.begin("entities_failures_total", "failed requests and one-way messages, by cause");
   for (const auto& metrics : types)
-    for (std::size_t cause = 0; cause < request_failure_names.size(); ++cause)
+    for (std::size_t cause = 0; cause < retried_index; ++cause)
       out.add(labels_with(metrics.type, "cause", request_failure_names[cause]),
               metrics.counters.failures[cause]);
+  out.begin("entities_retries_total", "attempts that were rejected, and that the library repeats");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.counters.failures[retried_index]);
   out.begin("entities_mailbox_seconds", "time that a message waited on its host", "histogram");
   add_counters(&request_counters::mailbox_time);
   out.begin("entities_handler_seconds", "duration of a turn", "histogram");

@@ -76,6 +76,7 @@ json type_top_json(const std::string& type, const host_type_reports& hosts, std:
     stuck += report->stuck_count;
     parked += report->parked_count;
   }
+  const auto retries = failures.extract(std::string{request_failure_names[retried_index]});
   const auto rate = [](const type_report& report, const reported_entity& entity) {
     return per_second(entity.value, report.ranking_ms);
   };
@@ -86,6 +87,7 @@ json type_top_json(const std::string& type, const host_type_reports& hosts, std:
   return {{"type", type},
           {"requests_per_second", requests},
           {"failures_per_second", failures},
+          {"retries_per_second", retries ? retries.mapped() : 0.0},
           {"mailbox_seconds", latency_json(hosts, &type_report::mailbox_buckets)},
           {"handler_seconds", latency_json(hosts, &type_report::handler_buckets)},
           {"commit_seconds", latency_json(hosts, &type_report::commit_buckets)},

@@ -38,6 +38,8 @@ void print_summary(const json& type) {
             << " parked\n";
   for (const auto& [cause, rate] : type.at("failures_per_second").items())
     std::cout << "  failures/s: " << rounded(rate) << ' ' << text_of(cause) << '\n';
+  if (const auto retries = type.value("retries_per_second", 0.0); retries > 0)
+    std::cout << "  retries/s: " << rounded(retries) << '\n';
   for (const std::string stage : {"mailbox", "handler", "commit"})
     if (const auto& latency = type.at(stage + "_seconds"); latency.is_object())
       std::cout << "  " << stage << " time: p50 " << duration_text(latency.at("p50")) << ", p99 "

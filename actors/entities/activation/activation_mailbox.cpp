@@ -59,7 +59,10 @@ caf::invoke_message_result entity_activation::take_measured_turn(entity_body& bo
   signature_ =
       compat::signature_of((envelope != nullptr ? envelope->element() : element).content());
   mailbox_.note_turn();
-  monitor.begin_turn(probe_, signature_, begun);
+  using kind = detail::input_kind;
+  monitor.begin_turn(probe_, signature_, begun,
+                     input.kind != kind::request && input.kind != kind::direct
+                         && input.kind != kind::response);
   const auto traced_turn = trace_.begin_turn(body.as_actor(), element, input, envelope);
   const auto result = take_turn(body, element, input);
   sample.is_skipped = result == caf::invoke_message_result::skipped;

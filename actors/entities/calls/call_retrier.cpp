@@ -211,6 +211,12 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
                                          clock().now(), random_.fraction());
   if (next != never)
     return set_due(entry, next);
+  // A host cannot know which attempt is the last.
+  if (const auto reason = from_caf(failure);
+      call.region && !call.on_outcome
+      && attempt_failure_kind_of(reason, false) == request_failure::retried)
+    call.region->monitor().count_failure(failure_kind_of(reason), call.target, reason.text,
+                                         nullptr);
   if (!call.schedule.is_in_doubt())
     return give_up(entry, failure);
   const auto text =

@@ -196,7 +196,8 @@ transaction_request::call_function(std::vector<detail::participant_copy*>& bound
   auto& monitor = regions_.front()->monitor();
   entity_monitor::probe probe{participants.front().key};
   const auto start = monitor.now();
-  entity_monitor::turn_sample sample{.mailbox_time = {}, .state_bytes = state_bytes};
+  entity_monitor::turn_sample sample{
+      .mailbox_time = {}, .state_bytes = state_bytes, .is_durable = static_cast<bool>(queued)};
   span_.child("loans", arrival_.value_or(run_end_)).finish();
   const auto run_span = span_.child("run");
   const detail::trace_scope scope{run_span.context()};
@@ -278,8 +279,9 @@ void transaction_request::reject(const error& failure, bool is_in_doubt,
   finish_span(&failure);
   const detail::trace_scope scope{span_.context()}; // For the log.
   if (!participants.empty() && failure.code != errc::invalid_argument)
-    regions_.front()->monitor().count_failure(failure_kind_of(failure), participants.front().key,
-                                              text, nullptr);
+    regions_.front()->monitor().count_failure(
+        attempt_failure_kind_of(failure, static_cast<bool>(queued)), participants.front().key, text,
+        nullptr);
   // Only an error that is retried leaves the caller in doubt.
   caller_->fail(to_caf({is_in_doubt ? errc::timeout : failure.code, text}),
                 is_in_doubt || failure.code == errc::entity_failed, ctx);

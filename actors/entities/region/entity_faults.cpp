@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <bit>
+#include <functional>
+#include <numeric>
 #include <utility>
 
 #include "actors/entities/region/region_reports.hpp"
@@ -24,11 +26,29 @@ std::string stuck_text(const stuck_entity& entity, duration elapsed) {
 /// Returns the highest step that the share reaches, or 0. Applications also respond with errors in
 /// normal operation.
 std::uint64_t share_step(request_failure kind, std::uint64_t failures, std::uint64_t requests) {
-  const std::uint64_t lowest = kind == request_failure::application_error ? 25 : 5;
+  const std::uint64_t lowest = kind == request_failure::retried             ? 50
+                               : kind == request_failure::application_error ? 25
+                                                                            : 5;
   for (const std::uint64_t percent : {90U, 50U, 25U, 5U})
     if (percent >= lowest && failures * 100 >= requests * percent)
       return percent;
   return 0;
+}
+
+/// By `request_failure`. Without the retries, the steps add up to at most 100.
+auto share_steps(const request_counters& recent) {
+  auto failures = recent.failures;
+  std::ranges::transform(failures, recent.durable_failures, failures.begin(), std::minus{});
+  // Timers and continuations fail without being requests.
+  const auto requests =
+      std::max(recent.requests, std::accumulate(failures.begin(), failures.begin() + retried_index,
+                                                std::uint64_t{0}));
+  decltype(failures) steps{};
+  for (std::size_t kind = 0; kind < steps.size(); ++kind)
+    if (failures[kind] >= entity_faults::failures_min)
+      steps[kind] = share_step(static_cast<request_failure>(kind), failures[kind],
+                               requests + (kind == retried_index ? failures[kind] : 0));
+  return steps;
 }
 
 const char* share_advice(request_failure kind) {
@@ -51,6 +71,9 @@ const char* share_advice(request_failure kind) {
       return "the handlers respond with these errors; check the services that they call";
     case request_failure::parked:
       return "see `gossipctl entities parked`";
+    case request_failure::retried:
+      return "this is normal for seconds after a host has left; if it lasts, look for a stuck "
+             "entity or a stalled shard, because callers fail after their retry_for";
     case request_failure::unavailable:
       break;
   }
@@ -113,16 +136,19 @@ void entity_faults::note_failure(request_failure kind, const std::string& key,
 }
 
 void entity_faults::check_shares(const request_counters& recent, time_point now) {
+  const auto steps = share_steps(recent);
   const std::lock_guard guard{mutex_};
-  for (std::size_t kind = 0; kind < recent.failures.size(); ++kind) {
-    const auto failures = recent.failures[kind] - recent.durable_failures[kind];
-    const auto percent = share_step(static_cast<request_failure>(kind), failures, recent.requests);
-    if (failures < failures_min || percent == 0)
-      continue;
+  std::uint64_t peaks = 0;
+  for (std::size_t kind = 0; kind < retried_index; ++kind)
+    peaks += std::max(steps[kind], held_.shares[kind].percent);
+  for (std::size_t kind = 0; kind < steps.size(); ++kind) {
     auto& share = held_.shares[kind];
-    if (percent > share.percent)
-      share = {percent, last_failures_[kind]};
-    share.example.until = now + hold;
+    // Peaks of different times can contradict each other. Past retries need no attention.
+    const bool keeps_peak = kind == retried_index ? steps[kind] > 0 : peaks <= 100;
+    if (steps[kind] > share.percent || (steps[kind] < share.percent && !keeps_peak))
+      share = {steps[kind], last_failures_[kind]};
+    if (steps[kind] > 0)
+      share.example.until = now + hold;
   }
 }
 
@@ -221,10 +247,13 @@ std::vector<finding> entity_faults::findings(std::span<const stuck_entity> oldes
   const auto held = unexpired(now);
   for (std::size_t kind = 0; kind < held.shares.size(); ++kind)
     if (const auto& [percent, example] = held.shares[kind]; percent > 0)
-      result.push_back({"at least " + std::to_string(percent) + " % of recent requests failed with "
-                            + std::string{request_failure_names[kind]} + ", for example "
-                            + describe(example),
-                        share_advice(static_cast<request_failure>(kind))});
+      result.push_back(
+          {"at least " + std::to_string(percent) + " % of recent "
+               + (kind == retried_index
+                      ? "attempts are being retried"
+                      : "requests failed with " + std::string{request_failure_names[kind]})
+               + ", for example " + describe(example),
+           share_advice(static_cast<request_failure>(kind))});
   for (std::size_t fault = 0; fault < entity_fault_count; ++fault)
     for (const auto& named : held.by_fault[fault])
       result.push_back({describe(named), advice_for(static_cast<entity_fault>(fault))});

@@ -76,6 +76,7 @@ std::optional<entity_fault> fault_of(request_failure kind) {
     case request_failure::application_error:
     case request_failure::parked:
     case request_failure::unavailable:
+    case request_failure::retried:
       break;
   }
   return std::nullopt;
@@ -116,13 +117,14 @@ time_point entity_monitor::now() const {
 // -- inputs ---------------------------------------------------------------------------------------
 
 void entity_monitor::begin_turn(probe& source, const compat::message_signature& message,
-                                time_point now) {
+                                time_point now, bool is_internal) {
   auto& own = stripe_of(source.hash_);
   const std::lock_guard guard{own.mutex};
   if (source.is_removed_)
     return;
   source.running_since_ = now;
   source.message_ = message;
+  source.is_internal_ = is_internal;
   if (source.monitor_ == nullptr) {
     own.watched.push_back(&source);
     source.position_ = static_cast<std::uint32_t>(own.watched.size() - 1);
@@ -143,7 +145,7 @@ void entity_monitor::end_turn(probe& source, const turn_sample& sample, time_poi
     source.blocked_since_ = never;
   if (source.blocked_since_ == never)
     own.unwatch(source);
-  if (sample.is_skipped)
+  if (sample.is_skipped || (source.is_internal_ && elapsed < entity_faults::slow_turn))
     return;
   auto& counters = own.counters_at(now);
   counters.handler_time.add(in_seconds(elapsed));
@@ -162,7 +164,7 @@ void entity_monitor::end_turn(probe& source, const turn_sample& sample, time_poi
                    "slow: its handler took "
                        + std::to_string(elapsed / std::chrono::milliseconds{1}) + " ms",
                    &source.message_, now);
-  if (sample.mailbox_time >= entity_faults::old_message)
+  if (sample.mailbox_time >= entity_faults::old_message && !sample.is_durable)
     faults_.report(entity_fault::old_queue, source.key_,
                    "old queue: a message waited "
                        + std::to_string(*sample.mailbox_time / std::chrono::seconds{1})

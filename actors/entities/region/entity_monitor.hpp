@@ -66,6 +66,7 @@ public:
     std::uint32_t position_ = unwatched;
     bool is_logged_as_stuck_ = false;
     bool is_removed_ = false;
+    bool is_internal_ = false;
   };
 
   struct turn_sample {
@@ -79,6 +80,8 @@ public:
     std::size_t state_bytes = 0;
     /// Unread messages from the region, after this turn. Skipped messages are unread.
     std::size_t unread = 0;
+    /// No caller's timeout is running, so a long `mailbox_time` is no fault.
+    bool is_durable = false;
   };
 
   struct ranked_key {
@@ -111,7 +114,10 @@ public:
   entity_monitor(caf::actor_system& sys, const std::string& type, region_reports& reports,
                  bool has_age_limit);
 
-  void begin_turn(probe& source, const compat::message_signature& message, time_point now);
+  /// A signal of the library or an operator's command `is_internal`, and counts only if it is slow.
+  /// A second call replaces the first, as when a signal has carried a message of the program.
+  void begin_turn(probe& source, const compat::message_signature& message, time_point now,
+                  bool is_internal = false);
   void end_turn(probe& source, const turn_sample& sample, time_point now);
   /// The activation has terminated. Later calls with it are ignored.
   void remove(probe& source);

@@ -1,5 +1,6 @@
 #include "actors/entities/region/request_counters.hpp"
 
+#include "caf_gossip/entities/calls/retry_schedule.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip {
@@ -20,6 +21,7 @@ bool is_shed(request_failure kind) {
     case request_failure::handler_failed:
     case request_failure::application_error:
     case request_failure::unhandled:
+    case request_failure::retried:
       break;
   }
   return false;
@@ -50,6 +52,14 @@ request_failure failure_kind_of(const error& failure) {
   }
   return failure.code == errc::limit_reached ? request_failure::overloaded
                                              : request_failure::unavailable;
+}
+
+request_failure attempt_failure_kind_of(const error& failure, bool is_durable) {
+  using enum detail::attempt_failure;
+  const auto kind = failure_kind_of(failure);
+  const auto attempt = detail::classify_failure(failure);
+  const bool is_repeated = attempt == transient || (attempt == overload && is_durable);
+  return is_repeated && is_shed(kind) ? request_failure::retried : kind;
 }
 
 void request_counters::count(request_failure kind) {

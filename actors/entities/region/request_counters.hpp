@@ -29,18 +29,25 @@ enum class request_failure : std::uint8_t {
   parked,
   /// No host, a migration or partition, or a timeout of the replicas.
   unavailable,
+  /// An attempt that the library repeats. It counts neither as a request nor as a failed request.
+  retried,
 };
 
 /// By `request_failure`. They are metric labels, and travel.
-inline constexpr std::array<std::string_view, 10> request_failure_names{
-    "mailbox_full",   "expired",        "overloaded",        "store_unavailable",
-    "write_conflict", "handler_failed", "application_error", "unhandled",
-    "parked",         "unavailable"};
-static_assert(request_failure_names.size()
-              == static_cast<std::size_t>(request_failure::unavailable) + 1);
+inline constexpr std::array<std::string_view, 11> request_failure_names{
+    "mailbox_full",      "expired",        "overloaded",
+    "store_unavailable", "write_conflict", "handler_failed",
+    "application_error", "unhandled",      "parked",
+    "unavailable",       "retried"};
+/// The causes of failed requests come before it.
+inline constexpr auto retried_index = static_cast<std::size_t>(request_failure::retried);
+static_assert(request_failure_names.size() == retried_index + 1);
 
 /// Classifies the error of a rejection or of a withheld response, by its code and its cause.
 [[nodiscard]] request_failure failure_kind_of(const error& failure);
+/// The same for an attempt of a keyed request or a transaction. `is_durable`: a call queue repeats
+/// it even after overload. Faults of the store and of handlers keep their cause.
+[[nodiscard]] request_failure attempt_failure_kind_of(const error& failure, bool is_durable);
 
 struct request_counters {
   /// In seconds. Hosts exchange the counts of these buckets, so they must not change.

@@ -629,8 +629,10 @@ void shard_region::run(entity_action::recall& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::reject& action, const action_context&) {
-  monitor_.count_failure(failure_kind_of(action.reason), action.message.header.key,
-                         action.reason.text, nullptr);
+  const bool is_keyed = static_cast<entity_envelope&>(*action.message.payload).call != nullptr;
+  monitor_.count_failure(is_keyed ? attempt_failure_kind_of(action.reason, false)
+                                  : failure_kind_of(action.reason),
+                         action.message.header.key, action.reason.text, nullptr);
   trace_rejection(*this, action.message, action.reason);
   wire().give_up(*for_region(std::move(action.message)),
                  to_caf({action.reason.code, name_ + ": " + action.reason.text}));
