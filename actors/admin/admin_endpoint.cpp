@@ -737,6 +737,17 @@ bool is_health_check(const net::http_request& what) {
   });
 }
 
+/// These reads wait for other hosts or a store. They run concurrently, so they may use only the
+/// facade and the actor system of the context.
+bool is_slow_read(const net::http_request& request) {
+  constexpr std::string_view prefixes[] = {"/v1/entities/", "/v1/entity/",        "/v1/calls",
+                                           "/v1/messages/", "/v1/message-types/", "/v1/top",
+                                           "/v1/parked",    "/v1/feed-events"};
+  return request.method == "GET" && std::ranges::any_of(prefixes, [&](std::string_view prefix) {
+           return request.path().starts_with(prefix);
+         });
+}
+
 http_response answer_by_route(admin_context& at, const net::http_request& what) {
   const auto path = what.path();
   std::string other_methods;
@@ -897,7 +908,7 @@ expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const confi
                     std::move(entities), std::move(wire), sys});
   auto server = std::make_unique<net::http_server>(
       [at](const net::http_request& what) { return answer_if_allowed(*at, what); },
-      net::http_limits{}, is_health_check);
+      net::http_limits{}, is_health_check, is_slow_read);
   at->server = server.get();
   auto bound = server->start(cfg.admin_address);
   if (!bound)

@@ -117,12 +117,14 @@ struct http_service {
   const http_server::handler& answer;
   const http_limits& limits;
   const http_server::condition& is_urgent;
+  const http_server::condition& is_slow;
   std::atomic<std::uint64_t>& refused;
   /// Responses that go on.
   std::size_t streams = 0;
   asio::io_context connections{1};
   /// Requests that wait here hold connections, so it ends first.
   asio::thread_pool answers{1};
+  asio::thread_pool slow_answers{is_slow ? http_server::slow_threads : 0};
 };
 
 /// Request, response, and the next request.
@@ -202,14 +204,15 @@ private:
   void answer(http_request what, bool goes_on) {
     if (service_.is_urgent && service_.is_urgent(what))
       return send(answer_to(what), goes_on);
-    asio::post(
-        service_.answers, [self = shared_from_this(), what = std::move(what), goes_on]() mutable {
-          auto result = self->answer_to(what);
-          // The session may only end where its connection is served.
-          auto& connections = self->service_.connections;
-          asio::post(connections, [self = std::move(self), result = std::move(result),
-                                   goes_on]() mutable { self->send(std::move(result), goes_on); });
-        });
+    auto& pool =
+        service_.is_slow && service_.is_slow(what) ? service_.slow_answers : service_.answers;
+    asio::post(pool, [self = shared_from_this(), what = std::move(what), goes_on]() mutable {
+      auto result = self->answer_to(what);
+      // The session may only end where its connection is served.
+      auto& connections = self->service_.connections;
+      asio::post(connections, [self = std::move(self), result = std::move(result),
+                               goes_on]() mutable { self->send(std::move(result), goes_on); });
+    });
   }
 
   void send(http_response result, bool goes_on) {
@@ -340,7 +343,7 @@ private:
 class http_server::implementation {
 public:
   explicit implementation(http_server& owner)
-      : service_{owner.answer_, owner.limits_, owner.is_urgent_, owner.refused_} {}
+      : service_{owner.answer_, owner.limits_, owner.is_urgent_, owner.is_slow_, owner.refused_} {}
 
   ~implementation() {
     // While it listens, no other process takes the name.
@@ -348,12 +351,14 @@ public:
       ::unlink(file_.c_str());
     // The request that is being answered may be the one that ends this program.
     service_.answers.stop();
+    service_.slow_answers.stop();
     const auto running = asio::make_work_guard(service_.connections);
     asio::post(service_.connections, [this] {
       for (auto& one : listeners_)
         one.close();
     });
     service_.answers.join();
+    service_.slow_answers.join();
     asio::post(service_.connections, [this] { service_.connections.stop(); });
     if (thread_.joinable())
       thread_.join();
@@ -457,8 +462,12 @@ private:
   std::thread thread_;
 };
 
-http_server::http_server(handler answer, const http_limits& limits, condition is_urgent)
-    : answer_(std::move(answer)), limits_(limits), is_urgent_(std::move(is_urgent)) {}
+http_server::http_server(handler answer, const http_limits& limits, condition is_urgent,
+                         condition is_slow)
+    : answer_(std::move(answer)),
+      limits_(limits),
+      is_urgent_(std::move(is_urgent)),
+      is_slow_(std::move(is_slow)) {}
 
 http_server::~http_server() = default;
 

@@ -67,9 +67,14 @@ public:
   using handler = std::function<http_response(const http_request&)>;
   using condition = std::function<bool(const http_request&)>;
 
+  /// As many as a browser has connections.
+  static constexpr std::size_t slow_threads = 6;
+
   /// Requests that are urgent do not wait for others: the first thread calls `answer` for them,
-  /// perhaps while the other one does.
-  explicit http_server(handler answer, const http_limits& limits = {}, condition is_urgent = {});
+  /// perhaps while the other one does. Slow requests delay only each other: `slow_threads` further
+  /// threads call `answer` for them, concurrently.
+  explicit http_server(handler answer, const http_limits& limits = {}, condition is_urgent = {},
+                       condition is_slow = {});
   /// Sends the answer that is being made, as far as its socket takes it at once. Then closes all
   /// connections.
   ~http_server();
@@ -90,6 +95,7 @@ private:
   const handler answer_;
   const http_limits limits_;
   const condition is_urgent_;
+  const condition is_slow_;
   std::atomic<std::uint64_t> refused_{0};
   std::unique_ptr<implementation> implementation_;
 };
