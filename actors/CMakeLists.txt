@@ -19,7 +19,7 @@ caf_gossip_unity_groups(
   caf_gossip_actors
   "entities/(admission|inspection|json|shares)/"
   "admin/|lines/"
-  "entities/(activation|calls|spans|services)/"
+  "entities/(activation|calls|feed|spans|services)/"
   "(caf_[0-9_]+/)?entities/|stores/"
   "log/|saved_state/|security/|seeds/|singleton/|node/|tracing/"
   "(caf_[0-9_]+/)?(links/|routing/|topics/|serialization/|directory/|clients/)|caf_[0-9_]+/[^/]+$"

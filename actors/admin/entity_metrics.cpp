@@ -147,7 +147,8 @@ void write_delivery_metrics(family_writer& out, const std::vector<typed_request_
     for (const auto& [outcome, field] : {std::pair{"delivered", &delivery_report::delivered},
                                          {"failed", &delivery_report::failed},
                                          {"deferred", &delivery_report::deferred},
-                                         {"parked", &delivery_report::parked}})
+                                         {"parked", &delivery_report::parked},
+                                         {"skipped", &delivery_report::skipped}})
       out.add(labels_with(metrics.type, "outcome", outcome), metrics.delivery.*field);
   out.begin("entities_delayed_messages", "durable messages that wait for a retry, by reason");
   for (const auto& metrics : types)
@@ -262,6 +263,7 @@ std::string entity_metrics_text(const cluster& node, const entity_types& types) 
                         region.parked().size()});
     region.decide([&](const entity_core& core, time_point) {
       requests.back().delivery = core.delivery();
+      requests.back().delivery.skipped = region.reports().skipped_events();
       requests.back().queues = detail::queue_statuses(core, region.time_of_day());
       requests.back().evictions = core.evictions();
     });

@@ -168,6 +168,9 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
       });
       !valid)
     return tl::unexpected<error>{valid.error()};
+  if (options.events && type.make)
+    if (const auto ready = feeds_.add_source(sys, type, options); !ready)
+      return fail(ready.error().code, "entity type " + in_quotes(name) + ": " + ready.error().text);
   const bool keeps_json = options.store_json && type.make;
   if (keeps_json)
     if (const auto ready = detail::json_projection::prepare(name, options.store.get()); !ready)
@@ -333,6 +336,7 @@ expected<void> entity_types::finish_leave(compat::execution_unit* ctx) const {
 
 void entity_types::close() {
   calls_.clear();
+  feeds_.clear();
   for (const auto& known : all())
     compat::send_exit(known.manager);
   std::unique_lock guard{mutex_};

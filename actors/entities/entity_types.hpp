@@ -12,6 +12,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/entities/calls/call_services.hpp"
+#include "actors/entities/feed/feed_services.hpp"
 #include "actors/entities/region/control_channel.hpp"
 #include "actors/entities/shares/own_share.hpp"
 #include "caf_gossip/base/errc.hpp"
@@ -57,6 +58,7 @@ public:
   /// Returns nullptr unless `add` has returned the handle.
   [[nodiscard]] static std::shared_ptr<shard_region> region_of(const caf::strong_actor_ptr& handle);
   [[nodiscard]] call_services& calls() { return calls_; }
+  [[nodiscard]] detail::feed_services& feeds() { return feeds_; }
   /// The region must be retained.
   [[nodiscard]] std::shared_ptr<store_executor> transaction_executor(shard_region& region);
   [[nodiscard]] detail::stats_collector& stats() const { return *stats_; }
@@ -89,6 +91,7 @@ private:
   const std::shared_ptr<detail::host_wakeups> host_wakeups_ =
       std::make_shared<detail::host_wakeups>();
   call_services calls_;
+  detail::feed_services feeds_;
   const std::shared_ptr<detail::stats_collector> stats_;
   detail::own_share share_;
   detail::control_channel control_;

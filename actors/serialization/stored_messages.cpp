@@ -7,6 +7,7 @@
 #include "actors/error.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 #include "seam/errors.hpp"
@@ -35,6 +36,8 @@ expected<std::string> encode_as(char kind, caf::actor_system& sys, const caf::me
 expected<std::string_view> bytes_after_prefix(std::string_view bytes) {
   if (const auto request = detail::decode_request(bytes))
     return request->values;
+  if (const auto event = detail::decode_event(bytes))
+    return event->values;
   if (bytes.empty() || detail::is_request(bytes) || bytes.front() < 'a' || bytes.front() > 'z')
     return fail(errc::invalid_argument, "its message is corrupt");
   if (bytes.front() != values_prefix && bytes.front() != error_prefix && !is_returned(bytes))
@@ -155,6 +158,8 @@ expected<std::string> encode_durable(caf::actor_system& sys, const caf::message&
 expected<caf::message> decode_durable(caf::actor_system& sys, std::string_view payload) {
   if (const auto reply = detail::decode_reply(payload))
     return decode_reply_values(sys, *reply);
+  if (detail::is_event(payload)) // It starts with the id of its source.
+    return decode_after_prefix(sys, payload);
   if (!is_returned(payload))
     return decode_after_prefix(sys, payload, 1);
   return decode_after_prefix(sys, payload).map([](const caf::message& content) {
@@ -195,6 +200,8 @@ expected<std::string> durable_to_json(caf::actor_system& sys, std::string_view p
 std::string durable_kind(std::string_view payload) {
   if (const auto reply = detail::decode_reply(payload))
     return is_refusal(reply->response) ? "refusal" : "response";
+  if (detail::is_event(payload))
+    return "event";
   return detail::is_request(payload) ? "request" : is_returned(payload) ? "returned" : "message";
 }
 

@@ -13,6 +13,7 @@
 #include "actors/test_kit/test_deployment.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/mailbox.hpp"
 
@@ -236,6 +237,22 @@ std::vector<span_record> test_cluster::spans(const trace_context& trace) {
 
 void test_cluster::clear_spans() {
   impl_->spans() = {};
+}
+
+std::vector<feed_event> test_cluster::events(event_query selection) {
+  auto& database = *store_traits::of(store().get()).transactional;
+  const std::vector receivers{detail::feed_receiver()};
+  run();
+  if (!advance_until([&] {
+        return detail::value_or_throw(database.count_messages(receivers)).front().waiting == 0;
+      }))
+    throw test_failure{"committed events are not in the feed; restart a host, or heal the store"};
+  std::vector<feed_event> found;
+  for (event_page page{.has_more = true}; page.has_more; selection.after = page.next) {
+    page = detail::value_or_throw(read_events(store(), selection));
+    found.insert(found.end(), page.events.begin(), page.events.end());
+  }
+  return found;
 }
 
 void test_cluster::partition(const std::vector<node_id>& side) {

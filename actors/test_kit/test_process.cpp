@@ -10,6 +10,7 @@
 #include <caf/local_actor.hpp>
 #include <caf/settings.hpp>
 
+#include "actors/entities/feed/feed_actor.hpp"
 #include "actors/module/module.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "actors/stores/store_adapter.hpp"
@@ -29,6 +30,10 @@ std::set<caf::actor_id> polling_actors(const cluster_module& node) {
   for (const auto& actor : node.actors())
     if (const auto* local = dynamic_cast<const caf::local_actor*>(actor->get());
         local != nullptr && std::ranges::count(names, std::string_view{local->name()}) > 0)
+      ids.insert(actor->id());
+  for (const auto& actor : node.actors())
+    if (const auto* feed = dynamic_cast<const feed_actor*>(actor->get());
+        feed != nullptr && feed->is_idle())
       ids.insert(actor->id());
   return ids;
 }

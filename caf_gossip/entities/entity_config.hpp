@@ -69,6 +69,8 @@ struct entity_config {
   std::uint32_t message_attempts = 10;
   /// `poison_policy::block_sender`.
   bool blocks_behind_poison = false;
+  /// `entity_options::events`.
+  bool has_events = false;
   /// Simulations lower these two, so that five hosts act like many. The first is the number of
   /// members that a host always informs; beyond the second, members batch (`placement_pace`).
   std::size_t witnesses = 3;

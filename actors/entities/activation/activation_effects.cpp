@@ -49,7 +49,8 @@ void entity_activation::handle_keyed(entity_body& body, entity_envelope& envelop
 
 void entity_activation::handle_durable(entity_body& body, caf::mailbox_element& signal,
                                        invocation& call) {
-  const auto handle = [&](caf::mailbox_element& element) {
+  const auto handle = [&](caf::mailbox_element& element, const detail::work_ref& work) {
+    call.work = work;
     note_decoded(element);
     call.message = &element;
     invocation_ = &call;
@@ -84,8 +85,9 @@ response_interceptor* entity_activation::running_interceptor() const {
 
 expected<void> entity_activation::check_effects_allowed() const {
   if (!machine_.allows_effects() || (!is_in_handler() && !is_in_factory()))
-    return fail(errc::invalid_state, "durable messages and changes of maps need a factory or "
-                                     "message handler, before entity_ends and the deletion");
+    return fail(errc::invalid_state,
+                "events, durable messages and changes of maps need a factory or "
+                "message handler, before entity_ends and the deletion");
   return {};
 }
 

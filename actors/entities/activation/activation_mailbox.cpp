@@ -10,9 +10,12 @@
 #include "actors/entities/activation/entity_commands.hpp"
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/response_path.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/error.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
@@ -103,6 +106,15 @@ bool entity_activation::report_unhandled() {
   if (invocation_ == nullptr || (invocation_->is_direct && !invocation_->message->mid.is_request()))
     return false;
   auto& call = *invocation_;
+  // A release that has not called `follow` lacks the handlers, so there the event waits.
+  if (const auto* message = machine_.handled_message();
+      message != nullptr && detail::is_event(message->payload)
+      && region_->services().entities().feeds().follows({region_->name(), key_},
+                                                        message->sender.type)) {
+    reports().note_skipped_event(key_, compat::to_text(region_->system(), signature_));
+    machine_.take_result(call.work, {});
+    return true;
+  }
   call.is_unhandled = true;
   const std::string text = "no handler matches the message";
   trace_.fail({errc::wrong_interface, text});

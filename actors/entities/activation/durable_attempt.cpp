@@ -12,6 +12,7 @@
 #include "actors/error.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "seam/actors.hpp"
 
@@ -19,9 +20,9 @@ namespace caf_gossip {
 
 namespace {
 
-/// The sender of a returned message or a response expects nothing back.
+/// The sender of a returned message, a response or an event expects nothing back.
 bool is_final_message(const std::string& payload) {
-  return is_returned(payload) || detail::is_response(payload);
+  return is_returned(payload) || detail::is_response(payload) || detail::is_event(payload);
 }
 
 detail::handler_result response_of(caf::actor_system& sys, const caf::message* content) {
@@ -46,6 +47,8 @@ detail::handler_result result_of(const inbox_message& message, const caf::messag
   using kind = detail::result_kind;
   if (content == nullptr)
     return {kind::dropped};
+  if (detail::is_event(message.payload) && content->match_elements<refused>())
+    return {kind::refusal, content->get_as<refused>(0).text};
   if (!content->match_elements<caf::error>() || !content->get_as<caf::error>(0))
     return {kind::value};
   const auto& failure = content->get_as<caf::error>(0);
@@ -76,7 +79,7 @@ void durable_attempt::run(entity_activation& activation, caf::scheduled_actor& s
       self.system(), *element, activation.shared_from_this(), delivery.message, work);
   if (detail::is_request(payload))
     static_cast<durable_attempt*>(stage->get())->become_requester(*element);
-  if (!handle(*element)) // A skipped message would block the other senders.
+  if (!handle(*element, work)) // A skipped message would block the other senders.
     machine.retry_durable("no handler matches it",
                           is_final_message(payload) ? std::nullopt : unknown);
 }

@@ -19,7 +19,7 @@ class entity_activation;
 class durable_attempt final : public compat::response_stage {
 public:
   /// Returns false if the actor has skipped the message.
-  using handler = std::function<bool(caf::mailbox_element&)>;
+  using handler = std::function<bool(caf::mailbox_element&, const detail::work_ref&)>;
 
   /// Decodes the message, and calls the handler in the present turn.
   static void run(entity_activation& activation, caf::scheduled_actor& self,

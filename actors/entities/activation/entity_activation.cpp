@@ -10,6 +10,7 @@
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/request_port.hpp"
 #include "actors/entities/activation/response_path.hpp"
+#include "actors/entities/feed/event_messages.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remoting.hpp"
@@ -519,6 +520,8 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
 
 turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
                                       compat::execution_unit* ctx, response_interceptor* request) {
+  if (turn().is_deleting() && region_->config().has_events)
+    detail::add_deletion_event(*region_, key_, turn());
   conclude_tokens(*this);
   handler_thread_.store({}, std::memory_order_relaxed);
   // A subscription is in effect before its acknowledgment leaves.

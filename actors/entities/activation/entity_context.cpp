@@ -84,7 +84,9 @@ expected<void> detail::send_from_entity(caf::scheduled_actor* self, const durabl
   const auto activation = entity_activation::of(self);
   if (activation)
     return (*activation)->send_durable(message);
-  const error failure{errc::invalid_state, "only an entity can call send_durable; use once"};
+  const error failure{errc::invalid_state, message.is_event
+                                               ? "only an entity can call add_event"
+                                               : "only an entity can call send_durable; use once"};
   self->quit(to_caf(failure)); // Callers may ignore the result.
   return tl::unexpected<error>{failure};
 }

@@ -10,6 +10,7 @@
 #include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
+#include "actors/entities/feed/event_messages.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/traced_handle.hpp"
 #include "actors/serialization/reminder_codec.hpp"
@@ -19,6 +20,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "seam/messages.hpp"
 
 namespace caf_gossip {
@@ -98,6 +100,13 @@ std::string request_label(const caf::actor_system& sys, const caf::message& cont
 expected<outbox_message> make_outbox_message(shard_region& senders, const std::string& key,
                                              const detail::durable_send& message,
                                              bool checks_backlog) {
+  if (message.is_event)
+    return (checks_backlog ? check_backlog(senders, key, detail::feed_receiver())
+                           : expected<void>{})
+        .and_then([&] { return detail::make_event_message(senders, key, message.content); })
+        .map_error([](const error& failure) {
+          return error{failure.code, "cannot add an event: " + failure.text};
+        });
   outbox_message result;
   return senders.config()
       .require_effects("it")

@@ -1,4 +1,4 @@
-/// Checks and encodes a durable message or request of an entity or a participant.
+/// Checks and encodes a durable message, request or event of an entity or a participant.
 #pragma once
 
 #include <string>
@@ -23,7 +23,7 @@ class shard_region;
 make_outgoing_request(shard_region& senders, const std::string& key, detail::durable_send request,
                       const caf::message& context, bool checks_backlog);
 
-/// Fails with `wrong_protocol` while a host of `type` does not know durable requests.
+/// Fails with `wrong_protocol` while a host of `type` does not know durable requests and events.
 [[nodiscard]] expected<void> check_request_hosts(const shard_region& local,
                                                  const std::string& type);
 

@@ -1,4 +1,4 @@
-/// The base of the actors that retry keyed requests and coordinate transactions.
+/// The base of the actors that retry keyed requests, coordinate transactions and serve the feed.
 #pragma once
 
 #include <functional>
@@ -34,12 +34,24 @@ public:
 protected:
   /// Returns when it has to be called again.
   virtual time_point proceed(time_point now) = 0;
+  /// A topic has delivered a notice. That is a `bool`, because no atom passes between CAF versions.
+  virtual void on_notice() {}
+  /// Returns the result for `proceed`. Work that is due continues behind the unread messages.
+  [[nodiscard]] time_point continue_at(time_point due) {
+    if (due > clock().now())
+      return due;
+    flush();
+    return never;
+  }
 
   caf::behavior make_behavior() final {
     return {[this](const directory_call& job) {
               job.what();
-              if (!std::exchange(is_flushing_, true))
-                compat::send(this, this, caf::flush_atom{});
+              flush();
+            },
+            [this](bool) {
+              on_notice();
+              flush();
             },
             [this](caf::flush_atom) {
               is_flushing_ = false;
@@ -49,6 +61,11 @@ protected:
   }
 
 private:
+  void flush() {
+    if (!std::exchange(is_flushing_, true))
+      compat::send(this, this, caf::flush_atom{});
+  }
+
   void advance() {
     const auto now = clock().now();
     timers_.erase(timers_.begin(), timers_.upper_bound(now));

@@ -47,6 +47,7 @@ public:
                  ? expected<void>{}
                  : fail(errc::limit_reached, "the durable messages of a participant are too large");
     });
+    has_events_ |= message.is_event;
     if (all_sent_)
       all_sent_ = sent;
     return sent;
@@ -74,7 +75,8 @@ public:
     const auto& schema = *region_.type().schema;
     return save_checked_state(region_.system(), schema, state_.get()).map([&](typed_bytes saved) {
       detail::participant_change change{std::nullopt, std::move(effects_.change.sent)};
-      if (is_new_ ? !region_.defaults().is_default(schema, saved)
+      if (is_new_ ? (has_events_ && !saved.bytes.empty())
+                        || !region_.defaults().is_default(schema, saved)
                   : saved.type != loaded_.type || saved.bytes != loaded_.bytes)
         change.state = std::move(saved);
       return change;
@@ -95,6 +97,8 @@ private:
   /// The stored bytes may have an earlier version, or another order of a hash table.
   typed_bytes loaded_;
   bool is_new_ = false;
+  /// See `entity_turn::has_events`.
+  bool has_events_ = false;
   detail::turn_effects effects_;
   expected<void> all_sent_;
 };

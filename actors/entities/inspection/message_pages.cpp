@@ -17,6 +17,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/services/call_queue.hpp"
 #include "caf_gossip/entities/turn/durable_calls.hpp"
@@ -368,7 +369,7 @@ expected<bool> message_pages::clear_inbox(const std::string& key, bool is_delete
     const bool is_from_other = row.sender != row_id{query_.type, key};
     const bool goes_back = request_.operation == inbox_operation::delete_and_return && is_from_other
                            && !is_returned(row.payload) && !is_request(row.payload)
-                           && !is_response(row.payload);
+                           && !is_response(row.payload) && !is_event(row.payload);
     if (goes_back && !row.payload.empty())
       row.payload = as_returned(std::move(row.payload));
     edits.push_back(

@@ -14,6 +14,7 @@
 #include "actors/tracing/trace_data.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
 
@@ -98,7 +99,9 @@ void shard_region::run(entity_action::start_call& action, const action_context&)
 }
 
 void shard_region::run(entity_action::hint& action, const action_context& context) {
-  if (const auto receivers = module_.entities().find(action.type))
+  if (action.type == detail::feed_receiver_type)
+    module_.entities().feeds().note_commit(store().identity());
+  else if (const auto receivers = module_.entities().find(action.type))
     receivers->drive(context.unit, [&](entity_core& core, time_point at) {
       core.notify_owners({.hinted = std::move(action.keys)}, at);
     });

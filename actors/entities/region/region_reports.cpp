@@ -54,6 +54,16 @@ void region_reports::note_unfinished_work(const std::string& key, const std::str
                             "and reply_token instead");
 }
 
+void region_reports::note_skipped_event(const std::string& key, const std::string& signature) {
+  ++skipped_events_;
+  std::unique_lock guard{mutex_};
+  const bool is_new = skipped_signatures_.insert(signature).second;
+  guard.unlock();
+  if (is_new)
+    warn_of_loss(key, "no handler matches the event " + signature
+                          + ", so such events are skipped; add a handler, even an empty one");
+}
+
 std::string region_reports::label(const std::string& key) const {
   return "entity " + name_ + " " + printed_id(key) + ": ";
 }

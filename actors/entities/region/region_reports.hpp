@@ -10,6 +10,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -69,6 +70,9 @@ public:
                           const std::string& payload) const;
   /// Warns once for the type that a crash would interrupt work. `origin` has started the work.
   void note_unfinished_work(const std::string& key, const std::string& origin);
+  /// Counts an event without a handler, and warns once for each signature.
+  void note_skipped_event(const std::string& key, const std::string& signature);
+  [[nodiscard]] std::uint64_t skipped_events() const { return skipped_events_; }
   /// An activation has serialized this many bytes after a message.
   void note_serialized(std::size_t bytes);
 
@@ -86,6 +90,9 @@ private:
   std::map<std::string, std::string> unreadable_;
   std::uint64_t missed_ = 0;
   time_point next_log_{};
+  /// The calls of `add_event` in the program's releases bound it.
+  std::set<std::string> skipped_signatures_;
+  std::atomic<std::uint64_t> skipped_events_ = 0;
   std::atomic<std::size_t> states_dropped_ = 0;
   /// Lets activations skip the lock.
   std::atomic<bool> has_unreadable_ = false;

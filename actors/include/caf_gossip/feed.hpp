@@ -31,9 +31,9 @@ struct id_filter {
 };
 
 struct event_query {
-  static constexpr std::size_t page_size_max = 10'000;
+  static constexpr std::size_t page_size_max = 1000;
 
-  /// A cursor. Empty = the start of the feed.
+  /// A cursor. Empty = before the oldest retained event.
   std::string after{};
   /// Empty = all entity types.
   std::string type{};
@@ -44,8 +44,8 @@ struct event_query {
 };
 
 struct follow_options {
-  /// The cursor of a new follower. Empty = the start of the feed.
-  std::string after{};
+  /// A new follower starts at the end of the feed, and not with the oldest retained event.
+  bool only_new_events = false;
 };
 
 namespace detail {
@@ -95,8 +95,9 @@ template <class Key>
   return detail::add_follower(node, name, sources, followers, caf::make_message(id, true), options);
 }
 
-/// Reads one page. It blocks, only reads, and needs no node. Errors: invalid_argument, also for a
-/// cursor that has expired or is from before a restore; any other error is worth a retry.
+/// Reads one page. It blocks, only reads, and needs no node. Errors: invalid_argument;
+/// state_not_found for a cursor that has expired or that a restore has lost; actor_not_found for a
+/// type that has never had a host. Any other error is worth a retry.
 [[nodiscard]] expected<event_page> read_events(const std::shared_ptr<entity_store>& store,
                                                const event_query& query = {});
 

@@ -58,6 +58,8 @@ struct delivery_report {
   std::size_t suspects = 0;
   /// By `delay_reason`.
   std::array<delayed_messages, delay_reason_count> delayed{};
+  /// Events without a handler. Only the shell knows them.
+  std::uint64_t skipped = 0;
 };
 
 } // namespace caf_gossip::detail

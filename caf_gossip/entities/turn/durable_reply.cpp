@@ -1,5 +1,6 @@
 #include "caf_gossip/entities/turn/durable_reply.hpp"
 
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
@@ -10,6 +11,8 @@ expected<void> reply_to(entity_turn& turn, const inbox_message& message,
   if (!result.reply.empty())
     return turn.send(
         {message.sender, shard_of(message.sender.key, shard_count), result.reply, message.context});
+  if (result.is_error() && is_event(message.payload))
+    return fail(errc::entity_failed, "its handler has failed for an event: " + result.text);
   if (result.is_error())
     return fail(errc::entity_failed,
                 std::string{"a durable message failed: "}

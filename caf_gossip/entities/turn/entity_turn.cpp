@@ -120,7 +120,7 @@ void entity_turn::prepare_record(const serialized_state& state) {
 }
 
 void entity_turn::omit_default_record() {
-  if (draft_.record && header_ == record_header{.type = header_.type})
+  if (draft_.record && !config_.has_events && header_ == record_header{.type = header_.type})
     draft_.record->clear();
 }
 
@@ -219,6 +219,11 @@ bool entity_turn::may_defer_record() const {
 }
 
 void entity_turn::commit(turn_result& result) {
+  if (config_.has_events && has_events()) {
+    committed_.is_recorded &= recorded_type_ || committed_.bytes.empty();
+    if (work_)
+      work_->absent_as.reset();
+  }
   result.effects = std::move(draft_.effects);
   if (items_ && result.effects)
     items_->compact(result.effects->change);

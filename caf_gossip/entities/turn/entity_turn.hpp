@@ -107,6 +107,8 @@ public:
   /// Without the limit of `send`.
   [[nodiscard]] detail::turn_effects& effects();
   [[nodiscard]] expected<void> check_effect_bytes() const;
+  /// Such a turn stores even a default state, so that the entity's deletion will add an event.
+  [[nodiscard]] bool has_events() const;
 
   /// Also after `prepare`. It needs a store with effects.
   [[nodiscard]] detail::unfinished_work& work();

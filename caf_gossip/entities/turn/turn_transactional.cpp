@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/token_search.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 
@@ -83,12 +84,18 @@ expected<void> entity_turn::send(outbox_message message) {
   return check_effect_bytes();
 }
 
+bool entity_turn::has_events() const {
+  return draft_.effects
+         && std::ranges::any_of(draft_.effects->change.sent, detail::is_event,
+                                &outbox_message::payload);
+}
+
 expected<void> entity_turn::check_effect_bytes() const {
   if (!draft_.effects || draft_.effects->bytes <= detail::turn_effects::bytes_max)
     return {};
-  return caf_gossip::fail(errc::limit_reached, "the durable messages of one turn are limited to "
-                                                   + std::to_string(detail::turn_effects::bytes_max)
-                                                   + " bytes");
+  return caf_gossip::fail(errc::limit_reached,
+                          "the events and durable messages of one turn are limited to "
+                              + std::to_string(detail::turn_effects::bytes_max) + " bytes");
 }
 
 std::set<detail::call_number> entity_turn::dropped_tokens() const {

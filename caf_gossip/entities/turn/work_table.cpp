@@ -5,6 +5,7 @@
 #include <span>
 
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 
@@ -218,7 +219,8 @@ bool work_table::withholds_unknown(message_work& work, const handler_result& res
     return false;
   }
   const bool withholds = is_durable_request || work.is_repeatable();
-  work.problem = passed_on_text(result) + (withholds ? "" : ", so it was returned to its sender");
+  const bool is_returned = !withholds && !result.reply.empty();
+  work.problem = passed_on_text(result) + (is_returned ? ", so it was returned to its sender" : "");
   if (work.is_repeatable() && work.status == work_status::tentative)
     retry_durable(work.problem,
                   work.has_failed_call ? delay_reason::handler_failed : delay_reason::no_response);
@@ -231,6 +233,9 @@ void work_table::take_durable_result(message_work& work, const handler_result& r
   const bool has_reply = !result.reply.empty();
   if (withholds_unknown(work, result))
     return;
+  if (is_tentative && result.kind == result_kind::unhandled && is_event(message.payload))
+    return retry_durable("no handler matches the event, or a request of its handler",
+                         delay_reason::unknown_message);
   // A program need not handle `returned`, so no later release can be expected to end the wait.
   if (is_tentative && result.kind == result_kind::unhandled)
     return retry_durable("no handler matches it",

@@ -293,10 +293,10 @@ BOOST_AUTO_TEST_CASE(that_are_durations_belong_to_the_profiles) {
   for_each_setting(cfg, []<class Field>(const setting& entry, const Field&) {
     const bool is_duration = std::is_convertible_v<Field, std::optional<milliseconds>>;
     // The default of shutdown-timeout is derived from other timing settings.
-    BOOST_TEST((entry.section == setting_section::timing)
-                   == (is_duration && entry.name != "shutdown-timeout"
-                       && entry.name != "feed-retention"),
-               entry.name);
+    BOOST_TEST(
+        (entry.section == setting_section::timing)
+            == (is_duration && entry.name != "shutdown-timeout" && entry.name != "feed-retention"),
+        entry.name);
   });
 }
 

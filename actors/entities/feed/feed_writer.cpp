@@ -1,0 +1,113 @@
+#include "actors/entities/feed/feed_writer.hpp"
+
+#include "actors/entities/calls/outbox.hpp"
+#include "actors/entities/entity_types.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/virtual_time.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
+
+namespace caf_gossip::detail {
+
+expected<void> check_follower_hosts(const shard_region& local, const feed_follower& follower) {
+  return check_request_hosts(local, follower.source_type).and_then([&] {
+    return check_request_hosts(local, follower.target.type);
+  });
+}
+
+void feed_writer::note_commit(const caf::actor& writer) {
+  auto* const self = static_cast<feed_writer*>(caf::actor_cast<caf::abstract_actor*>(writer));
+  if (self != nullptr && !self->has_commits_.exchange(true))
+    post<feed_writer>(writer, [](feed_writer& actor) {
+      actor.schedule_.request({feed_job::kind::number}, actor.clock().now());
+    });
+}
+
+void feed_writer::start() {
+  schedule_.request({feed_job::kind::number}, clock().now());
+  if (module_.status()->feed_retention.count() > 0)
+    schedule_.request({feed_job::kind::expire}, clock().now());
+}
+
+void feed_writer::add_follower(const feed_follower& follower) {
+  followers_[follower.name] = follower;
+  subscribe();
+  schedule_.request({feed_job::kind::check_followers}, clock().now());
+}
+
+void feed_writer::on_exit() {
+  if (has_commits_) // This may be the last host.
+    (void)feed_->number();
+  feed_actor::on_exit();
+}
+
+/// The other hosts leave it to the follower's owner until their next poll.
+void feed_writer::on_notice() {
+  for (const auto& [name, follower] : followers_)
+    if (const auto region = module_.entities().find(follower.target.type);
+        region && region->owner(follower.target.key) == region->own_id())
+      schedule_.request({feed_job::kind::deliver, name}, clock().now());
+}
+
+time_point feed_writer::proceed(time_point now) {
+  if (const auto job = schedule_.take(now)) {
+    const auto result = run(*job);
+    schedule_.finish(result, clock().now());
+    if (!result)
+      report(job->follower.empty() ? "a call fails, and will be retried"
+                                   : "the follower " + in_quotes(job->follower) + " waits",
+             result.error());
+  }
+  return continue_at(schedule_.next_deadline());
+}
+
+expected<feed_progress> feed_writer::run(const feed_job& job) {
+  switch (job.task) {
+    case feed_job::kind::number:
+      return number();
+    case feed_job::kind::check_followers:
+      return check_followers();
+    case feed_job::kind::deliver:
+      return deliver(followers_.at(job.follower));
+    case feed_job::kind::expire:
+      break;
+  }
+  return feed_->expire(module_.status()->feed_retention);
+}
+
+expected<feed_progress> feed_writer::number() {
+  has_commits_ = false;
+  auto progress = feed_->number();
+  if (progress && progress->events > 0) {
+    report_test_step(system(), "the numbering of events");
+    publish_notice();
+  }
+  return progress;
+}
+
+expected<feed_progress> feed_writer::check_followers() {
+  return feed_->status().map([this](const feed_status& status) {
+    for (const auto& follower : status.followers)
+      if (follower.cursor != status.head && followers_.contains(follower.name))
+        schedule_.request({feed_job::kind::deliver, follower.name}, clock().now());
+    return feed_progress{};
+  });
+}
+
+expected<feed_progress> feed_writer::deliver(const feed_follower& follower) {
+  const auto region = module_.entities().find(follower.target.type);
+  if (!region)
+    return feed_progress{};
+  auto progress = check_follower_hosts(*region, follower).and_then([&] {
+    return feed_->deliver(follower.name, region->config().inbox_max);
+  });
+  if (progress && progress->events > 0) {
+    report_test_step(system(), "a delivery to the follower " + follower.name);
+    region->drive(nullptr, [&](entity_core& core, time_point now) {
+      core.notify_owners({.hinted = {follower.target.key}}, now);
+    });
+  }
+  return progress;
+}
+
+} // namespace caf_gossip::detail
