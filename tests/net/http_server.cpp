@@ -5,6 +5,7 @@
 #include <atomic>
 #include <filesystem>
 #include <future>
+#include <list>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -49,8 +50,10 @@ net::http_limits without_deadline(net::http_limits limits) {
 
 struct running_server {
   explicit running_server(net::http_server::handler answer, const net::http_limits& limits = {},
-                          net::http_server::condition is_urgent = {})
-      : server(std::move(answer), without_deadline(limits), std::move(is_urgent)),
+                          net::http_server::condition is_urgent = {},
+                          net::http_server::condition is_slow = {})
+      : server(std::move(answer), without_deadline(limits), std::move(is_urgent),
+               std::move(is_slow)),
         port(server.start("127.0.0.1:0").map(port_of).value()) {}
 
   net::http_server server;
@@ -153,6 +156,32 @@ BOOST_AUTO_TEST_CASE(answers_what_is_urgent_while_another_request_is_held_up) {
   BOOST_TEST(talk_to(to.port, "GET /urgent HTTP/1.1\r\nHost: h\r\n" + last).body == "at once");
   answered.set_value();
   BOOST_TEST(slow.read_all().ends_with("second"));
+}
+
+BOOST_AUTO_TEST_CASE(serves_other_requests_while_slow_requests_take_all_their_threads) {
+  std::atomic<std::size_t> begun = 0;
+  std::promise<void> release;
+  const auto is_slow = [](const http_request& request) { return request.target == "/"; };
+  const running_server server{
+      [&, released = release.get_future().share()](const http_request& request) -> http_response {
+        if (!is_slow(request))
+          return {200, "text/plain", std::to_string(begun)};
+        ++begun;
+        return {200, "text/plain",
+                released.wait_for(patience) == std::future_status::ready ? "released" : "late"};
+      },
+      {},
+      {},
+      is_slow};
+  std::list<connection> clients;
+  while (clients.size() <= net::http_server::slow_threads)
+    clients.emplace_back(server.port).send(get + last);
+  BOOST_TEST(eventually([&] { return begun == net::http_server::slow_threads; }));
+  BOOST_TEST(talk_to(server.port, "GET /count HTTP/1.1\r\nHost: h\r\n" + last).body
+             == std::to_string(net::http_server::slow_threads));
+  release.set_value();
+  for (auto& client : clients)
+    BOOST_TEST(client.read_all().ends_with("released"));
 }
 
 BOOST_AUTO_TEST_CASE(keeps_places_for_short_requests) {

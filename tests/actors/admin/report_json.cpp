@@ -7,6 +7,7 @@
 #include <boost/test/unit_test.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/admin/call_json.hpp"
 #include "actors/entities/region/request_counters.hpp"
 
 namespace caf_gossip::test {
@@ -22,6 +23,7 @@ host_report report_with(const std::string& id, std::uint64_t span_ms, double sec
   report.counter_ms = report.ranking_ms = span_ms;
   report.requests = 100;
   report.failures["expired"] = 10;
+  report.failures["retried"] = 20;
   duration_histogram times{request_counters::time_bounds};
   for (int i = 0; i < 100; ++i)
     times.add(seconds);
@@ -48,6 +50,7 @@ BOOST_AUTO_TEST_CASE(merges_rates_latencies_and_rankings_of_all_hosts) {
   BOOST_TEST(top_json(two_of_three_hosts(), 2) == json::parse(R"json({
     "types": [{
       "type": "user", "requests_per_second": 60, "failures_per_second": {"expired": 6},
+      "retries_per_second": 12,
       "mailbox_seconds": null, "handler_seconds": {"p50": 1, "p99": 10}, "commit_seconds": null,
       "stuck": 2, "parked": 4,
       "busiest": [{"id": "bert", "host": "b", "per_second": 30},
@@ -64,6 +67,17 @@ BOOST_AUTO_TEST_CASE(lists_parked_entities_and_counts_those_that_were_left_out) 
              == (json{{"type", "user"}, {"id", "bert"}, {"host", "b"}, {"reason", "crashed"}}));
   BOOST_TEST(parked["total"] == 4);
   BOOST_TEST(resumed_json({{{"a", {1}}, {"b", {2}}}, {}})["resumed"] == 3);
+}
+
+BOOST_AUTO_TEST_CASE(omits_the_attempts_of_a_previous_owner_from_the_running_calls) {
+  survey<calls_response> hosts;
+  detail::queue_status queue{"loan", "hex:calls:move", "transaction", "move"};
+  queue.calls.running = 256;
+  hosts.responses["previous"].queues = {queue};
+  queue.calls.open = 400;
+  hosts.responses["owner"].queues = {queue};
+  const auto row = calls_json(hosts, {})["calls"].at(0);
+  BOOST_TEST((row["open"] == 400 && row["running"] == 256 && row["host"] == "owner"), row);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -9,6 +9,7 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
@@ -70,6 +71,44 @@ BOOST_AUTO_TEST_CASE(count_as_requests_of_their_first_participant) {
   for (const auto kind : {request_failure::application_error, request_failure::handler_failed})
     BOOST_TEST(counters.failures.at(static_cast<std::size_t>(kind)) == 1U);
   BOOST_TEST(monitor.rank(9, world.now()).busiest.at(0).value == 4U);
+}
+
+BOOST_AUTO_TEST_CASE(do_not_count_the_signals_to_a_participant_as_its_turns) {
+  balance(2);
+  BOOST_TEST(call(transfer, 1, 2, 5).value() == 5);
+  world.advance(1s);
+  std::uint64_t turns = 0;
+  for (const std::size_t node : {1U, 2U})
+    for (const auto& entity : region(node).monitor().rank(9, world.now()).busiest)
+      turns += entity.value;
+  BOOST_TEST(turns == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(count_the_attempts_that_wait_for_a_busy_participant_as_retries) {
+  const auto silent = function_actor::make(nodes[1]->sys(), [](caf::mailbox_element&) {});
+  on_command = [&](ledger_actor* self, const std::string&, int) {
+    compat::request(self, caf::actor_cast<caf::actor>(silent), 15s, 0)
+        .await([](int) {}, [](const caf::error&) {});
+    return 0;
+  };
+  call(accounts, 2, std::string{"wait"}, 0);
+  const auto response = nodes[0]->ask<int>(once(transfer, "key", {.retry_for = 1min}), 1, 2, 5);
+  world.advance(20s);
+  BOOST_TEST(balance(2) == 5);
+  auto counters = region(1).monitor().measure(world.now()).total;
+  counters.add(region(2).monitor().measure(world.now()).total);
+  BOOST_TEST(std::exchange(counters.failures[retried_index], 0) > 0U);
+  BOOST_TEST(std::ranges::max(counters.failures) == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(a_keyed_request_that_runs_out_of_retries_counts_as_one_failure) {
+  const auto unhosted = facade(0).entities<int>("unhosted").value();
+  const auto response = nodes[0]->ask<int>(once(unhosted, "key", {.retry_for = 30s}), 1, 1);
+  world.advance(45s);
+  auto& monitor = entity_services::of(nodes[0]->sys())->entities().find("unhosted")->monitor();
+  const auto failures = monitor.measure(world.now()).total.failures;
+  BOOST_TEST(failures[static_cast<std::size_t>(request_failure::unavailable)] == 1U);
+  BOOST_TEST(failures[retried_index] > 1U);
 }
 
 BOOST_AUTO_TEST_CASE(active_participants_keep_their_messages_and_reminders) {

@@ -249,6 +249,33 @@ BOOST_AUTO_TEST_CASE(reports_each_kind_of_fault) {
   BOOST_TEST(logged().size() == 4U);
 }
 
+BOOST_AUTO_TEST_CASE(reports_shares_that_add_up_to_at_most_all_requests) {
+  fail(request_failure::unavailable, 20, "migrating");
+  run(2s);
+  BOOST_TEST(has_finding("90 % of recent requests failed with unavailable"));
+  fail(request_failure::overloaded, 15, "full");
+  run(2s);
+  BOOST_TEST(has_finding("50 % of recent requests failed with unavailable"));
+  BOOST_TEST(has_finding("25 % of recent requests failed with overloaded"));
+  fail(request_failure::handler_failed, 100, "in a timer");
+  run(2s);
+  BOOST_TEST(has_finding("50 % of recent requests failed with handler_failed"));
+  BOOST_TEST(has_finding(" 5 % of recent requests failed with unavailable"));
+}
+
+BOOST_AUTO_TEST_CASE(reports_retries_apart_from_failures_and_only_while_they_last) {
+  const error overload{errc::limit_reached, "full"};
+  BOOST_TEST((attempt_failure_kind_of(overload, false) == request_failure::overloaded));
+  fail(attempt_failure_kind_of(overload, true), 20, "full");
+  turn("queued", 1ms, {.mailbox_time = 4s, .is_durable = true});
+  run(2s);
+  BOOST_TEST(findings().size() == 1U);
+  BOOST_TEST(has_finding("90 % of recent attempts are being retried"));
+  BOOST_TEST(monitor.measure(world.now()).total.requests == 1U);
+  run(2 * monitor_type::counter_period);
+  BOOST_TEST(findings() == texts{});
+}
+
 BOOST_AUTO_TEST_CASE(leads_to_the_entity_whose_mailbox_is_full) {
   fail(request_failure::mailbox_full, 20, "too many");
   run(2s);
