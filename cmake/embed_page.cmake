@@ -3,20 +3,12 @@
 set(files
     "/|text/html|index.html"
     "/page/page.css|text/css|page.css"
-    "/page/page.js|text/javascript|page.js"
-    "/page/actors.js|text/javascript|actors.js"
-    "/page/doctor.js|text/javascript|doctor.js"
-    "/page/elements.js|text/javascript|elements.js"
-    "/page/entities.js|text/javascript|entities.js"
-    "/page/events.js|text/javascript|events.js"
-    "/page/members.js|text/javascript|members.js"
-    "/page/news.js|text/javascript|news.js"
-    "/page/peers.js|text/javascript|peers.js"
-    "/page/requests.js|text/javascript|requests.js"
-    "/page/state.js|text/javascript|state.js"
-    "/page/traffic.js|text/javascript|traffic.js"
     "/page/uplot.css|text/css|vendor/uplot.css"
     "/page/uplot.js|text/javascript|vendor/uplot.js")
+file(GLOB scripts RELATIVE "${FOLDER}" "${FOLDER}/*.js")
+foreach(name IN LISTS scripts)
+  list(APPEND files "/page/${name}|text/javascript|${name}")
+endforeach()
 set(text "#include \"actors/admin/page.hpp\"\n\nnamespace caf_gossip {\n\nnamespace {\n\n")
 string(APPEND text "constexpr page_file files[] = {\n")
 foreach(entry IN LISTS files)

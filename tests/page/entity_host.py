@@ -1,4 +1,4 @@
-"""A process of durability_node as a host of entities, with an admin endpoint."""
+"""Processes of durability_node and faulty_node as hosts of entities, with an admin endpoint."""
 
 import contextlib
 import itertools
@@ -28,16 +28,20 @@ class EntityHost(Node):
             reservation.bind(("127.0.0.1", 0))
             admin_address = f"127.0.0.1:{reservation.getsockname()[1]}"
             self.url = f"http://{admin_address}"
-            options = {"types": json.dumps(list(types)), "sqlite": self.database, "gossip.node-id": name, "gossip.port": 0,
+            options = {"gossip.node-id": name, "gossip.port": 0,
                        "gossip.seeds": json.dumps(list(seeds)), "gossip.admin-address": admin_address, "gossip.roles": '["host"]'}
             if zone:
                 options["gossip.zone"] = zone
             self.process = subprocess.Popen(
-                [program, "--patient", *patient_options(), *(f"--{key}={value}" for key, value in options.items())],
-                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors)
+                [pathlib.Path(program).resolve(), *self.program_options(types), *patient_options(),
+                 *(f"--{key}={value}" for key, value in options.items())],
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, cwd=folder)
             self._sent = self._completed = 0
             threading.Thread(target=self._count_results, daemon=True).start()
             self._wait_until_ready()
+
+    def program_options(self, types):
+        return ["--patient", f"--types={json.dumps(list(types))}", f"--sqlite={self.database}"]
 
     def _count_results(self):
         with self.process.stdout as output:
@@ -83,3 +87,33 @@ class EntityHost(Node):
         self.process.kill()
         self.process.wait(PATIENCE)
         self.process.stdin.close()
+
+
+class FaultyHost(EntityHost):
+    def program_options(self, types):
+        return ["--gossip.actors-enabled=true"]
+
+    def command(self, entity_type, command, *entity_ids):
+        for entity_id in entity_ids:
+            self.process.stdin.raw.write(f"{entity_type} {command} {entity_id}\n".encode())
+
+    @contextlib.contextmanager
+    def repeating(self, *command):
+        """The figures of a single command expire."""
+        done = threading.Event()
+
+        def send():
+            while not done.is_set():
+                self.command(*command)
+                done.wait(8)
+
+        sender = threading.Thread(target=send)
+        sender.start()
+        try:
+            yield
+        finally:
+            done.set()
+            sender.join()
+
+    def repair(self):
+        self.database.with_name("repaired").touch()

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The dashboard in a real browser: page_test.py GOSSIPD DURABILITY_NODE [--screenshot FILE] [TEST...]."""
+"""The dashboard in a real browser: page_test.py GOSSIPD DURABILITY_NODE FAULTY_NODE [--screenshots DIRECTORY] [TEST...]."""
 
 import argparse
 import contextlib
@@ -14,9 +14,10 @@ import sys
 import tempfile
 import time
 import unittest
+import urllib.parse
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from entity_host import EntityHost
+from entity_host import EntityHost, FaultyHost
 from gossipd import PATIENCE, Node
 from skipping import require_programs, skip_script
 from timing import patient_options
@@ -33,7 +34,8 @@ except ImportError:
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("gossipd")
 parser.add_argument("durability_node")
-parser.add_argument("--screenshot")
+parser.add_argument("faulty_node")
+parser.add_argument("--screenshots")
 ARGUMENTS, TESTS = parser.parse_known_args()
 ANY_PORTS = ("--gossip.port=0", "--gossip.admin-address=127.0.0.1:0")
 
@@ -41,7 +43,7 @@ ANY_PORTS = ("--gossip.port=0", "--gossip.admin-address=127.0.0.1:0")
 CANNED_RESPONSES = """
 const real = window.fetch;
 window.responses = {};
-window.fetch = async (path, how) => (path in window.responses ? Response.json(window.responses[path]()) : real(path, how));
+window.fetch = async (path, how) => (path in window.responses ? Response.json(await window.responses[path]()) : real(path, how));
 """
 
 # The text of the cells of the rows that a selector finds.
@@ -71,10 +73,10 @@ window.fetch = async (path, how) => {
 };
 """
 
-# What the Tab key visits before the search field.
+# What the Tab key visits before the events.
 TAB_STOPS = """
 const all = [...document.querySelectorAll("button, input, summary, [tabindex]")].filter(one => one.checkVisibility());
-return all.indexOf(document.getElementById("search"));
+return all.indexOf(document.getElementById("events"));
 """
 
 # The least distance between the edges of two dots.
@@ -147,13 +149,34 @@ class PageTest(unittest.TestCase):
     def wait_for_text(self, selector, text):
         self.wait(f"{selector} shows '{text}'", f"document.querySelector({json.dumps(selector)})?.textContent.includes({json.dumps(text)})")
 
-    def save_screenshot(self):
-        time.sleep(40)  # for the charts
-        height = self.browser.execute_script("return document.getElementById('traffic').parentElement.getBoundingClientRect().bottom + scrollY")
-        self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": 1280, "height": int(height) + 10, "deviceScaleFactor": 1, "mobile": False})
-        self.browser.execute_script("scrollTo(0, 0)")
-        time.sleep(3)
-        self.browser.save_screenshot(ARGUMENTS.screenshot)
+    def start_faulty_host(self, name="node-1", *seeds):
+        host = FaultyHost(ARGUMENTS.faulty_node, name, "", self.folder, [seed.address for seed in seeds])
+        self.addCleanup(host.stop)
+        is_settled = lambda stats: len(stats) >= 7 and all(row["slots"] or row["kind"] == "service:card" for row in stats)
+        WebDriverWait(host, PATIENCE, 0.1).until(lambda node: is_settled(node.ask("/v1/entities")), "the types are hosted")
+        return host
+
+    def go(self, view, **parameters):
+        self.browser.execute_script("location.hash = arguments[0]", f"{view}?{urllib.parse.urlencode(parameters)}")
+
+    def find(self, selector, text=""):
+        script = "return [...document.querySelectorAll(arguments[0])].find(node => node.textContent.includes(arguments[1]))"
+        return WebDriverWait(self.browser, PATIENCE, 0.1).until(lambda page: page.execute_script(script, selector, text), f"{selector} with '{text}'")
+
+    def press(self, selector, text=""):
+        """Uses the keyboard, which cannot miss a control that another panel has just moved."""
+        self.find(selector, text).send_keys(Keys.ENTER)
+
+    def resize(self, width, height):
+        self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
+
+    def page_size(self):
+        return self.browser.execute_script("return [document.documentElement.scrollWidth, document.documentElement.scrollHeight]")
+
+    def save_screenshot(self, name):
+        if ARGUMENTS.screenshots:
+            self.wait("all panels have loaded", "!document.getElementById('view').textContent.includes('Loading')")
+            self.browser.save_screenshot(f"{ARGUMENTS.screenshots}/{name}.png")
 
     def check_console(self):
         self.assertEqual([], [line["message"] for line in self.browser.get_log("browser") if line["level"] == "SEVERE"])
@@ -163,12 +186,14 @@ class PageTest(unittest.TestCase):
         b = self.start("b", a)
         c = self.start("c", a, options=(*ANY_PORTS, "--gossip.zone=west", '--gossip.roles=["front", "cache"]'))
         b.ask("/v1/state/load", "PUT", struct.pack(">d", 0.75))  # as CAF serializes a double
-        self.browser.get(a.url)
+        self.browser.get(a.url + "#cluster")
         self.wait("all members are up", "document.getElementById('summary').textContent.includes('3 of 3 members up')")
+        self.go("shared-state")
         self.wait("the state of b is shown", "document.getElementById('state').textContent.includes('0.75')")
         self.wait_for_text("#zones", "no zone: 2 of 2 upwest: 1 of 1 up")
         self.assertIn(["c", "up", "west", c.address, "front, cache"], self.rows("#members tr"))
-        self.wait_for_text("#finding-count", "No problems found")
+        self.go("overview")
+        self.wait_for_text("#findings", "No problems found")
 
         c.process.send_signal(signal.SIGKILL)
         begin = time.monotonic()
@@ -179,15 +204,19 @@ class PageTest(unittest.TestCase):
         self.wait_for_text("#zones", "west: 0 of 1 up")
         self.assertEqual(["c", "dead", "west", c.address, "front, cache"], self.rows("#members tr")[0])
         self.wait_for_text("#findings", "c is dead")
-        self.wait_for_text("#state", "0.75")
 
+        self.go("cluster")
+        self.find("[data-view=cluster]:not([hidden])")
         self.browser.execute_script("document.querySelector('#members [data-id=b] button').focus()")
         webdriver.ActionChains(self.browser).send_keys(Keys.ENTER).perform()
         self.wait("the history of b is shown", "document.querySelectorAll('#history li').length > 0")
         self.wait("b keeps the focus", "document.activeElement.textContent === 'b'")
+        self.go("shared-state")
+        self.wait_for_text("#state", "0.75")
         self.browser.find_element(By.ID, "search").send_keys("no such value")
         self.wait("nothing is found", "document.querySelectorAll('#state tr').length === 0")
         self.browser.find_element(By.ID, "search").send_keys(Keys.CONTROL + "a", Keys.DELETE)
+        self.go("network")
         self.wait("the graph is drawn", "document.querySelector('#traffic canvas') !== null")
         a.ask("/v1/down/c", "POST")
         self.wait_for_text("#summary", "2 of 2 members up")
@@ -199,40 +228,41 @@ class PageTest(unittest.TestCase):
         # After a slow response, as during these migrations, the page pauses for up to a minute.
         is_settled = lambda stats: len(stats) == 10 and all(host["slots"] and not host["coming"] for host in stats)
         WebDriverWait(first, 3 * PATIENCE).until(lambda node: is_settled(node.ask("/v1/entities")), "the shards have migrated")
-        self.browser.get(first.url)
-        hosts = "#entity-types [data-type=sqlite] .hosts tbody tr"
+        self.browser.get(first.url + "#type?type=sqlite")
+        hosts = "#hosts tbody tr"
         is_balanced = lambda count: lambda rows: len(rows) == count and all(row[2] != "0" and row[3] == "none" for row in rows)
         self.wait_for_rows(hosts, is_balanced(5))
         self.enterContext(first.load(["sqlite", "replicas"], keys=40))
         rows = self.wait_for_rows(hosts, lambda rows: sum(int(row[4]) for row in rows) == 40 and is_balanced(5)(rows))
         self.assertEqual([["node-1", "zone-a"], ["node-5", "zone-c"]], [rows[0][:2], rows[-1][:2]])
-        self.wait_for_text("[data-type=sqlite] .totals", "5 hosts, 4,096 shards, 40 activations")
-        self.wait_for_rows("[data-type=sqlite] .busiest tbody tr", lambda rows: len(rows) == 5 and all(int(row[0]) < 40 for row in rows))
-        self.wait_for_text("[data-type=sqlite] .load dl", "handler time")
-        self.wait_for_text("[data-type=sqlite] .profile", "key type int32, ")
+        self.wait_for_text("#hosts .hint", "5 hosts, 4,096 shards, 40 activations")
+        self.wait_for_rows("#busiest tbody tr", lambda rows: len(rows) == 5 and all(int(row[0]) < 40 for row in rows))
+        self.wait_for_text("#latency", "handler time")
+        self.wait_for_text("#hosts .hint", "key type int32, ")
+        self.go("cluster")
         self.wait_for_rows("#actors tr", lambda rows: rows == [["sqlite", "singleton", "node-1", "node-2, node-3, node-4, node-5"]])
+        self.go("network")
         self.wait_for_rows("#peers tr", lambda rows: len(rows) == 4 and all(row[1] == "direct" and "0" not in row[2:4] for row in rows))
         self.wait("the chart shows sent messages", "import('/page/traffic.js').then(({charts}) => Math.max(...charts[1].samples[1]) > 0)")
 
+        self.go("shared-state")
         self.wait("internal keys are counted", r"/\([1-9]\d*\)/.test(document.getElementById('internal-count').textContent)")
         self.assertEqual([], self.rows("#state tr"))
         self.browser.find_element(By.ID, "internal").click()
         self.assertIn("caf.census / sqlite", [row[1] for row in self.rows("#state tr")])
 
+        self.go("type", type="sqlite")
         others[2].process.kill()
         self.wait_for_text("#summary", "4 of 5 members up, 1 dead")
         self.wait_for_rows(hosts, is_balanced(4))
-        self.wait_for_text("[data-type=sqlite] .totals", "4 hosts, 4,096 shards")
-        if ARGUMENTS.screenshot:
-            self.browser.find_element(By.CSS_SELECTOR, "#members [data-id=node-4] button").click()
-            self.save_screenshot()
+        self.wait_for_text("#hosts .hint", "4 hosts, 4,096 shards")
         self.check_console()
 
     def test_shows_reminders_and_a_store_that_hangs(self):
         host = EntityHost(ARGUMENTS.durability_node, "a", "", self.folder, types=["sqlite-alarms"])
         self.addCleanup(host.stop)
-        self.browser.get(host.url)
-        hosts = "#entity-types .hosts tbody tr"
+        self.browser.get(host.url + "#type?type=sqlite-alarms")
+        hosts = "#hosts tbody tr"
         self.wait_for_rows(hosts, lambda rows: [(row[2], row[9]) for row in rows] == [("4,096", "none")])
 
         def shows_activation(rows):  # A request can time out on a slow machine.
@@ -240,52 +270,169 @@ class PageTest(unittest.TestCase):
             return rows[0][4] == "1"
 
         self.wait_for_rows(hosts, shows_activation)
-        field = self.browser.find_element(By.ID, "lookup-id")
-        for entity, text in (("7", "alarm at "), ("8", "does not exist"), ("seven", "error")):
-            field.clear()
-            field.send_keys(entity, Keys.ENTER)
-            self.wait_for_text("#entity", text)
+        for entity, panel, text in (("7", "#reminders", "alarm"), ("8", "#entity", "does not exist"), ("seven", "#entity .status", "invalid_argument")):
+            self.find("#lookup-id").send_keys(entity, Keys.ENTER)
+            self.wait_for_text(panel, text)
+            self.browser.back()
 
         with contextlib.closing(sqlite3.connect(host.database, timeout=PATIENCE)) as database:
             database.execute("BEGIN EXCLUSIVE")
             host.request("sqlite-alarms", 9, 3_600_000)
-            self.wait("the store is highlighted", f"document.querySelector('{hosts} td:last-child').matches('.bad')")
+            self.wait("the store is highlighted", f"document.querySelector('{hosts} td:last-child mark') !== null")
             self.wait_for_text("#findings", "entity type sqlite-alarms on a")
 
-    def test_shows_a_state_with_exact_numbers(self):
+    def test_points_at_a_slow_handler_a_failing_service_and_dead_letters(self):
+        host = self.start_faulty_host()
+        for command in ("ship", "charge", "remind"):
+            host.command("order", command, "17", "18", "19")
+        self.enterContext(host.repeating("invoice", "render", "march"))
+        self.resize(1280, 800)
+        self.browser.get(host.url)
+        self.wait_for_text("#types td.parked mark", "3")
+        self.wait_for_text("#queues td.failing mark", "3")
+        self.wait_for_text("#followers", "best-sellers")
+        for text in ("slow: its handler", "keep failing", "are parked"):
+            self.wait_for_text("#findings", text)
+        self.wait_for_text("#findings-tile mark", "Needs attention")
+        slow_turn = self.find("#types td.slowest a[href$=invoice]:has(mark)")
+        self.assertEqual(6, len(self.rows("#types tbody tr")))
+        self.assertEqual([], self.rows("#types tr:has([href$=cart]):has(mark)"))
+        self.assertEqual([1280, 800], self.page_size())
+        self.save_screenshot("overview")
+
+        slow_turn.send_keys(Keys.ENTER)
+        self.wait_for_text("#findings", "move blocking calls")
+        self.save_screenshot("type")
+        self.press("#slowest a", "march")
+        self.wait_for_text("#activity mark", " s")
+        self.wait_for_text("#entity-state", '"render"')
+        self.browser.back()
+        self.browser.back()
+
+        self.press("#queues a", "card")
+        self.wait_for_text("#inbox", "HTTP 503 from the card provider")
+        self.save_screenshot("service")
+        self.press("#inbox a", "17")
+        self.wait_for_text("#reminders", "deadline")
+        self.wait_for_text("#entity-history", '"ship"')
+        self.save_screenshot("entity")
+        self.press("#requests a", "service card")
+        self.press("#inbox tr:has([href$='id=17']) button", "Refuse")
+        self.find("#reason").send_keys("expired & blocked")
+        self.press("#confirm")
+        self.wait_for_text("#outcome", "1 message discarded")
+
+        self.press("#tabs a", "Overview")
+        self.press("#dead-letters-tile")
+        self.wait_for_text("#inbox", "no <b>postcode</b> in the address")
+        self.save_screenshot("dead-letters")
+        host.repair()
+        self.press("#inbox tr:has([href$='id=17']) button", "Discard")
+        self.save_screenshot("discard")
+        self.browser.switch_to.active_element.send_keys(Keys.ENTER)  # cancels
+        self.press("#inbox tr:has([href$='id=18']) button", "Discard")
+        self.press("#confirm")
+        self.wait_for_text("#outcome", "1 message discarded")
+        self.press("#inbox tr:has([href$='id=17']) button", "Retry")
+        self.wait_for_text("#outcome", "1 message retried")
+        self.wait_for_rows("#inbox tbody tr", lambda rows: [row[0] for row in rows] == ["shipment 19"])
+        self.go("entity", type="shipment", id="17")
+        self.wait_for_text("#entity-state", '"label"')
+        self.go("entity", type="order", id="17")
+        self.wait_for_text("#entity-state", "expired & blocked")
+
+    def test_keeps_contents_exact_and_as_text(self):
+        host = self.start_faulty_host()
+        odd_id = '../a b+c&id=%41#?"<img src=x>\u00e4'
+        host.command("order", "fill", odd_id)
+        host.command("order", "ship", odd_id)
+        self.browser.get(host.url + "#entities?type=order")
+        self.press("#ids a", odd_id)
+        self.browser.refresh()
+        for text in (str(2**64 - 1), "<img src=x>"):
+            self.wait_for_text("#entity-state", text)
+        self.assertEqual([], self.browser.find_elements(By.TAG_NAME, "img"))
+        self.go("entity", type="shipment", id=odd_id)
+        self.wait_for_text("#inbox mark", "parked")
+        self.press("#inbox button", "Discard")
+        self.press("#confirm")
+        self.wait_for_text("#outcome", "1 message discarded")
+
+    def test_explains_an_entity_that_is_stuck(self):
+        host = self.start_faulty_host()
+        host.command("cart", "hang", "anna")
+        self.browser.get(host.url)
+        self.press("#types td.slowest a", "1 stuck")
+        self.press("#slowest a", "anna")
+        self.wait_for_text("#activity mark", " ")
+        self.wait_for_text("#findings", "its handler has been running")
+        self.wait_for_text("#inbox", "None")
+        self.save_screenshot("stuck")
+        host.repair()
+        self.wait_for_text("#entity-state", '"hang"')
+
+    def test_pages_through_dead_letters_and_retries_all(self):
+        host = self.start_faulty_host()
+        host.command("order", "ship", *range(53))
+        self.browser.get(host.url + "#dead-letters?type=shipment")
+        self.wait_for_text("#parked-types mark", "53")
+        self.browser.refresh()
+        self.press("#inbox a", "Next page")
+        self.wait_for_rows("#inbox tbody tr", lambda rows: len(rows) == 3)
+        host.repair()
+        self.press("#parked-types button", "Retry all")
+        self.press("#confirm")
+        self.wait_for_text("#outcome", "53 messages retried")
+
+    def test_shows_the_bad_type_among_60_while_other_requests_hang_or_fail(self):
+        self.browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": CANNED_RESPONSES + """
+            responses["/v1/messages"] = () => Array.from({length: 60}, (_, i) => ({type: `type${i}`, hosts: 1, waiting: 0, parked: i === 59 ? 4 : 0}));
+            responses["/v1/top?limit=3"] = () => new Promise(() => {});
+            responses["/v1/doctor?poll=true"] = () => Promise.reject(new TypeError("no network"));"""})
+        self.resize(1280, 800)
         self.browser.get(self.start("a").url)
-        self.wait("no entities are shown", "!document.getElementById('no-entities').hidden")
-        state = {"id": 2**64 - 1, "note": "<b>", "state": [1]}
-        entity = {"bytes": 9, "exists": True, "reminders": [], "state": state, "state_problem": "", "topics": []}
-        self.browser.execute_script("""
-            const real = window.fetch;
-            window.fetch = async (path, how) => (path.startsWith("/v1/entity/") ? new Response(arguments[0]) : real(path, how));
-            document.getElementById("lookup").dispatchEvent(new Event("submit"));""", json.dumps(entity, indent=2))
-        self.wait_for_text("#entity-state", json.dumps(state, indent=2))
+        self.wait_for_rows("#types tbody tr", lambda rows: len(rows) == 60 and rows[0][0] == "type59")
+        self.wait_for_text("#findings-tile", "Unknown")
+        self.wait_for_text("#findings .status", "does not respond")
+        self.wait_for_text("#cluster-tile", "1 of 1 up")
+        self.assertEqual([1280, 800], self.page_size())
+        self.save_screenshot("many-types")
+        self.resize(360, 800)
+        self.assertEqual(360, self.page_size()[0])
+        self.find("#types input").send_keys("type5")
+        self.browser.refresh()
+        self.wait_for_rows("#types tbody tr", lambda rows: len(rows) == 11)
 
     def test_shows_migrations_and_errors(self):
         self.browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": CANNED_RESPONSES})
         self.browser.get(self.start("a").url)
-        self.wait("no entities are shown", "!document.getElementById('no-entities').hidden")
+        self.wait_for_text("#types", "No member hosts an entity type")
         self.browser.execute_script("""
             const host = {kind: "user", running: 0, states: 0, slots: 512, coming: 0, going: 0, waiting: 0, refused: 0, problem: "", dropped: 0,
                           unsaved: 0, unreadable: 0, overdue_reminders: 0, stalled_shards: 0, store_conflicts: 0, store_failures: 0, store_delay_ms: 0};
             responses["/v1/entities"] = () => [{...host, member: "a", coming: 9, unsaved: 1},
               {...host, member: "b", going: 9, stalled_shards: 9, running: 1, waiting: 2, refused: 3, dropped: 4, overdue_reminders: 5,
                store_conflicts: 1, unsaved: 6, problem: "<b>disk full</b>"}];
+            responses["/v1/top?type=user&limit=5"] = () => ({types: []});
+            responses["/v1/messages/user?limit=5"] = () => ({messages: []});
+            responses["/v1/state/caf.hosts"] = () => [];
             responses["/v1/actors"] = () => [["caf.entities/user", "a"], ["caf.singleton/clock", "a"], ["caf.topic/news", "b"],
               ["worker", "b"], ["worker", "b"], ["worker", "a"]].map(([name, member]) => ({name, member}));
             responses["/v1/traffic"] = () => [{peer: "b", connection: "relayed", messages_sent: Math.round(performance.now()), messages_received: 5,
               messages_failed: 2, requests_failed: 1, messages_refused: 0, connections_lost: 0}];""")
-        self.wait_for_rows("#entity-types .hosts tbody tr", lambda rows: rows == [
+        self.go("type", type="user")
+        self.wait_for_rows("#hosts tbody tr", lambda rows: rows == [
             ["b", "", "512", "9 out, 9 stalled", "1", "2", "3", "4", "5", "1 conflict, 6 unsaved"],
             ["a", "", "512", "9 in", "0", "0", "0", "0", "0", "none"]])
-        self.wait_for_text("#entity-types .problems", "b: <b>disk full</b>")
+        self.wait_for_text("#hosts .problems", "b: <b>disk full</b>")
+        self.go("cluster")
         self.wait_for_rows("#actors tr", lambda rows: rows == [
             ["clock", "singleton", "not running", "a"], ["news", "topic", "b", ""], ["worker", "actor", "a, b \u00d72", ""]])
+        self.go("network")
         [peer] = self.wait_for_rows("#peers tr", lambda rows: rows and 950 < float(rows[0][2].replace(",", "")) < 1050)
         self.assertEqual(["b", "relayed", "0", "2 undelivered messages, 1 unanswered request"], peer[:2] + peer[3:])
         self.browser.execute_script("responses['/v1/actors'] = () => Array.from({length: 501}, (_, i) => ({name: `n${i}`, member: 'a'}))")
+        self.go("cluster")
         self.wait_for_text("#actors-note", "first 500 of 501")
         self.assertEqual(500, len(self.rows("#actors tr")))
         self.check_console()
@@ -293,11 +440,11 @@ class PageTest(unittest.TestCase):
     def test_leaves_the_findings_of_gossipctl_doctor_alone(self):
         node = self.start("a")
         self.browser.get(node.url)
-        self.wait_for_text("#finding-count", "No problems found")
+        self.wait_for_text("#findings", "No problems found")
         host, port = node.address.rsplit(":", 1)
         with socket.socket(type=socket.SOCK_DGRAM) as sender:
             sender.sendto(b"?", (host, int(port)))
-        self.wait_for_text("#finding-count", "1 finding")
+        self.wait_for_text("#findings", "1 finding")
         [finding] = node.ask("/v1/doctor")
         self.assertEqual([], node.ask("/v1/doctor"))
         self.assertEqual([finding], node.ask("/v1/doctor?poll=true"))
@@ -315,7 +462,7 @@ class PageTest(unittest.TestCase):
 
     def test_draws_300_members_without_a_pause(self):
         self.browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": MANY_MEMBERS})
-        self.browser.get(self.start("a").url)
+        self.browser.get(self.start("a").url + "#cluster")
         self.wait("the suspects are drawn", "document.querySelectorAll('#ring .suspect').length >= 8")
         self.wait("the suspects are listed", "document.querySelectorAll('#members .suspect').length >= 8")
         self.assertRegex(self.browser.find_element(By.ID, "others-count").text, "^others: 29[12] up$")
@@ -331,12 +478,13 @@ class PageTest(unittest.TestCase):
 
     def test_goes_on_after_text_of_any_kind(self):
         node = self.start("a\u202e\u05d0")  # turns round what follows
-        self.browser.get(node.url)
+        self.browser.get(node.url + "#cluster")
         for i in range(8):  # more than a browser has connections
             node.ask(f"/v1/quarantine/10.0.0.1:{i + 1}", "PUT", f"first\u2028second {i}".encode())
             self.wait("the event is shown", f"document.getElementById('events').textContent.includes('second {i}')")
         self.wait("the name stands apart", "document.querySelector('#events bdi')?.textContent === 'a\\\\u202e\\u05d0'")
         node.ask("/v1/state/key%C2%9B%E2%80%AE", "PUT", "value\x85\u202d".encode())
+        self.go("shared-state")
         self.wait("the key is shown", r"document.body.textContent.includes('key\\u009b\\u202e')")
         self.assertNotRegex(self.browser.execute_script("return document.documentElement.textContent"), "[\x80-\x9f\u202a-\u202e]")
         self.check_console()
@@ -369,6 +517,8 @@ class PageTest(unittest.TestCase):
         file.write_text(token + "\n", encoding="utf-8")
         node = self.start("a", token=token, options=(*ANY_PORTS, f"--gossip.admin-token-file={file}"))
         self.browser.get(node.url)
+        for path in ("/v1/entity/a?id=1", "/v1/messages/a", "/v1/calls", "/v1/feed-events"):
+            self.assertEqual(401, self.browser.execute_script("return fetch(arguments[0]).then(({status}) => status)", path))
         self.wait("the token is asked for", "!document.getElementById('login').hidden")
         field = self.browser.find_element(By.ID, "token")
         for wrong in ("wrong", "b\u0142\u0119dny"):
@@ -387,7 +537,7 @@ class PageTest(unittest.TestCase):
         node = self.start("a")
         node.ask("/v1/state/long", "PUT", b"word " * 400)
         node.ask("/v1/state/kept", "PUT", b"selected")
-        self.browser.get(node.url)
+        self.browser.get(node.url + "#shared-state")
         self.wait("the state is shown", "document.querySelectorAll('#state tr').length === 2")
         self.browser.execute_script("getSelection().selectAllChildren(document.querySelector('#state tr td:last-child'))")
         self.assertEqual("selected", self.browser.execute_script("return getSelection().toString()"))
@@ -399,7 +549,7 @@ class PageTest(unittest.TestCase):
     def test_shows_nothing_of_another_member_when_a_request_fails(self):
         a = self.start("a")
         self.start("b", a)
-        self.browser.get(a.url)
+        self.browser.get(a.url + "#cluster")
         self.wait("both are listed", "document.querySelectorAll('#members button').length === 2")
         self.browser.find_element(By.CSS_SELECTOR, "#members [data-id=a]").click()
         self.wait("the history of a is shown", "document.querySelectorAll('#history li').length > 0")
@@ -412,7 +562,7 @@ class PageTest(unittest.TestCase):
 
     def test_the_graph_of_a_restarted_node_has_no_negative_traffic(self):
         self.browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": RESTARTED_NODE})
-        self.browser.get(self.start("a").url)
+        self.browser.get(self.start("a").url + "#network")
         self.wait("the graph is drawn", "document.querySelector('#traffic canvas') !== null")
         graph = "import('/page/traffic.js').then(({charts: [{plot}]}) => done([plot.scales.x.max - plot.scales.x.min, Math.min(...plot.data[1])]))"
         read = f"const done = arguments[arguments.length - 1]; {graph}"

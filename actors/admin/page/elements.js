@@ -2,7 +2,7 @@
 
 export const at = (id) => document.getElementById(id);
 
-const of_svg = ["g", "circle", "line", "text", "title"];
+const of_svg = ["svg", "polyline", "g", "circle", "line", "text", "title"];
 
 // Control characters other than tabs and line feeds, and the bidirectional controls that reorder later text.
 export const controls = /[^\P{Cc}\t\n]|[\u202a-\u202e\u2066-\u2069]/gu;

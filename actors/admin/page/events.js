@@ -1,7 +1,7 @@
 // What has happened in the cluster.
 
 import { at, beginning, controls, draw_list, make, name_of } from "./elements.js";
-import { authorization, get } from "./requests.js";
+import { authorization, send } from "./requests.js";
 
 const shown = 200;
 const text_length = 400;
@@ -35,7 +35,7 @@ const field = (lines, name) => lines.find((line) => line.startsWith(`${name}: `)
 
 // Returns the events since the last call, the oldest first.
 export async function read_events() {
-  const text = await (await get("/v1/events?follow=false", { "Last-Event-ID": last })).text();
+  const text = await (await send("/v1/events?follow=false", { headers: { "Last-Event-ID": last } })).text();
   const news = [];
   for (const block of text.split("\n\n")) {
     const lines = block.split("\n");

@@ -1,8 +1,9 @@
 // The members: a ring, a table, their zones, and the history of the selected member.
 
 import { at, beginning, cell, compare_names, draw_fields, draw_list, group_by, isolated, make, name_of, set_text } from "./elements.js";
-import { draw_events } from "./events.js";
+import { draw_events, read_events } from "./events.js";
 import { get_json } from "./requests.js";
+import { source } from "./source.js";
 
 const recent_milliseconds = 60_000;
 const drawn_max = 30; // the names of more would overlap
@@ -134,19 +135,22 @@ function choose(event) {
 
 // -- what happens -----------------------------------------------------------------------------------
 
-// Returns the summary for the header. A dead member counts until it is replaced or removed, as in `gossipctl members`.
-export async function refresh_members() {
+// The value has the summary for the header. A dead member counts until it is replaced or removed, as in `gossipctl members`.
+export const membership = new source(async () => {
+  take_events(await read_events());
   const [node, all] = await Promise.all([get_json("/v1/node"), get_json("/v1/members?dead=true"), refresh_member()]);
   links = links.filter(is_recent);
   members = all.sort((a, b) => compare_names(a.zone, b.zone) || compare_names(a.id, b.id));
   zones = new Map(members.map(({ id, zone }) => [id, zone]));
   draw_members();
   const not_up = count_by_status(members.filter((member) => !is_healthy(member)));
-  const counts = [`${members.filter(is_healthy).length} of ${members.length} members up`, ...not_up].join(", ");
-  return `Node ${isolated(node.id)} at ${node.address} is ${node.ready ? "ready" : `not ready (${node.why_not_ready})`}: ${counts}`;
-}
+  const up = members.filter(is_healthy).length;
+  const counts = [`${up} of ${members.length} members up`, ...not_up].join(", ");
+  const summary = `Node ${isolated(node.id)} at ${node.address} is ${node.ready ? "ready" : `not ready (${node.why_not_ready})`}: ${counts}`;
+  return { summary, is_ready: node.ready, up, total: members.length, not_up: not_up.join(", ") };
+});
 
-export function take_events(events) {
+function take_events(events) {
   for (const event of events) {
     if (event.by && ["suspect", "dead"].includes(event.event)) links.push({ from: event.by, to: event.member, at: event.at });
   }

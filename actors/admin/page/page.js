@@ -1,61 +1,84 @@
-// The dashboard of a node. It is read-only and uses the public HTTP API.
+// The dashboard of a node. It uses the public HTTP API. The fragment of the URL selects a view: #entity?type=order&id=17
 
 import { refresh_actors } from "./actors.js";
-import { refresh_doctor } from "./doctor.js";
+import { findings_view } from "./doctor.js";
 import { at, set_text } from "./elements.js";
-import { refresh_entities, refresh_load } from "./entities.js";
-import { on_news, read_events } from "./events.js";
-import { refresh_members, take_events } from "./members.js";
+import { entity_view } from "./entity.js";
+import { on_news } from "./events.js";
+import { membership } from "./members.js";
+import { dead_letters_view, messages_view } from "./messages.js";
+import { overview_view } from "./overview.js";
+import { element, hint, link, short_name, show_status, url_of } from "./panels.js";
 import { refresh_peers } from "./peers.js";
 import { on_login } from "./requests.js";
+import { calls_view, services_view } from "./services.js";
+import { refresh_all, source } from "./source.js";
 import { refresh_state } from "./state.js";
 import { refresh_traffic } from "./traffic.js";
+import { entities_view, type_view } from "./type.js";
 
-// Returns a function that runs `what` now, and otherwise after each pause. Runs never overlap,
-// and a slow one makes the pause `ease` times as long as itself.
-function every(milliseconds, what, ease = 0) {
-  let timer = null;
-  let is_running = false;
-  let is_wanted = false;
-  const run = async () => {
-    is_wanted = true;
-    if (is_running) return;
-    is_running = true;
-    clearTimeout(timer);
-    const begun = performance.now();
-    while (is_wanted) {
-      is_wanted = false;
-      await what().catch(console.warn);
-    }
-    is_running = false;
-    const pause = Math.max(milliseconds, Math.min(ease * (performance.now() - begun), 60000));
-    timer = setTimeout(run, document.hidden ? 10 * pause : pause);
-  };
-  run();
-  return run;
-}
+// For the sections of index.html, which their sources draw. The keys are ids in these sections.
+const fixed_view = (sources) => (signal) => {
+  for (const [id, input] of Object.entries(sources)) show_status(at(id).closest("section"), [input], signal);
+  return {};
+};
 
-async function refresh_cluster() {
-  try {
-    take_events(await read_events());
-    set_text(at("summary"), await refresh_members());
-    at("content").classList.remove("stale");
-    listen();
-  } catch (failure) {
-    set_text(at("summary"), failure.message);
-    at("content").classList.add("stale");
-    throw failure;
+const counters = new source(refresh_traffic);
+
+// A view gets a signal that aborts when the user leaves, and the parameters of its URL.
+const views = new Map(Object.entries({
+  overview: overview_view,
+  findings: findings_view,
+  type: type_view,
+  entities: entities_view,
+  entity: entity_view,
+  messages: messages_view,
+  services: services_view,
+  calls: calls_view,
+  "dead-letters": dead_letters_view,
+  cluster: fixed_view({ members: membership, events: membership, actors: new source(refresh_actors) }),
+  network: fixed_view({ peers: new source(refresh_peers), messages: counters, traffic: counters }),
+  "shared-state": fixed_view({ state: new source(refresh_state) }),
+}));
+
+const unknown_view = () => ({ trail: ["Not found"], panels: [hint("This address names no view of the dashboard.")] });
+
+let visit = new AbortController();
+
+function show_view() {
+  const [, name, query] = /^#([^?]*)(.*)$/.exec(location.hash || url_of("overview"));
+  const previous = visit;
+  visit = new AbortController();
+  const { tab = name, trail, controls, panels = [] } = (views.get(name) || unknown_view)(visit.signal, Object.fromEntries(new URLSearchParams(query)));
+  previous.abort(); // The sources that both views need keep running.
+  const tabs = [...at("tabs").children];
+  const current = tabs.find(({ hash }) => hash === url_of(tab)) || tabs[0];
+  for (const anchor of tabs) anchor.setAttribute("aria-current", anchor === current && "page");
+  const steps = (trail || []).map((step) => element("li", "", typeof step === "string" ? short_name(step) : step));
+  document.title = `${steps.map((step) => step.textContent).join(" › ") || current.textContent} · caf_gossip`;
+  at("view").replaceChildren(...panels);
+  if (trail) {
+    const home = current === tabs[0] && element("li", "", link(url_of("overview"), "Overview"));
+    at("view").prepend(element("div", "title wide", element("ol", "trail", home, steps), controls));
   }
+  for (const section of document.querySelectorAll("[data-view]")) section.hidden = section.dataset.view !== name;
 }
 
-const listen = on_news(() => document.hidden || refreshes[0]());
-const refreshes = [
-  every(2000, refresh_cluster),
-  every(2000, refresh_traffic),
-  every(3000, refresh_state, 10),
-  every(2000, refresh_load, 3),
-  ...[refresh_doctor, refresh_entities, refresh_actors, refresh_peers].map((refresh_part) => every(2000, refresh_part, 10)),
-];
-const refresh = () => refreshes.forEach((run) => run());
-on_login(refresh);
-document.addEventListener("visibilitychange", () => document.hidden || refresh());
+const listen = on_news(() => document.hidden || membership.refresh());
+membership.watch(() => {
+  const status = membership.status();
+  set_text(at("summary"), status || membership.value.summary);
+  at("summary").classList.toggle("bad", Boolean(status) || !membership.value.is_ready);
+  if (!status) listen();
+}, new AbortController().signal);
+
+addEventListener("hashchange", () => {
+  at("dialog").close();
+  set_text(at("outcome"), "");
+  show_view();
+  at("content").focus({ preventScroll: true });
+  scrollTo(0, 0);
+});
+document.addEventListener("visibilitychange", () => document.hidden || refresh_all());
+on_login(refresh_all);
+show_view();

@@ -1,8 +1,10 @@
 // Requests to the node, and the token that it may want.
 
 import { at, set_text } from "./elements.js";
+import { parse_exactly } from "./format.js";
 
-const patience_milliseconds = 10_000;
+// Longer than the node waits for the owner of an entity.
+const patience_milliseconds = 20_000;
 
 let token = sessionStorage.getItem("token") ?? "";
 
@@ -27,11 +29,14 @@ function refused() {
 }
 
 // Throws an error with a text for people.
-export async function get(path, headers = {}) {
+export async function send(path, { headers, signal, ...options } = {}) {
+  const request = new AbortController();
+  for (const cause of [signal, AbortSignal.timeout(patience_milliseconds)]) cause?.addEventListener("abort", () => request.abort());
+  signal?.throwIfAborted();
   const sent = token;
   let answer;
   try {
-    answer = await fetch(path, { headers: { ...headers, ...authorization() }, signal: AbortSignal.timeout(patience_milliseconds) });
+    answer = await fetch(path, { ...options, headers: { ...headers, ...authorization() }, signal: request.signal });
   } catch {
     throw new Error("the node does not respond");
   }
@@ -43,7 +48,18 @@ export async function get(path, headers = {}) {
   throw new Error(problem.detail ?? `${path} failed with status ${answer.status}`);
 }
 
-export const get_json = async (path) => (await get(path)).json();
+export const get_json = async (path, signal) => (await send(path, { signal })).json();
+
+// For states, messages and events, whose integers must stay exact. A store without an inbox or a feed is no fault, so with
+// `is_optional` the result is then `{ unsupported: reason }`.
+export async function get_contents(path, signal, is_optional = true) {
+  try {
+    return parse_exactly(await (await send(path, { signal })).text());
+  } catch (failure) {
+    if (is_optional && failure.message.startsWith("disabled: ")) return { unsupported: failure.message.replace("disabled", "Not available") };
+    throw failure;
+  }
+}
 
 // Calls `then` when there is another token to try.
 export function on_login(then) {

@@ -4,12 +4,8 @@ import { at, cell, draw_rows, folded, name_of, set_text } from "./elements.js";
 import { get_json } from "./requests.js";
 
 let rows = []; // member, key, value
-let profiles = [];
 
 const is_internal = ([, key]) => key.startsWith("caf.");
-
-// Returns the key type and store of an entity type, once for each distinct configuration among its hosts.
-export const host_profiles = (type) => [...new Set(profiles.filter(({ map_key }) => map_key === type).map(({ text }) => text))];
 
 function draw_state() {
   const wanted = at("search").value.toLowerCase();
@@ -24,7 +20,6 @@ function draw_state() {
 export async function refresh_state() {
   const entries = await get_json("/v1/state");
   rows = entries.map(({ member, key, map_key, text }) => [member, map_key === undefined ? key : `${key} / ${map_key}`, text]);
-  profiles = entries.filter(({ key }) => key === "caf.hosts");
   draw_state();
 }
 

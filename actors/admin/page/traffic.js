@@ -1,7 +1,7 @@
 // Charts of this node's counters, as rates per second.
 
 import { at } from "./elements.js";
-import { get } from "./requests.js";
+import { send } from "./requests.js";
 
 const seconds_min = 60;
 const seconds_max = 300;
@@ -62,7 +62,7 @@ export const charts = [
 ];
 
 export async function refresh_traffic() {
-  const text = await (await get("/metrics")).text();
+  const text = await (await send("/metrics")).text();
   const value_of = (name) => Number(text.match(new RegExp(`^caf_gossip_${name}_total (\\S+)`, "m"))?.[1] ?? 0);
   const seconds = performance.now() / 1000;
   for (const chart of charts) chart.add(seconds, value_of);

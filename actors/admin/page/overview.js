@@ -1,0 +1,67 @@
+// The first screen: health, findings, and a row for each entity type, service and follower.
+
+import { headlines_panel } from "./doctor.js";
+import { count_of, make } from "./elements.js";
+import { backlogs, calls, feeds, findings, hosts, is_queue_bad, loads, missing_hosts, type_link, type_summaries, type_url } from "./figures.js";
+import { duration_text, rounded, sum } from "./format.js";
+import { membership } from "./members.js";
+import { bad_first, bind, element, link, marked, muted, panel, short_name, table, url_of } from "./panels.js";
+import { queue_table } from "./services.js";
+import { type_columns } from "./type.js";
+
+// `describe` returns the figure, a remark, and whether the figure is bad. An old figure must not look healthy.
+function tile(signal, title, view, sources, describe) {
+  const target = make("a", { id: `${view}-tile`, class: "tile", href: url_of(view) });
+  bind(target, sources, signal, (...values) => {
+    const [figure, remark, is_bad] = sources[0].problem ? ["Unknown", sources[0].problem]
+      : values[0] === undefined ? ["…", "loading"] : describe(...values);
+    return [muted(title), element("strong", is_bad === false && !sources[0].is_late ? "good" : "", marked(is_bad, figure)), muted(remark)];
+  });
+  return target;
+}
+
+function health(all_findings, open = { calls: [] }, ...figures) {
+  const bad_rows = type_summaries(...figures).filter(({ is_bad }) => is_bad).length + open.calls.filter(is_queue_bad).length;
+  const is_bad = all_findings.length + bad_rows > 0;
+  return [is_bad ? "Needs attention" : "Healthy", `${count_of(all_findings.length, "finding")}, ${count_of(bad_rows, "marked row")}`, is_bad];
+}
+
+function service_health({ calls: queues, missing }) {
+  const bad_queues = queues.filter(is_queue_bad).length;
+  const remark = count_of(sum(queues, "open"), "open call");
+  if (bad_queues > 0) return [`${bad_queues} of ${queues.length} ${sum(queues, "failing") > 0 ? "failing" : "delayed"}`, remark, true];
+  const figure = queues.length > 0 ? `${queues.length} working` : "None";
+  return missing.length > 0 ? [figure, `${count_of(missing.length, "host")} not included`] : [figure, remark, false];
+}
+
+const tiles = (signal) => element("div", "tiles wide",
+  tile(signal, "Health", "findings", [findings, calls, hosts, loads, backlogs], health),
+  tile(signal, "Members", "cluster", [membership], ({ up, total, not_up }) => [`${up} of ${total} up`, not_up || "none missing", up < total]),
+  tile(signal, "Services", "services", [calls], service_health),
+  tile(signal, "Dead letters", "dead-letters", [backlogs],
+    (types) => [rounded(sum(types, "parked")), `in ${count_of(types.filter(({ parked }) => parked).length, "type")}`, sum(types, "parked") > 0]));
+
+function types_panel(signal, filter_text) {
+  const filter = make("input", { type: "search", "aria-label": "Filter the types", placeholder: "Filter", value: filter_text });
+  filter.oninput = () => history.replaceState(null, "", url_of("overview", { filter: filter.value }));
+  return panel(signal, { id: "types", title: "Entity types", sources: [hosts, loads, backlogs], controls: filter }, (...figures) => {
+    const types = type_summaries(...figures);
+    const matches = types.filter(({ type }) => type.toLowerCase().includes(filter.value.toLowerCase()));
+    return [table(bad_first(matches, ({ is_bad }) => is_bad), ({ type }) => type,
+      [[`Type (${matches.length})`, ({ type }) => type_link(type), "name"], ...type_columns],
+      types.length > 0 ? "No type matches the filter." : "No member hosts an entity type."), missing_hosts(loads.value)];
+  });
+}
+
+const follower_table = (databases) => table(bad_first(databases.flatMap(({ followers }) => followers), ({ lagging, parked }) => lagging || parked),
+  ({ name }) => name, [
+  ["Follower", ({ name, target_type }) => (target_type ? link(type_url(target_type), short_name(name)) : short_name(name)), "name"],
+  ["Lag", ({ lag, lag_seconds, lagging }) => marked(lagging, count_of(lag, "event"), lag > 0 && `, ${duration_text(lag_seconds)}`), "number"],
+  ["Waiting", ({ waiting }) => rounded(waiting), "number"],
+  ["Parked", ({ parked }) => marked(parked > 0, rounded(parked)), "number"]]);
+
+export const overview_view = (signal, { filter = "" }) => ({
+  panels: [tiles(signal), headlines_panel(signal), types_panel(signal, filter), element("div", "row wide",
+    panel(signal, { id: "queues", title: "Services and transactions", sources: [calls] }, (open) => queue_table(open.calls, false)),
+    panel(signal, { id: "followers", title: "Feed followers", sources: [feeds] }, follower_table))],
+});
