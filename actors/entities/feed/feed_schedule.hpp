@@ -39,6 +39,9 @@ public:
   static constexpr std::chrono::seconds poll_interval{1};
   static constexpr std::chrono::seconds expiry_interval{10};
 
+  /// Without `is_spaced`, events arrive while the clock of a test stands still.
+  explicit feed_schedule(bool is_spaced = true) : pause_(is_spaced ? spacing : duration{}) {}
+
   /// Adds the job if it is new. A backoff stays in force.
   void request(const feed_job& job, time_point now) {
     auto& state = jobs_[job];
@@ -62,7 +65,7 @@ public:
     const duration limit = result && running_->task == kind::number ? spacing : poll_interval;
     state.backoff =
         is_blocked ? std::clamp<duration>(2 * state.backoff, spacing, limit) : duration{};
-    state.earliest = now + (is_blocked || has_more ? state.backoff : spacing);
+    state.earliest = now + (is_blocked || has_more ? state.backoff : pause_);
     state.is_urgent = (is_blocked || has_more) && state.backoff < poll_interval;
     state.due = state.is_urgent                   ? state.earliest
                 : running_->task == kind::deliver ? never
@@ -94,6 +97,7 @@ private:
     return std::ranges::min_element(jobs_, {}, [](const auto& job) { return job.second.due; });
   }
 
+  duration pause_;
   /// The store limits the followers.
   job_map jobs_;
   std::optional<feed_job> running_;

@@ -7,6 +7,7 @@
 
 #include "actors/entities/feed/feed_actor.hpp"
 #include "actors/entities/feed/feed_schedule.hpp"
+#include "actors/spawn_blocking.hpp"
 
 namespace caf_gossip {
 class shard_region;
@@ -36,7 +37,7 @@ private:
   expected<feed_progress> check_followers();
   expected<feed_progress> deliver(const feed_follower& follower);
 
-  feed_schedule schedule_;
+  feed_schedule schedule_{!is_deterministic(home_system())};
   /// By name: those that this node has passed to `follow`.
   std::map<std::string, feed_follower> followers_;
   /// Since the last numbering began.
