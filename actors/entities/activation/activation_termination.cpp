@@ -207,6 +207,7 @@ void entity_activation::ended(entity_body& body, const caf::error& reason) {
   renewal_.clear();
   senders_.clear();
   close(&self, text, self.context());
+  renewal_.effects().release_timers();
 }
 
 bool entity_activation::is_unsubscribed(const entity_message& message) const {

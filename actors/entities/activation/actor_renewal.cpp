@@ -7,7 +7,6 @@
 
 #include <caf/system_messages.hpp>
 
-#include "actors/ending.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/observed_clock.hpp"
@@ -43,8 +42,9 @@ bool has_flows(caf::scheduled_actor& self) {
   return is_alive;
 }
 
-bool sees_timers(caf::actor_system& sys) {
-  return dynamic_cast<observed_clock*>(&sys.clock()) != nullptr;
+bool sees_timers(caf::actor_control_block& self) {
+  const auto* clock = dynamic_cast<observed_clock*>(&self.home_system->clock());
+  return clock != nullptr && clock->sees_messages(self);
 }
 
 /// Gives the actor an input that runs no handler.
@@ -70,11 +70,20 @@ struct actor_renewal::lineage {
   std::map<const caf::mailbox_element*, inherited_message> inherited;
 };
 
-bool observed_clock::admit_timer(time_point due, const caf::strong_actor_ptr& receiver,
-                                 const caf::mailbox_element& element) {
+caf::actor_control_block* observed_clock::observing_actor() {
   auto* const activation = entity_activation::running();
-  return activation == nullptr || !activation->renewal().is_for(receiver)
-         || activation->renewal().effects().admit_timer(*receiver->home_system, due, element);
+  return activation != nullptr && activation->renewal().is_enabled() ? activation->renewal().actor()
+                                                                     : nullptr;
+}
+
+std::optional<time_point>
+observed_clock::admit_timer(time_point due, const caf::strong_actor_ptr& receiver,
+                            const caf::mailbox_element& element,
+                            std::shared_ptr<detail::revocable_timer> handle) {
+  if (!receiver || receiver.get() != observing_actor())
+    return due;
+  return entity_activation::running()->renewal().effects().admit_timer(*receiver->home_system, due,
+                                                                       element, std::move(handle));
 }
 
 // -- the behavior ---------------------------------------------------------------------------------
@@ -177,11 +186,18 @@ actor_renewal::verdict actor_renewal::refresh(entity_body& body, int open_reques
       .may_rerun_factory = !has_rerun_failed_ && factory_behavior_ != nullptr
                            && actor_control::checkpoint_of(self).behavior == factory_behavior_
                            && !effects_.has_open_requests() && !effects_.calls_transactions()
-                           && (is_inert_ || sees_timers(self.system())),
+                           && (is_inert_ || sees_timers(*actor_)),
       .is_inert = is_inert_,
       .handoff_timeout = activation_.region().config().handoff_timeout};
   switch (refresh_.next(facts, now)) {
     case step::restart:
+      if (effects_.has_handler_monitors(self))
+        activation_.reports().report_missed(
+            activation_.key(), 0,
+            "it restarts after a transaction, which ends any monitor, link or run_delayed_weak "
+            "of its handlers; start them in the factory, from the state");
+      if (!lineage_)
+        lineage_ = std::make_shared<lineage>();
       is_restarting_ = true;
       interrupts_work_ = has_marks || open_requests > 0 || facts.has_continuations;
       send_empty_input(self.ctrl(), self.context());
@@ -235,8 +251,6 @@ void actor_renewal::rerun_factory(entity_body& body, const std::function<void()>
 // -- the successor --------------------------------------------------------------------------------
 
 void actor_renewal::hand_over(actor_renewal& successor, const caf::strong_actor_ptr& actor) {
-  if (!lineage_)
-    lineage_ = std::make_shared<lineage>();
   successor.lineage_ = lineage_;
   successor.effects_.succeed(effects_);
   const std::lock_guard guard{lineage_->mutex};
@@ -262,12 +276,21 @@ void actor_renewal::pass_mailbox(caf::scheduled_actor& self, entity_activation& 
 }
 
 void actor_renewal::redirect(caf::mailbox_element_ptr& element) {
-  if (!is_replaced_ || input_kind_of(*element, nullptr) != detail::input_kind::direct)
+  if (!is_restarting_ || input_kind_of(*element, nullptr) != detail::input_kind::direct)
     return;
   std::unique_lock guard{lineage_->mutex};
+  if (!is_replaced_) { // The lock ensures that `pass_mailbox` finds the message.
+    auto& self = static_cast<caf::scheduled_actor&>(*actor_->get());
+    if (element->mid.is_async() && !self.mailbox().closed())
+      self.caf::scheduled_actor::enqueue(std::move(element), nullptr);
+    return;
+  }
   const auto newest = lineage_->newest.lock();
+  // The newest actor may have terminated, and be about to get a successor.
+  const bool is_open =
+      newest && !static_cast<caf::scheduled_actor&>(*newest->get()).mailbox().closed();
   guard.unlock();
-  if (newest && !has_ended(*newest->get()) && pass_on(*element, false))
+  if (is_open && pass_on(*element, false))
     newest->enqueue(std::move(element), nullptr);
 }
 
@@ -279,7 +302,7 @@ bool actor_renewal::pass_on(const caf::mailbox_element& element, bool was_in_mai
     return false;
   if (was_in_mailbox && element.sender && !is_own)
     return true;
-  const bool is_doubtful = !was_in_mailbox || !sees_timers(activation_.region().system());
+  const bool is_doubtful = !was_in_mailbox || !sees_timers(*actor_);
   const std::lock_guard guard{lineage_->mutex};
   lineage_->inherited.try_emplace(&element,
                                   lineage::inherited_message{is_own, is_doubtful, is_inert_});

@@ -42,9 +42,7 @@ public:
   /// Can the entity take part in transactions? Otherwise no input needs `check` and `end_input`.
   [[nodiscard]] bool is_enabled() const { return is_enabled_; }
   [[nodiscard]] factory_effects& effects() { return effects_; }
-  [[nodiscard]] bool is_for(const caf::strong_actor_ptr& actor) const {
-    return is_enabled_ && actor.get() == actor_;
-  }
+  [[nodiscard]] caf::actor_control_block* actor() const { return actor_; }
 
   /// Before the machine admits the input. After `restart`, stop the actor and skip the input.
   [[nodiscard]] verdict check(entity_body& body, caf::mailbox_element& element,
@@ -92,16 +90,17 @@ private:
   bool is_eager_ = false;
   bool has_served_ = false;
   bool interrupts_work_ = false;
-  bool is_restarting_ = false;
-  /// From then on, only the content of `lineage_` changes.
-  std::atomic<bool> is_replaced_ = false;
+  /// From then on, `lineage_` is set.
+  std::atomic<bool> is_restarting_ = false;
+  /// Guarded by the lock. From then on, only the content of `lineage_` changes.
+  bool is_replaced_ = false;
   /// The references and requests of the actor before its factory.
   std::size_t ties_ = 0;
   /// Of the first run of the factory.
   detail::request_number factory_requests_ = 0;
-  /// Both are only compared.
+  /// Only compared.
   const void* factory_behavior_ = nullptr;
-  const caf::actor_control_block* actor_ = nullptr;
+  caf::actor_control_block* actor_ = nullptr;
   std::vector<retired_behavior> retired_;
   std::shared_ptr<lineage> lineage_;
 };

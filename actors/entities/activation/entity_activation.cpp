@@ -423,6 +423,7 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
 
 void entity_activation::call_handler(entity_body& body, caf::mailbox_element& element,
                                      invocation& call) {
+  const std::size_t references = actor_->weak_refs;
   // After an exception, CAF 1.x has dropped the idle handler, or a stream has lost an item.
   const bool cannot_recover =
       element.content().match_elements<caf::timeout_msg>() || compat::is_stream_message(element);
@@ -444,6 +445,8 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
              && call.thrown.context().match_elements<std::string>())
       call.thrown = to_response({errc::entity_failed, text_of_context(call.thrown.context())});
   }
+  if (renewal_.is_enabled())
+    renewal_.effects().note_references(body.as_actor(), references);
 }
 
 turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation& call) const {

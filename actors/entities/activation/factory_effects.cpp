@@ -40,6 +40,7 @@ bool is_durable_response(const caf::mailbox_element& element) {
 
 void factory_effects::succeed(factory_effects& predecessor) {
   timers_ = std::exchange(predecessor.timers_, {});
+  timers_.sweep(); // Awaits the deliveries that began before the actor quit.
   calls_transactions_ = predecessor.calls_transactions_;
 }
 
@@ -48,6 +49,7 @@ void factory_effects::succeed(factory_effects& predecessor) {
 void factory_effects::begin_factory(caf::scheduled_actor& self) {
   timers_.begin_generation();
   unread_.clear();
+  initial_references_ = initial_references_.value_or(self.ctrl()->weak_refs.load());
   origin_ = origin::factory;
   last_request_ = actor_control::checkpoint_of(self).last_request;
   earlier_messages_ = untracked_messages(self);
@@ -112,13 +114,24 @@ bool factory_effects::is_starting() const {
   });
 }
 
+void factory_effects::note_references(caf::scheduled_actor& self, std::size_t before) {
+  if (const auto total = handler_references_ + self.ctrl()->weak_refs; origin_ == origin::handler)
+    handler_references_ = total - std::min(total, before);
+}
+
+bool factory_effects::has_handler_monitors(caf::scheduled_actor& self) const {
+  return handler_references_ > 0 && self.ctrl()->weak_refs.load() > initial_references_;
+}
+
 // -- timers and messages --------------------------------------------------------------------------
 
-bool factory_effects::admit_timer(caf::actor_system& sys, time_point due,
-                                  const caf::mailbox_element& element) {
+std::optional<time_point>
+factory_effects::admit_timer(caf::actor_system& sys, time_point due,
+                             const caf::mailbox_element& element,
+                             std::shared_ptr<detail::revocable_timer> handle) {
   const auto delay = due - sys.clock().now();
   if (!is_plain_message(element))
-    return true;
+    return due;
   detail::timer_ledger::timer started{hash_of_content(sys, element), delay, due,
                                       std::max(origin_, origin::later_timer)};
   const bool is_periodic = fired_ && fired_->hash == started.hash;
@@ -126,10 +139,15 @@ bool factory_effects::admit_timer(caf::actor_system& sys, time_point due,
     started.delay = fired_->delay;
   if (!is_periodic && origin_ == origin::factory)
     started.origin = origin::first_timer;
-  if (!is_periodic && origin_ != origin::handler && timers_.adopt(started))
-    return false;
+  if (!is_periodic && origin_ != origin::handler)
+    if (const auto* pending = timers_.adopt(started)) {
+      if (!pending->handle || !pending->handle->revoke())
+        return std::nullopt;
+      started = *pending; // The program can dispose of the new timer only.
+    }
+  started.handle = std::move(handle);
   timers_.add(&element, started);
-  return true;
+  return started.due;
 }
 
 factory_effects::message_set factory_effects::untracked_messages(caf::scheduled_actor& self) const {
@@ -147,7 +165,7 @@ void factory_effects::track_message(caf::actor_system& sys, const caf::mailbox_e
   const detail::timer_ledger::timer sent{
       hash_of_content(sys, element), {}, sys.clock().now(), origin_};
   // Its handler may initialize the actor, so it yields to a later round only to prevent a loop.
-  const bool is_duplicate = timers_.adopt(sent, calls_transactions_);
+  const bool is_duplicate = timers_.adopt(sent, calls_transactions_) != nullptr;
   timers_.add(&element, sent);
   if (is_duplicate)
     timers_.cancel(&element);

@@ -4,7 +4,9 @@
 /// Threads: it belongs to the actor's thread.
 #pragma once
 
+#include <cstddef>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 
@@ -19,6 +21,8 @@ class factory_effects {
 public:
   /// Before the factory: takes the timers of the replaced actor.
   void succeed(factory_effects& predecessor);
+  /// The actor has terminated. A pending timer would keep it, and thus this object, alive.
+  void release_timers() { timers_ = {}; }
 
   /// `end_turn` follows both.
   void begin_factory(caf::scheduled_actor& self);
@@ -27,8 +31,9 @@ public:
   void end_turn(caf::scheduled_actor& self, const caf::mailbox_element* consumed);
 
   /// See `observed_clock`.
-  [[nodiscard]] bool admit_timer(caf::actor_system& sys, time_point due,
-                                 const caf::mailbox_element& element);
+  [[nodiscard]] std::optional<time_point>
+  admit_timer(caf::actor_system& sys, time_point due, const caf::mailbox_element& element,
+              std::shared_ptr<detail::revocable_timer> handle);
   [[nodiscard]] bool is_tracked(const caf::mailbox_element& element) const;
   /// Is it an earlier factory's message, which the present factory has not sent again?
   [[nodiscard]] bool has_ended(const caf::mailbox_element& element) const;
@@ -52,6 +57,12 @@ public:
   [[nodiscard]] bool has_open_requests() const;
   /// The factory's messages or continuations may still start timers.
   [[nodiscard]] bool is_starting() const;
+
+  /// After a handler. `before` is the number of weak references to the actor before the handler.
+  void note_references(caf::scheduled_actor& self, std::size_t before);
+  /// Has a handler left a weak reference to the actor, as monitors, links and weak timers do?
+  /// Other threads can disturb the count, so this only decides on a warning.
+  [[nodiscard]] bool has_handler_monitors(caf::scheduled_actor& self) const;
 
 private:
   using origin = detail::turn_origin;
@@ -78,6 +89,10 @@ private:
   bool was_lent_ = false;
   /// Those calls of `request_durable` that have no response yet.
   int durable_calls_ = 0;
+
+  /// The actor's weak references before its first factory, and those that handlers have added.
+  std::optional<std::size_t> initial_references_;
+  std::size_t handler_references_ = 0;
 
   // The present turn.
   origin origin_ = origin::handler;

@@ -1,19 +1,31 @@
 /// Lets an entity see the timers that it starts.
 #pragma once
 
+#include <memory>
+#include <optional>
+
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/turn/timer_ledger.hpp"
 
 namespace caf_gossip {
 
-/// A base of each clock that calls `admit_timer`. A clock of CAF 1.x cannot: it gets no messages,
-/// only opaque actions.
+/// A base of each clock that calls `admit_timer`.
 class observed_clock {
+public:
+  virtual ~observed_clock() = default;
+  [[nodiscard]] virtual bool sees_messages(caf::actor_control_block&) const { return true; }
+
 protected:
-  /// In the thread that starts the timer. Returns false if a pending timer stands for this timer.
-  [[nodiscard]] static bool admit_timer(time_point due, const caf::strong_actor_ptr& receiver,
-                                        const caf::mailbox_element& element);
+  /// The entity that runs in this thread, if it tracks its timers.
+  [[nodiscard]] static caf::actor_control_block* observing_actor();
+  /// In the thread that starts the timer. Returns its deadline, or nothing if a pending timer
+  /// stands for this timer. The deadline differs from `due` only if timers have a `handle`.
+  [[nodiscard]] static std::optional<time_point>
+  admit_timer(time_point due, const caf::strong_actor_ptr& receiver,
+              const caf::mailbox_element& element,
+              std::shared_ptr<detail::revocable_timer> handle = {});
 };
 
 } // namespace caf_gossip

@@ -20,7 +20,6 @@
 #include "caf_gossip/stored_map.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
-#include "test_seam/timers.hpp"
 #include "test_seam/types.hpp"
 
 namespace caf_gossip::test {
@@ -154,10 +153,6 @@ struct impatient_cards : cards_fixture {
   impatient_cards() : cards_fixture({.handoff_timeout = 2s}) {}
 };
 
-auto needs_observed_clock() {
-  return boost::unit_test::enable_if<has_observed_clock>();
-}
-
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(transaction_participants, cards_fixture)
@@ -276,6 +271,42 @@ BOOST_AUTO_TEST_CASE(a_timer_survives_unless_the_factory_starts_it_again) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(a_handlers_timer_survives_beside_the_factorys_timer) {
+  in_factory = [](card_actor* self, int) { compat::tell_after(caf::actor{self}, 5s, true, 0); };
+  on_put = [](card_actor* self) {
+    compat::send_after(self, self, 5s, caf::tick_atom{});
+    return 0;
+  };
+  nodes.call(cards, card_id{1}, caf::put_atom{});
+  for (const int total : {1, 2, 3})
+    BOOST_TEST((add({1}, 1) == total && state() == total));
+  nodes.advance(6s);
+  BOOST_TEST(state() == 1003);
+}
+
+BOOST_AUTO_TEST_CASE(a_restart_warns_of_a_handlers_monitor_only) {
+  const auto warnings = std::make_shared<int>();
+  const auto host = nodes.owner(cards, card_id{1});
+  const auto listener = nodes.system(host).spawn([=]() -> caf::behavior {
+    return {[=](const gossip_input_refused& event) {
+      *warnings += event.reason.find("monitor") != std::string::npos ? 1 : 0;
+    }};
+  });
+  nodes.node(host).subscribe<gossip_input_refused>(listener);
+  in_factory = [](card_actor* self, int) {
+    compat::monitor(*self, caf::actor_cast<caf::strong_actor_ptr>(entities_handle_of(self)));
+  };
+  continue_after(10ms);
+  on_put = [this](card_actor* self) { return in_factory(self, 1), 0; };
+  for (const int expected : {0, 1}) {
+    nodes.send(cards, card_id{1}, 1);
+    add({1}, 1);
+    nodes.call(cards, card_id{1}, caf::put_atom{});
+    nodes.advance(2s);
+    BOOST_TEST(*warnings == expected);
+  }
+}
+
 BOOST_AUTO_TEST_CASE(a_factorys_timer_follows_the_new_state) {
   in_factory = [](card_actor* self, int) {
     if (const auto seconds = compat::state_of(self); seconds > 0)
@@ -295,7 +326,7 @@ BOOST_AUTO_TEST_CASE(a_factorys_timer_follows_the_new_state) {
   BOOST_TEST((state(1) == 0 && state(2) == 1001 && state(3) == 1008));
 }
 
-BOOST_AUTO_TEST_CASE(a_periodic_timer_keeps_its_pace_however_it_starts, *needs_observed_clock()) {
+BOOST_AUTO_TEST_CASE(a_periodic_timer_keeps_its_pace_however_it_starts) {
   std::vector<int> ticks(4);
   const auto arm = [](card_actor* self) {
     compat::tell_after(caf::actor{self}, 1s, caf::put_atom{});
@@ -324,7 +355,7 @@ BOOST_AUTO_TEST_CASE(a_periodic_timer_keeps_its_pace_however_it_starts, *needs_o
   BOOST_TEST(ticks == (std::vector{5, 6, 5, 10}));
 }
 
-BOOST_AUTO_TEST_CASE(reads_do_not_repeat_a_periodic_transaction, *needs_observed_clock()) {
+BOOST_AUTO_TEST_CASE(reads_do_not_repeat_a_periodic_transaction) {
   on_put = [](card_actor* self) {
     compat::tell(transaction(cluster::of(self->system()), "add").value(), std::vector<card_id>{{1}},
                  1);
@@ -337,8 +368,8 @@ BOOST_AUTO_TEST_CASE(reads_do_not_repeat_a_periodic_transaction, *needs_observed
   BOOST_TEST(captured() == 3);
 }
 
-BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_timer, remembered_cards,
-                        *needs_observed_clock()) {
+BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_timer,
+                        remembered_cards) {
   int ticks = 0;
   bool pays_interest = false;
   on_put = [&](card_actor* self) {
