@@ -15,6 +15,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/error.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
@@ -35,6 +36,7 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
   if (!rejection && config.request_age_max && envelope.is_request() && !envelope.is_command())
     rejection = detail::arrival_expiry(config, load, mailbox_.note_arrival(region_->now()));
   if (rejection && !envelope.is_command()) {
+    const detail::trace_scope scope{envelope.trace}; // For the log.
     trace_rejection(*region_, message, *rejection);
     const auto element =
         entity_envelope::address(entity_envelope::addressee::activation, std::move(message));
@@ -62,11 +64,11 @@ caf::invoke_message_result entity_activation::take_measured_turn(entity_body& bo
   signature_ =
       compat::signature_of((envelope != nullptr ? envelope->element() : element).content());
   mailbox_.note_turn();
+  const auto traced_turn = trace_.begin_turn(body.as_actor(), element, input, envelope);
   using kind = detail::input_kind;
   monitor.begin_turn(probe_, signature_, begun,
                      input.kind != kind::request && input.kind != kind::direct
                          && input.kind != kind::response);
-  const auto traced_turn = trace_.begin_turn(body.as_actor(), element, input, envelope);
   const auto result = take_turn(body, element, input);
   sample.is_skipped = result == caf::invoke_message_result::skipped;
   if (envelope != nullptr && !sample.is_skipped)

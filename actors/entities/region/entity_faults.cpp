@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/entities/region/region_reports.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {
@@ -99,6 +100,7 @@ void entity_faults::report(entity_fault fault, const std::string& key, std::stri
 }
 
 void entity_faults::log_stuck(const stuck_entity& entity, time_point now) {
+  const detail::trace_scope scope{entity.trace};
   log(entity_fault::stuck, entity.key, stuck_text(entity, entity.elapsed), &entity.message, now);
 }
 

@@ -18,6 +18,7 @@
 #include "actors/entities/region/request_counters.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/census.hpp"
+#include "caf_gossip/trace_context.hpp"
 #include "seam/message_signature.hpp"
 
 namespace caf_gossip {
@@ -44,6 +45,7 @@ struct stuck_entity {
   duration elapsed{};
   /// Otherwise its handler is running.
   bool is_blocked = false;
+  trace_context trace{};
 };
 
 struct host_notices {

@@ -13,6 +13,7 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "actors/virtual_time.hpp"
 #include "actors/worker_canary.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -104,6 +105,7 @@ void entity_monitor::stripe::unwatch(probe& source) {
   source.position_ = probe::unwatched;
   source.monitor_ = nullptr;
   source.is_logged_as_stuck_ = false;
+  source.trace_ = {};
 }
 
 entity_monitor::entity_monitor(caf::actor_system& sys, const std::string& type,
@@ -125,6 +127,7 @@ void entity_monitor::begin_turn(probe& source, const compat::message_signature& 
   source.running_since_ = now;
   source.message_ = message;
   source.is_internal_ = is_internal;
+  source.trace_ = detail::trace_scope::current();
   if (source.monitor_ == nullptr) {
     own.watched.push_back(&source);
     source.position_ = static_cast<std::uint32_t>(own.watched.size() - 1);
@@ -233,7 +236,7 @@ stuck_entity entity_monitor::as_stuck(const probe& source, duration elapsed, tim
   // A blocked entity also runs briefly, whenever CAF offers it a message.
   const bool is_running = source.running_since_ <= now - entity_faults::stuck_turn;
   return {source.key_, source.message_, is_running ? now - source.running_since_ : elapsed,
-          !is_running};
+          !is_running, source.trace_};
 }
 
 entity_monitor::stuck_entities entity_monitor::find_stuck(std::size_t limit, time_point now) {

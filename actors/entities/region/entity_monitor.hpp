@@ -63,6 +63,7 @@ public:
     time_point running_since_ = never;
     time_point blocked_since_ = never;
     compat::message_signature message_;
+    trace_context trace_;
     std::uint32_t position_ = unwatched;
     bool is_logged_as_stuck_ = false;
     bool is_removed_ = false;

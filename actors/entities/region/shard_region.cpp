@@ -441,6 +441,7 @@ void shard_region::shed(const std::string& key, const caf::mailbox_element& mess
   ++shed_;
   const auto signature = compat::signature_of(message.content());
   monitor_.count_failure(kind, key, reason.text, &signature);
+  const detail::trace_scope untraced{{}}; // The requester may send for other requests.
   wire().give_up(message, to_caf({reason.code, reports_.label(key) + reason.text}));
 }
 
@@ -630,10 +631,13 @@ void shard_region::run(entity_action::recall& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::reject& action, const action_context&) {
-  const bool is_keyed = static_cast<entity_envelope&>(*action.message.payload).call != nullptr;
-  monitor_.count_failure(is_keyed ? attempt_failure_kind_of(action.reason, false)
-                                  : failure_kind_of(action.reason),
-                         action.message.header.key, action.reason.text, nullptr);
+  {
+    const auto& envelope = static_cast<entity_envelope&>(*action.message.payload);
+    const detail::trace_scope scope{envelope.trace}; // For the log.
+    monitor_.count_failure(envelope.call != nullptr ? attempt_failure_kind_of(action.reason, false)
+                                                    : failure_kind_of(action.reason),
+                           action.message.header.key, action.reason.text, nullptr);
+  }
   trace_rejection(*this, action.message, action.reason);
   wire().give_up(*for_region(std::move(action.message)),
                  to_caf({action.reason.code, name_ + ": " + action.reason.text}));
