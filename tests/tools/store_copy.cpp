@@ -6,6 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "tests/support/feed_probe.hpp"
 #include "tests/support/json_checks.hpp"
 #include "tests/tools/two_stores.hpp"
 
@@ -38,6 +39,35 @@ BOOST_AUTO_TEST_CASE(keeps_everything_that_hosts_read) {
   BOOST_TEST(copy() == "");
   BOOST_TEST(mentions(copy("--restart"), "never overwritten"));
   BOOST_TEST(load_row(*store, anna.key).state == "next");
+}
+
+BOOST_AUTO_TEST_CASE(a_copy_and_renames_keep_the_event_feed) {
+  detail::feed_cursor start;
+  {
+    const feed_probe probe{source()};
+    probe.add({"old", "anna"}, "aaX");
+    probe.add({"old", "bob"}, "bc");
+    BOOST_REQUIRE(probe.groups().enable_erasure("old")
+                  && probe.groups().purge_tombstones("old", 0ms));
+    BOOST_REQUIRE(probe.feed.add_follower({"totals", "old", {"old", "all"}}, 4));
+    BOOST_REQUIRE(probe.feed.add_follower({"mail"}, 1) && probe.feed.expire(0ms));
+    probe.commit({probe.change({"old", "bob"}, "d")});
+    start = probe.status().start;
+  }
+  BOOST_TEST_REQUIRE(run("rename '" + path + "' old between") == "");
+  BOOST_REQUIRE(feed_probe{target()}.feed.prepare());
+  copy_while("caf_gossip_followers", "name = 'mail'");
+  BOOST_TEST_REQUIRE(copy("--restart") == "");
+  BOOST_TEST_REQUIRE(run("rename '" + server.connection_string() + "' between new") == "");
+  const feed_probe probe{target()};
+  probe.add({"new", "bob"}, "e");
+  BOOST_TEST(probe.pages({"new"}, 1, start) == "-- bc de");
+  BOOST_TEST(probe.pages({"new", "bob"}) + probe.pages({"new", ""}) == "bcde");
+  BOOST_CHECK(probe.feed.deliver("totals", 999) && probe.status().followers.at(0).lag_ms);
+  BOOST_TEST(feed_probe::names_of(probe.inbox({"new", "all"})) == "cde");
+  server.sql("SET client_min_messages = warning; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+  BOOST_TEST_REQUIRE(copy() == "");
+  BOOST_TEST(feed_probe{target()}.pages() == "--bc");
 }
 
 BOOST_AUTO_TEST_CASE(resumes_and_keeps_hosts_out_meanwhile) {

@@ -1,0 +1,304 @@
+// The event feed on SQLite, on PostgreSQL, and behind pgbouncer.
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <future>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "actors/stores/inbox_admin.hpp"
+#include "caf_gossip/postgres_store.hpp"
+#include "caf_gossip/sqlite_store.hpp"
+#include "tests/support/feed_probe.hpp"
+#include "tests/support/postgres/primary_server.hpp"
+#include "tests/support/sqlite_client.hpp"
+#include "tests/support/timing.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using namespace std::chrono_literals;
+using detail::feed_cursor;
+using detail::feed_store;
+
+const row_id anna{"account", "anna"};
+const row_id bob{"account", "bob"};
+const row_id order{"order", "anna"};
+const detail::feed_follower totals{"totals", "account", {"sum", "all"}};
+
+std::size_t delivered(const feed_probe& probe, std::size_t inbox_max = 100'000) {
+  return value_or_throw(probe.feed.deliver(totals.name, inbox_max)).events;
+}
+
+purge_result purged(const feed_probe& probe, std::chrono::milliseconds grace = 0ms) {
+  purge_result outcome;
+  BOOST_TEST(error_text(probe.feed.erase("account", grace, std::atomic<bool>{}, outcome)) == "");
+  return outcome;
+}
+
+void check_first_use(const feed_probe& probe) {
+  BOOST_TEST(value_or_throw(probe.feed.number()).events == 0U);
+  BOOST_TEST(value_or_throw(probe.feed.expire(0ms)).events + purged(probe).erased_events == 0U);
+  auto stale = probe.change(bob, "r");
+  stale.row.expected_tag = first_write_tag;
+  BOOST_TEST(initials({commit_once(*probe.store, {probe.change(anna, "r"), stale})}) == "c");
+  probe.commit({probe.change(anna, "aX")});
+  BOOST_TEST((probe.pages().empty() && !probe.status().exists));
+  const auto inboxes = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
+  BOOST_TEST(value_or_throw(inboxes->list_types({}, 9)).empty());
+  const auto unnumbered =
+      probe.sql(std::string{"SELECT max(position) FROM caf_gossip_inbox WHERE type = "}
+                + (mentions(probe.store->description(), "SQLite") ? "x'" : "'\\x") + "0166656564'");
+  BOOST_TEST(value_or_throw(probe.feed.number()).events == 2U);
+  BOOST_TEST(probe.sql("SELECT name FROM caf_gossip_feed WHERE inbox_position = " + unnumbered)
+             == "X");
+  BOOST_TEST(probe.sql("SELECT type || id || name || CAST(data AS TEXT) || position || batch_end "
+                       "FROM caf_gossip_feed WHERE NOT is_deletion AND time > '2020-01-01'")
+             == "accountannaa[1]12");
+  auto malformed = probe.change(anna, "");
+  malformed.sent = {detail::encode_event({false, "m", "\xff", "{"})};
+  probe.commit({malformed});
+  probe.add(anna, "b");
+  BOOST_TEST(probe.pages() == "aXmb");
+}
+
+void check_pages(const feed_probe& probe) {
+  probe.commit({probe.change(anna, "ab")});
+  probe.add(order, "c");
+  const auto first = probe.status().head;
+  probe.add(bob, "de");
+  probe.add(anna, "f");
+  BOOST_TEST(probe.pages({}, 1) == "abc de f");
+  BOOST_TEST(probe.pages({}, 4) == "abcde f");
+  BOOST_TEST(probe.pages({}, 2, first) == "de f");
+  BOOST_TEST(probe.pages({"account"}, 1) == "ab de f");
+  BOOST_TEST(probe.pages({"account", "anna"}) == "abf");
+  BOOST_CHECK(value_or_throw(probe.feed.read({}, {"none"}, 1)).next == probe.status().head);
+  BOOST_TEST(feed_probe::names_of(value_or_throw(probe.feed.tail({"account"}, 4)).events)
+             == "bdef");
+  BOOST_CHECK(!probe.feed.read({}, {"", "anna"}, 1) && !probe.feed.read({}, {}, 0));
+
+  const auto lost = probe.status().head;
+  probe.sql("DELETE FROM caf_gossip_events WHERE position > 3"); // As by a restore.
+  BOOST_TEST(mentions(error_text(probe.feed.read(lost, {}, 1)), "another history"));
+  probe.add(anna, "ghi", feed_store::bytes_max / 2);
+  probe.add(anna, "j");
+  BOOST_TEST(mentions(error_text(probe.feed.read(lost, {}, 1)), "another history"));
+  BOOST_TEST(probe.pages({}, 99, first) == "ghi j");
+  BOOST_TEST(feed_probe::names_of(value_or_throw(probe.feed.tail({}, 9)).events) == "hij");
+}
+
+void check_followers(const feed_probe& probe) {
+  const auto& feed = probe.feed;
+  BOOST_TEST_REQUIRE(error_text(feed.add_follower(totals, feed_store::at_start)) == "");
+  probe.add(anna, "abc");
+  probe.add(bob, "d");
+  probe.add(order, "e");
+  BOOST_CHECK(feed.add_follower(totals, feed_store::at_head) && probe.status().followers[0].lag_ms);
+  BOOST_TEST(mentions(error_text(feed.add_follower({"totals", "order"}, 0)), "another source"));
+  BOOST_TEST(delivered(probe, 32) == 2U);
+  BOOST_TEST(delivered(probe, 32) == 0U);
+  const auto first = probe.inbox(totals.target).at(0);
+  BOOST_CHECK(first.sender == anna && first.context == "trace");
+  const mark_change park{totals.target, first.id, message_mark::parked};
+  BOOST_CHECK(probe.groups().mark_messages({&park, 1}));
+  BOOST_TEST(delivered(probe, 6) == 1U); // A held source does not stop the others.
+  BOOST_TEST(delivered(probe, 32) == 1U);
+  BOOST_TEST(feed_probe::names_of(probe.inbox(totals.target)) == "-bcd");
+  BOOST_CHECK(probe.status().followers[0].cursor == probe.status().head);
+  BOOST_CHECK(!probe.status().followers[0].lag_ms);
+
+  auto message = probe.change(bob, "");
+  message.sent = {{totals.target, 0, "values"}};
+  probe.commit({message});
+  BOOST_TEST(error_text(feed.drop_follower("totals")) == "");
+  BOOST_TEST((probe.inbox(totals.target).size() == 1 && probe.status().followers.empty()));
+  BOOST_TEST(mentions(error_text(feed.add_follower(totals, 0)), "was dropped"));
+  BOOST_CHECK(!feed.deliver("totals", 9) && !feed.drop_follower("totals"));
+  BOOST_TEST(mentions(error_text(feed.move_follower("other", 0)), "does not exist"));
+  BOOST_TEST(mentions(error_text(feed.move_follower("totals", 6)), "expected 0 to 5"));
+  BOOST_CHECK(feed.move_follower("totals", 2));
+  BOOST_TEST(delivered(probe) == 2U);
+  probe.sql("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 998) "
+            "INSERT INTO caf_gossip_followers (name) SELECT CAST(i AS TEXT) FROM n");
+  BOOST_CHECK(feed.add_follower({"last"}, 0) && !feed.add_follower({""}, 0));
+  BOOST_TEST(mentions(error_text(feed.add_follower({"more"}, 0)), "limit of 1000"));
+}
+
+void check_expiry(const feed_probe& probe) {
+  const auto expired = [&](auto age) { return value_or_throw(probe.feed.expire(age)).events; };
+  probe.add(anna, std::string(1500, 'a'));
+  const auto cursor = probe.status().head;
+  probe.add(anna, "bcd");
+  BOOST_CHECK(probe.pages({}, 1) == std::string(1500, 'a') + " bcd");
+  probe.sql("INSERT INTO caf_gossip_followers (name, position) VALUES ('mail', 1500)");
+  BOOST_TEST(expired(1h) == 0U);
+  BOOST_TEST(expired(0ms) == feed_store::rows_max);
+  BOOST_TEST(expired(0ms) == 500U);
+  BOOST_TEST(probe.pages({}, 9, cursor) == "bcd");
+  BOOST_TEST(mentions(error_text(probe.feed.read(feed_cursor{}, {}, 1)), "has expired"));
+  BOOST_CHECK(!probe.feed.add_follower(totals, 0) && probe.feed.drop_follower("mail"));
+  BOOST_TEST(expired(0ms) == 2U);
+  BOOST_TEST(mentions(error_text(probe.feed.read(cursor, {}, 1)), "has expired"));
+  probe.add(anna, "e");
+  BOOST_TEST((probe.pages() == "de" && probe.status().head.position == 1504));
+}
+
+void check_erasure(const feed_probe& probe) {
+  BOOST_REQUIRE(probe.feed.add_follower(totals, 0) && probe.feed.add_follower({"x", "order"}, 0));
+  probe.add(order, "oX");
+  probe.add(bob, "b");
+  probe.add(anna, std::string(600, 'a') + 'X' + std::string(600, 'a') + "Xn");
+  auto outcome = purged(probe);
+  BOOST_TEST((outcome.erased_events == 0 && outcome.unread_deletions == 2));
+  BOOST_TEST(delivered(probe) + delivered(probe) == 1204U);
+  BOOST_TEST(purged(probe, 1h).erased_events == 0U);
+  BOOST_REQUIRE(probe.groups().enable_erasure("account"));
+  do // An old snapshot postpones a purge.
+    outcome = value_or_throw(probe.groups().purge_tombstones("account", 0ms));
+  while (!outcome.has_run);
+  BOOST_TEST((outcome.erased_events == 1202 && outcome.unread_deletions == 2));
+  BOOST_CHECK(probe.pages() == "oXb" + std::string(1202, '-') + 'n');
+  BOOST_TEST(probe.pages({"account", "anna"}) == "n");
+  BOOST_TEST(probe.sql("SELECT count(coalesce(key, context)) FROM caf_gossip_events") == "4");
+  BOOST_TEST(probe.sql("SELECT count(*) FROM caf_gossip_feed WHERE is_erased AND id IS NULL")
+             == "1202");
+  BOOST_CHECK(probe.feed.drop_follower("totals") && purged(probe).unread_deletions == 0);
+  BOOST_CHECK(probe.feed.move_follower("totals", 0));
+  BOOST_TEST(delivered(probe) + delivered(probe) == 2U);
+}
+
+void check_competing_hosts(const feed_probe& probe) {
+  const std::string names = "abcdefghijklmnopqrstuvwxyz";
+  const auto host = [&](const std::string& key) {
+    value_or_throw(probe.feed.add_follower(totals, 0).map([] { return true; }));
+    for (const char name : names) {
+      probe.add({"account", key}, {name});
+      delivered(probe);
+    }
+  };
+  for (auto&& running :
+       std::array{std::async(host, "1"), std::async(host, "2"), std::async(host, "3")})
+    running.get();
+  probe.add(anna, "");
+  delivered(probe);
+  for (const auto* key : {"1", "2", "3"})
+    BOOST_TEST(probe.pages({"account", key}) == names);
+  BOOST_TEST(probe.status().head.position == 78);
+  BOOST_TEST(feed_probe::names_of(probe.inbox(totals.target)) == probe.pages());
+}
+
+constexpr std::array contract{check_first_use, check_pages,   check_followers,
+                              check_expiry,    check_erasure, check_competing_hosts};
+
+struct feed_server : primary_server {
+  [[nodiscard]] feed_probe open(const std::string& connection_string) const {
+    return {as_conditional(postgres_store::open(connection_string, {patience})),
+            [this](const std::string& sql) { return server.sql(sql); }};
+  }
+
+  [[nodiscard]] std::string read_with_sql(feed_cursor after) const try {
+    return server.sql("BEGIN READ ONLY; SELECT string_agg(name, '') FROM caf_gossip_read_feed("
+                      + std::to_string(after.position) + ", " + std::to_string(after.stamp)
+                      + ", 1)");
+  } catch (const std::runtime_error& failure) {
+    return failure.what();
+  }
+
+  /// Commits an event of `bob` when the caller commits.
+  [[nodiscard]] auto begin_late_event() const {
+    return begin(R"(INSERT INTO caf_gossip_inbox
+      (type, key_hash, key, shard, sender_type, sender_key, sender_tag, payload)
+      VALUES ('\001feed', sha256(''), '', 0, 'account', 'bob', 1, 'feL\000bob\000\000'))");
+  }
+};
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(feed_contract)
+
+BOOST_AUTO_TEST_CASE(holds_on_sqlite) {
+  for (const auto check : contract) {
+    const temporary_folder folder;
+    const auto path = folder.file("feed.db");
+    check({as_conditional(sqlite_store::open(path)),
+           [&](const std::string& sql) { return sqlite_client{path}.run(sql); }});
+  }
+}
+
+BOOST_FIXTURE_TEST_CASE(holds_on_postgres_and_behind_a_pooler, feed_server) {
+  const pgbouncer pooler{server};
+  for (const auto& connection_string : {server.connection_string(), pooler.connection_string()})
+    for (const auto check : contract) {
+      server.sql(
+          "SET client_min_messages = warning; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+      check(open(connection_string));
+    }
+}
+
+BOOST_FIXTURE_TEST_CASE(an_open_transaction_delays_no_other_event, feed_server) {
+  const auto probe = open(server.connection_string());
+  probe.add(anna, "a");
+  const auto writer = begin_late_event();
+  const auto reader = begin("SELECT * FROM caf_gossip_read_feed(0, 0, 9)");
+  for (int batch = 0; batch < 4; ++batch) {
+    probe.add(anna, std::string(300, 'a'));
+    std::this_thread::sleep_for(110ms); // The floor may rise after this time.
+  }
+  const auto before = probe.status().head;
+  BOOST_TEST(before.position == 1201);
+  PQclear(PQexec(writer.get(), "COMMIT"));
+  const auto rival = begin("SELECT caf_gossip_lock_feed()");
+  const auto contended = value_or_throw(probe.feed.number());
+  BOOST_TEST((contended.events == 0 && contended.has_more));
+  PQclear(PQexec(rival.get(), "COMMIT"));
+  probe.add(bob, "b");
+  BOOST_TEST(read_with_sql(before) == "Lb");
+
+  // Once the floor has risen, a row below it is not found until a restore resets the floor.
+  for (int batch = 0; batch < 2; ++batch) {
+    std::this_thread::sleep_for(110ms);
+    probe.add(anna, "a");
+  }
+  server.sql(R"(INSERT INTO caf_gossip_inbox OVERRIDING SYSTEM VALUE
+    VALUES ('\001feed', sha256(''), 5, '', 0, 'account', 'bob', 1, 'feR\000bob\000\000'))");
+  probe.add(bob, "c");
+  server.sql("UPDATE caf_gossip_group_meta SET format = format");
+  probe.add(bob, "d");
+  BOOST_TEST(probe.pages({"account", "bob"}) == "LbcRd");
+
+  BOOST_TEST(mentions(read_with_sql({before.position, before.stamp + 1}), "another history"));
+  BOOST_CHECK(probe.feed.expire(0ms));
+  BOOST_TEST(mentions(read_with_sql({}), "has expired"));
+  BOOST_TEST(read_with_sql(probe.status().start).size() == 201U);
+}
+
+BOOST_FIXTURE_TEST_CASE(only_hosts_need_privileges_and_the_standby, feed_server) {
+  const auto probe = open(server.connection_string("options=-csynchronous_commit=off"));
+  probe.commit({probe.change(anna, "a")});
+  const std::string grant = "GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader";
+  server.sql("REVOKE CREATE ON SCHEMA public FROM PUBLIC; CREATE ROLE reader LOGIN; " + grant);
+  const auto reader = open(server.connection_string("user=reader"));
+  BOOST_TEST(mentions(error_text(reader.feed.number()), "owner of the schema"));
+  BOOST_REQUIRE(probe.feed.add_follower(totals, 0));
+  BOOST_TEST(mentions(error_text(reader.feed.status()), "grant this role"));
+  server.sql(grant);
+  BOOST_TEST(mentions(error_text(reader.feed.prepare()), "a host also needs"));
+
+  require_standby("absent");
+  for (const auto& outcome :
+       {interrupt("pg_cancel_backend", [&] { return probe.feed.number(); }),
+        interrupt("pg_cancel_backend", [&] { return probe.feed.deliver("totals", 99); })})
+    BOOST_TEST(mentions(error_text(outcome), "synchronous standby"));
+  BOOST_TEST(reader.pages() == "a");
+  BOOST_CHECK(reader.feed.number() && reader.feed.deliver("totals", 99) && reader.feed.expire(0ms));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
