@@ -619,6 +619,29 @@ BOOST_AUTO_TEST_CASE(have_their_open_calls_managed_through_gossipd) {
   BOOST_TEST(second.get().value() == 6);
 }
 
+BOOST_AUTO_TEST_CASE(are_deleted_with_a_warning_of_their_open_requests) {
+  const auto is_down = std::make_shared<std::atomic<bool>>(true);
+  const auto charge = [is_down](const std::string&, int cents) {
+    return *is_down ? fail(errc::unreachable, "HTTP 503") : expected<int>{cents};
+  };
+  const auto orders =
+      host_paying_orders(*this, service(node.facade(), "card", charge, {store}).value());
+  const auto run = [&](const char* command) {
+    return operator_console::run_at(node.facade().admin_address().value(), command, 0);
+  };
+  auto payment = pay(orders, 17, 5);
+  BOOST_REQUIRE(eventually([&] { return mentions(run("calls"), "HTTP 503"); }));
+  const auto warning = run("entities delete order 17");
+  for (const auto* text : {"1 open durable requests", "service card", "owed 1 replies"})
+    BOOST_TEST(mentions(warning, text), warning);
+  BOOST_TEST(!payment.get().has_value());
+  *is_down = false;
+  BOOST_REQUIRE(eventually([&] { return mentions(run("messages list order"), "interrupted"); }));
+  BOOST_TEST(mentions(run("messages list order"), "response to a request of a deleted entity"));
+  BOOST_TEST(pay(orders, 18, 6).get().value() == 6);
+  BOOST_TEST(run("entities delete order 18") == "");
+}
+
 BOOST_AUTO_TEST_CASE(show_their_calls_to_a_service_without_a_host) {
   const auto queue = detail::call_queue_key();
   entity_change change{"order", {"1234", "state", no_row, 77}};

@@ -53,19 +53,38 @@ std::optional<std::string> parked_reason(const node& at, const entity_arguments&
   return std::nullopt;
 }
 
-/// Returns why the entity may not exist, or nothing if it does.
-std::optional<std::string> find_absence(const node& at, const entity_arguments& arguments) {
+struct deletion_check {
+  /// Why the entity may not exist; nothing if it does.
+  std::optional<std::string> absence{};
+  json entity = json::object();
+};
+
+deletion_check check_deletion(const node& at, const entity_arguments& arguments) {
   // In ASCII, because the mistake is often an invisible character.
   const auto name = text_of(arguments.type) + " "
                     + json(arguments.id).dump(-1, ' ', true, json::error_handler_t::replace);
   try {
     const auto entity = json::parse(ask_about_entity(at, arguments));
     if (entity.value("exists", false) || !entity.value("problem", "").empty())
-      return std::nullopt;
-    return name + " does not exist; `gossipctl entities list` prints the ids";
+      return {.entity = entity};
+    return {name + " does not exist; `gossipctl entities list` prints the ids"};
   } catch (const std::runtime_error& failure) {
-    return "could not check whether " + name + " exists: " + failure.what();
+    return {"could not check whether " + name + " exists: " + failure.what()};
   }
+}
+
+/// After the deletion, nothing else shows what the entity has waited for.
+void warn_of_open_requests(const json& entity) {
+  if (entity.contains("waits_problem"))
+    std::cerr << "gossipctl: could not check for open durable requests: "
+              << text_of(entity["waits_problem"]) << '\n';
+  if (const auto requests = entity.value("open_requests", 0U); requests > 0)
+    std::cerr << "gossipctl: the entity had " << requests
+              << " open durable requests, which can still take effect, and nothing will compensate "
+                 "them; see `gossipctl calls` and `gossipctl messages list`\n"
+              << table(for_people(entity.at("waits_for")), {"target", "message_type", "since"});
+  if (const auto replies = entity.value("open_replies", 0U); replies > 0)
+    std::cerr << "gossipctl: the entity owed " << replies << " replies; those requests fail\n";
 }
 
 /// A long inbox takes several requests.
@@ -187,7 +206,7 @@ void show_entity(const node& at, const entity_arguments& arguments) {
 }
 
 void delete_entity(const node& at, const entity_arguments& arguments) {
-  const auto absence = find_absence(at, arguments);
+  const auto [absence, entity] = check_deletion(at, arguments);
   if (absence && arguments.must_exist)
     throw std::runtime_error{*absence};
   // An older node would ignore the parameter.
@@ -196,6 +215,7 @@ void delete_entity(const node& at, const entity_arguments& arguments) {
                              "the --address of a newer node"};
   const auto response = delete_while_progressing(at, arguments);
   print_disposal(at, response.empty() ? json::object() : json::parse(response));
+  warn_of_open_requests(entity);
   if (absence)
     std::cerr << "gossipctl: " << *absence << '\n';
 }

@@ -66,6 +66,16 @@ std::string shortened(const std::string& text) {
                                        : std::string{beginning_of(text, cell_bytes_max)} + "...";
 }
 
+/// Omits the middle, because an error starts with its kind and ends with its reason.
+std::string shortened_error(const std::string& text) {
+  constexpr std::size_t head_bytes = 40;
+  constexpr std::size_t tail_bytes = 80;
+  if (text.size() <= head_bytes + tail_bytes + 3)
+    return text;
+  return std::string{beginning_of(text, head_bytes)} + "..."
+         + text.substr(beginning_of(text, text.size() - tail_bytes).size());
+}
+
 json readable_message(json message) {
   const auto age = message.at("age_ms");
   message["age"] = age.is_number() ? age_text(age.get<std::int64_t>() / 1000) : "unknown";
@@ -85,7 +95,7 @@ std::string message_table(json messages, bool has_calls = false) {
       value = value.value("value", json("?"));
     content =
         shortened(content.is_null() ? text_of(message.at("content_problem")) : content.dump());
-    message["last_error"] = shortened(message.at("last_error"));
+    message["last_error"] = shortened_error(message.at("last_error"));
   }
   if (has_calls)
     return table(messages, {"position", "state", "sender", "age", "attempts", "idempotency_key",
