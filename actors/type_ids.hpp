@@ -9,6 +9,7 @@
 #include "actors/messages/activation_signals.hpp"
 #include "actors/messages/call_messages.hpp"
 #include "actors/messages/entity_messages.hpp"
+#include "actors/messages/feed_messages.hpp"
 #include "actors/messages/inbox_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "actors/messages/topic_messages.hpp"
@@ -82,6 +83,8 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::call_origin))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::calls_request))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::calls_response))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::traced_header))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::detail::feed_request))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::detail::feed_response))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_internal)
 

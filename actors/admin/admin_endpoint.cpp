@@ -24,6 +24,7 @@
 #include "actors/admin/entity_json.hpp"
 #include "actors/admin/entity_metrics.hpp"
 #include "actors/admin/event_log.hpp"
+#include "actors/admin/feed_routes.hpp"
 #include "actors/admin/label_history.hpp"
 #include "actors/admin/message_routes.hpp"
 #include "actors/admin/metrics_text.hpp"
@@ -385,6 +386,8 @@ http_response show_purge(admin_context& at, const admin_request& request) {
                       {"deleted", result->deleted},
                       {"kept_messages", result->kept_messages},
                       {"discarded_messages", result->discarded_messages},
+                      {"erased_events", result->erased_events},
+                      {"unread_deletions", result->unread_deletions},
                       {"kept_receipts", result->kept_receipts},
                       {"skipped_effects", result->has_skipped_effects}});
 }
@@ -658,6 +661,11 @@ http_response on_node(admin_context& at, const admin_request& request) {
   return Route(at.node, request);
 }
 
+template <auto Route>
+http_response on_system(admin_context& at, const admin_request& request) {
+  return Route(at.sys, request);
+}
+
 constexpr admin_route routes[] = {
     {"GET", "/v1/members", "", answers::members, "list the members known to this node"},
     {"GET", "/v1/members/", "id", answers::member, "show a member and its history"},
@@ -687,6 +695,13 @@ constexpr admin_route routes[] = {
      "retry one page of messages; needs `?id=` or `?all=true`"},
     {"GET", "/v1/message-types/", "type", on_node<message_routes::count_types>,
      "count one page of stored messages and reminders by their type"},
+    {"GET", "/v1/feed", "", on_system<feed_routes::show>,
+     "show each feed and the lag of its followers"},
+    {"GET", "/v1/feed-events", "", on_system<feed_routes::list_events>,
+     "list the last events of the feed, or those behind `?after=`"},
+    {"PUT", "/v1/followers/", "name", on_system<feed_routes::move_follower>,
+     "move a follower; `?to=` is start, end or a position"},
+    {"DELETE", "/v1/followers/", "name", on_system<feed_routes::drop_follower>, "drop a follower"},
     {"POST", "/v1/purge/", "type", answers::start_purge,
      "enable erasure and start to purge tombstones; needs `?irreversible=true`"},
     {"GET", "/v1/purge/", "type", answers::show_purge, "show the last purge on this node"},

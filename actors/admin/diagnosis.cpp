@@ -10,6 +10,7 @@
 
 #include "actors/admin/delivery_summary.hpp"
 #include "actors/clocks.hpp"
+#include "actors/entities/inspection/feed_commands.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/lines/event_lines.hpp"
@@ -181,6 +182,29 @@ void check_unhosted_types(const cluster& node, findings& to) {
   }
 }
 
+void check_feed(const detail::feed_report& feed, findings& to) {
+  if (feed.unnumbered_seconds >= detail::feed_report::late_seconds)
+    to.push_back({"the feed in the database of " + printable(feed.type)
+                      + " has not numbered an event for " + std::to_string(feed.unnumbered_seconds)
+                      + " s, so no reader gets it",
+                  "see the hosts' logs, and check the locks and privileges of the feed's tables"});
+  for (const auto& follower : feed.followers) {
+    if (follower.lag_seconds < detail::feed_report::late_seconds)
+      continue;
+    const auto target = printable(follower.target_type);
+    const auto check =
+        target.empty() ? "check that its SQL consumer runs"
+        : follower.waiting + follower.parked > 0
+            ? "unless it is catching up, see `gossipctl messages list " + target + "`"
+            : "check that the hosts of " + target + " call follow, and see their logs";
+    to.push_back({"follower " + in_quotes(follower.name) + " lags by "
+                      + std::to_string(feed.head - follower.position) + " events and "
+                      + std::to_string(follower.lag_seconds)
+                      + " s, which holds back expiry and erasure",
+                  check + "; if it is retired, run `gossipctl feed drop`"});
+  }
+}
+
 /// The count does not say which entities are late, so parked entities are only a possible cause.
 finding overdue_finding(const entity_stats& host, const findings& published) {
   const auto label = host_label(host.kind, host.member);
@@ -342,6 +366,8 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
     check_network(*counted, std::exchange(before.network, *counted), result);
   check_limits(node, cfg, result);
   check_unhosted_types(node, result);
+  for (const auto& [host, feed] : detail::published_feeds(node))
+    check_feed(feed, result);
   const auto hosts = node.entities_of().value_or(std::vector<entity_stats>{});
   const auto published = published_entity_findings(node);
   for (const auto& some : {entity_findings(hosts, std::exchange(before.entities, hosts), published),

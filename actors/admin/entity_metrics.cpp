@@ -12,6 +12,7 @@
 #include "caf_gossip/base/text/decimal_text.hpp"
 
 #include "actors/entities/entity_types.hpp"
+#include "actors/entities/inspection/feed_commands.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
@@ -197,6 +198,34 @@ void write_call_metrics(family_writer& out, const std::vector<typed_request_metr
       &call_report::overflows);
 }
 
+std::string feed_metrics_text(const cluster& node) {
+  using detail::feed_report;
+  auto feeds = detail::published_feeds(node);
+  std::erase_if(feeds, [&](const auto& published) { return published.first != node.self().id; });
+  family_writer out;
+  const auto add = [&](std::string_view name, std::string_view help, auto field) {
+    out.begin(name, help);
+    for (const auto& [host, feed] : feeds)
+      if constexpr (std::is_member_pointer_v<decltype(field)>)
+        out.add(type_label(feed.type), feed.*field);
+      else
+        for (const auto& follower : feed.followers)
+          out.add(type_label(feed.type) + ',' + escaped_label("follower", follower.name),
+                  field(feed, follower));
+  };
+  add("feed_head", "position of the last event", &feed_report::head);
+  add("feed_start", "position of the last expired event", &feed_report::start);
+  add("feed_unnumbered_seconds", "age of the oldest event without a position",
+      &feed_report::unnumbered_seconds);
+  add("feed_omitted_followers", "followers without samples, which lag less than the others",
+      &feed_report::omitted_followers);
+  add("feed_lag_events", "events of all types behind a follower's position",
+      [](const auto& feed, const auto& follower) { return feed.head - follower.position; });
+  add("feed_lag_seconds", "age of a follower's first unread event",
+      [](const auto&, const auto& follower) { return follower.lag_seconds; });
+  return out.text();
+}
+
 void write_store_metrics(family_writer& out, const std::vector<typed_store_metrics>& stores) {
   const auto add_calls = [&](auto field) {
     for (const auto& [type, metrics, evictions] : stores)
@@ -278,7 +307,7 @@ std::string entity_metrics_text(const cluster& node, const entity_types& types) 
   }
   auto unhosted = detail::published_unhosted_types(node);
   std::erase_if(unhosted, [&](const auto& stats) { return stats.member != node.self().id; });
-  return entity_metrics_text(hosted, stores, requests, unhosted);
+  return entity_metrics_text(hosted, stores, requests, unhosted) + feed_metrics_text(node);
 }
 
 } // namespace caf_gossip

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cstdint>
 #include <initializer_list>
 #include <map>
-#include <sstream>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -25,53 +23,6 @@ using namespace route_support;
 
 namespace {
 
-using parameter_map = std::map<std::string, std::string>;
-using parameter_list = std::vector<std::pair<std::string, std::string>>;
-
-/// Decodes the query, and with `reads_body` a body in the same form.
-parameter_list decode_parameters(const net::http_request& request, bool reads_body = true) {
-  auto text = request.target.substr(std::min(request.path().size() + 1, request.target.size()));
-  if (reads_body)
-    text.append("&").append(request.body);
-  std::ranges::replace(text, '+', ' ');
-  parameter_list parameters;
-  std::istringstream pairs{text};
-  for (std::string pair; std::getline(pairs, pair, '&');)
-    if (const auto name = pair.substr(0, pair.find('=')); !pair.empty())
-      parameters.emplace_back(name,
-                              decode_url(pair.substr(std::min(name.size() + 1, pair.size()))));
-  return parameters;
-}
-
-/// A misspelled or empty filter is an error, because it would widen a discard.
-expected<parameter_map> check_parameters(const parameter_list& given,
-                                         std::initializer_list<std::string_view> names) {
-  parameter_map parameters;
-  for (const auto& [name, value] : given) {
-    if (std::ranges::find(names, name) == names.end()) {
-      std::string allowed;
-      for (const auto known : names)
-        allowed.append(allowed.empty() ? "" : ", ").append(known);
-      return fail(errc::invalid_argument,
-                  "unknown parameter " + in_quotes(name) + "; expected "
-                      + (allowed.empty() ? "no parameters" : "one of: " + allowed));
-    }
-    if (value.empty() && name != "after") // The first page has an empty cursor.
-      return fail(errc::invalid_argument,
-                  "parameter " + in_quotes(name) + " is empty; expected a value");
-    if (!parameters.emplace(name, value).second)
-      return fail(errc::invalid_argument,
-                  "parameter " + in_quotes(name) + " is repeated; expected one value");
-  }
-  return parameters;
-}
-
-tl::unexpected<error> invalid_parameter(const parameter_map& parameters, const std::string& name,
-                                        const std::string& allowed) {
-  return fail(errc::invalid_argument,
-              "invalid " + name + " " + in_quotes(parameters.at(name)) + "; expected " + allowed);
-}
-
 /// Whether the parameter is `inbox`, or was probably meant to be.
 bool concerns_inbox(const parameter_list::value_type& parameter) {
   auto [name, value] = parameter;
@@ -80,12 +31,6 @@ bool concerns_inbox(const parameter_list::value_type& parameter) {
   });
   return name.find("inbox") != std::string::npos || name == "discard" || value == "discard"
          || value == "return";
-}
-
-template <class Number>
-bool parse_whole(const std::string& text, Number& number) {
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  return parsed.ec == std::errc{} && parsed.ptr == text.data() + text.size();
 }
 
 expected<message_query> to_query(const std::string& type, parameter_map parameters) {

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
+#include <sstream>
 
 #include <nlohmann/json.hpp>
 
 #include "actors/lines/readable_value.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::route_support {
 
@@ -68,6 +70,48 @@ std::string query_or_body(const net::http_request& request, std::string_view nam
   std::string value{query_value(request.target, name)};
   std::ranges::replace(value, '+', ' ');
   return value.empty() ? request.body : decode_url(value);
+}
+
+parameter_list decode_parameters(const net::http_request& request, bool reads_body) {
+  auto text = request.target.substr(std::min(request.path().size() + 1, request.target.size()));
+  if (reads_body)
+    text.append("&").append(request.body);
+  std::ranges::replace(text, '+', ' ');
+  parameter_list parameters;
+  std::istringstream pairs{text};
+  for (std::string pair; std::getline(pairs, pair, '&');)
+    if (const auto name = pair.substr(0, pair.find('=')); !pair.empty())
+      parameters.emplace_back(name,
+                              decode_url(pair.substr(std::min(name.size() + 1, pair.size()))));
+  return parameters;
+}
+
+expected<parameter_map> check_parameters(const parameter_list& given,
+                                         std::initializer_list<std::string_view> names) {
+  parameter_map parameters;
+  for (const auto& [name, value] : given) {
+    if (std::ranges::find(names, name) == names.end()) {
+      std::string allowed;
+      for (const auto known : names)
+        allowed.append(allowed.empty() ? "" : ", ").append(known);
+      return fail(errc::invalid_argument,
+                  "unknown parameter " + in_quotes(name) + "; expected "
+                      + (allowed.empty() ? "no parameters" : "one of: " + allowed));
+    }
+    if (value.empty() && name != "after") // The first page has an empty cursor.
+      return fail(errc::invalid_argument,
+                  "parameter " + in_quotes(name) + " is empty; expected a value");
+    if (!parameters.emplace(name, value).second)
+      return fail(errc::invalid_argument,
+                  "parameter " + in_quotes(name) + " is repeated; expected one value");
+  }
+  return parameters;
+}
+
+tl::unexpected<error> invalid_parameter(const parameter_map& parameters, const std::string& name,
+                                        const std::string& allowed) {
+  return fail(errc::invalid_argument,
+              "invalid " + name + " " + in_quotes(parameters.at(name)) + "; expected " + allowed);
 }
 
 entity_selector selected_entity(const admin_request& request) {

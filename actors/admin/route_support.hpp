@@ -1,8 +1,13 @@
 /// Reads the parameters of admin requests, and builds their responses.
 #pragma once
 
+#include <charconv>
+#include <initializer_list>
+#include <map>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -29,6 +34,25 @@ using detail::decode_url;
 [[nodiscard]] std::string query_or_body(const net::http_request& request, std::string_view name);
 /// The hosts parse the id.
 [[nodiscard]] entity_selector selected_entity(const admin_request& request);
+
+using parameter_map = std::map<std::string, std::string>;
+using parameter_list = std::vector<std::pair<std::string, std::string>>;
+
+/// Decodes the query, and with `reads_body` a body in the same form.
+[[nodiscard]] parameter_list decode_parameters(const net::http_request& request,
+                                               bool reads_body = true);
+/// A misspelled or empty filter is an error, because it would widen a discard.
+[[nodiscard]] expected<parameter_map>
+check_parameters(const parameter_list& given, std::initializer_list<std::string_view> names);
+[[nodiscard]] tl::unexpected<error> invalid_parameter(const parameter_map& parameters,
+                                                      const std::string& name,
+                                                      const std::string& allowed);
+
+template <class Number>
+bool parse_whole(const std::string& text, Number& number) {
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  return parsed.ec == std::errc{} && parsed.ptr == text.data() + text.size();
+}
 
 [[nodiscard]] net::http_response json_answer(const nlohmann::json& body);
 /// A problem of RFC 9457.

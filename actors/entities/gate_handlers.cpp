@@ -107,6 +107,7 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](const calls_request& x) { return execute_at_gate<calls_response>(gate, x); },
       [=](const inbox_notice& x) { return execute_at_gate<inbox_response>(gate, x); },
       [=](const inbox_request& x) { return delegate_inspection(gate, x.store_of, x); },
+      [=](const detail::feed_request& x) { return delegate_inspection(gate, x.store_of, x); },
       [=](const json_request& x) { return delegate_inspection(gate, x.type, x); },
       [=](const key_batch_request& x) { return delegate_inspection(gate, x.type, x); },
       [=](const describe_entity& x) { return delegate_inspection(gate, x.entity.type, x); },

@@ -200,6 +200,20 @@ groups:
         annotations:
           summary: "Entity type {{ $labels.type }} has durable messages, but no host"
           description: "Start a host, or discard the messages."
+      - alert: GossipFollowerLags
+        expr: max by (job, follower) (caf_gossip_feed_lag_seconds) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Follower {{ $labels.follower }} lags by over a minute"
+          description: "It holds back expiry and erasure. Run `gossipctl doctor`."
+      - alert: GossipFeedStalled
+        expr: max by (job) (caf_gossip_feed_unnumbered_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Committed events do not reach the feed"
+          description: "See the hosts' logs."
       - alert: GossipCallsOld
         expr: max by (job, kind, name) (caf_gossip_calls_oldest_seconds) > 60
         for: 2m

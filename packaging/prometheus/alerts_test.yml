@@ -160,6 +160,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="GossipCallsOld"}', value: 1}
           - {labels: '{alertname="GossipServiceHangs"}', value: 1}
+  - name: a stalled feed and a lagging follower fire
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_feed_lag_seconds{job="c", instance="a", type="order", follower="slow"}', values: "0+60x20"}
+      - {series: 'caf_gossip_feed_lag_seconds{job="c", instance="a", type="order", follower="fast"}', values: "2x20"}
+      - {series: 'caf_gossip_feed_unnumbered_seconds{job="c", instance="a", type="order"}', values: "0+60x20"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="GossipFollowerLags"}', value: 1}
+          - {labels: '{alertname="GossipFeedStalled"}', value: 1}
   - name: messages that flow fire nothing
     interval: 1m
     input_series:

@@ -39,6 +39,10 @@ const std::map<std::string, std::string> function_of{
     {"DELETE /v1/messages/", "discard_messages"},
     {"POST /v1/retry-messages/", "retry_messages"},
     {"GET /v1/message-types/", "list_message_types"},
+    {"GET /v1/feed", ""},
+    {"GET /v1/feed-events", ""}, // programs call read_events
+    {"PUT /v1/followers/", ""},
+    {"DELETE /v1/followers/", ""},
     {"POST /v1/purge/", ""}, // programs call the store
     {"GET /v1/purge/", ""},
     {"GET /v1/top", ""},

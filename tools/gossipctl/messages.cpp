@@ -36,14 +36,9 @@ public:
 
   /// A `limit` of 0 leaves the page size to the node.
   json next(std::size_t limit) {
-    constexpr std::size_t query_bytes_max = 4096;
-    auto query = limit == 0 ? "" : "limit=" + std::to_string(std::min(limit, message_page_max));
-    for (const auto& [name, value] : parameters_)
-      query.append("&").append(name).append("=").append(encode_url(value));
-    const auto response = query.size() <= query_bytes_max
-                              ? at_.connect().ask(method_, path_ + "?" + query)
-                              : at_.connect().ask(method_, path_, query);
-    auto page = parse_response(at_, response);
+    if (limit > 0)
+      parameters_["limit"] = std::to_string(std::min(limit, message_page_max));
+    auto page = request_route(at_, method_, path_, parameters_);
     is_done_ = !page.at("next").is_string();
     parameters_["after"] = is_done_ ? "" : page["next"].get<std::string>();
     return page;
@@ -180,7 +175,7 @@ void change_messages(const node& at, const message_arguments& arguments, const c
 json parse_response(const node& at, const reply& response) {
   if (response.status == 404 && response.body.find("unknown path") != std::string::npos)
     throw std::runtime_error{"the node runs 0.5.0 or earlier, which cannot manage durable "
-                             "messages; pass the --address of a newer node"};
+                             "messages or the feed; pass the --address of a newer node"};
   try {
     at.require(response);
   } catch (const std::runtime_error& failure) {
@@ -189,6 +184,17 @@ json parse_response(const node& at, const reply& response) {
     throw;
   }
   return json::parse(response.body);
+}
+
+json request_route(const node& at, const char* method, const std::string& path,
+                   const http_parameters& parameters) {
+  constexpr std::size_t query_bytes_max = 4096;
+  std::string query;
+  for (const auto& [name, value] : parameters)
+    query.append(query.empty() ? "" : "&").append(name).append("=").append(encode_url(value));
+  return parse_response(at, query.size() <= query_bytes_max
+                                ? at.connect().ask(method, path + "?" + query)
+                                : at.connect().ask(method, path, query));
 }
 
 std::string age_text(std::int64_t seconds) {

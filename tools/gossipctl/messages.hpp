@@ -11,10 +11,12 @@
 
 namespace caf_gossip::tools {
 
+/// By their names in the HTTP API.
+using http_parameters = std::map<std::string, std::string>;
+
 struct message_arguments {
   std::string type;
-  /// By their names in the HTTP API.
-  std::map<std::string, std::string> parameters{};
+  http_parameters parameters{};
   /// Of a list; 0 = all messages.
   unsigned limit = 100;
   /// The inbox is that of a service or a transaction.
@@ -23,6 +25,10 @@ struct message_arguments {
 
 /// Returns the body of a response from a route that 0.5.0 lacks, or throws its error.
 [[nodiscard]] nlohmann::json parse_response(const node& at, const reply& response);
+/// The same for a new request. Parameters that are too long for a URL travel as the body.
+[[nodiscard]] nlohmann::json request_route(const node& at, const char* method,
+                                           const std::string& path,
+                                           const http_parameters& parameters);
 [[nodiscard]] std::string age_text(std::int64_t seconds);
 
 /// These throw what `node::ask` throws, and `usage_error`.

@@ -111,7 +111,7 @@ json for_people(json what) {
       one = for_people(std::move(one));
     return what;
   }
-  for (const auto* field : {"since", "expires", "due"})
+  for (const auto* field : {"since", "expires", "due", "time"})
     if (what.contains(field) && what[field].is_number_integer())
       what[field] = moment(what[field], "%Y-%m-%d %H:%M:%S UTC");
   // Older nodes do not say it.

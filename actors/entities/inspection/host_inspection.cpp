@@ -58,6 +58,8 @@ host_inspection::host_inspection(caf::event_based_actor& manager,
 void host_inspection::start() {
   if (region_->config().has_effects() && inboxes_.is_supported())
     unhosted_.schedule();
+  if (region_->config().has_events)
+    feed_.schedule();
 }
 
 void host_inspection::note_parked(std::uint64_t messages) {
@@ -149,6 +151,12 @@ caf::response_promise host_inspection::handle(const inbox_request& request) {
     erase(request, true, deliver_to<inbox_response>(promise));
   else
     inboxes_.execute(request, deliver_to<inbox_response>(promise));
+  return promise;
+}
+
+caf::response_promise host_inspection::handle(const detail::feed_request& request) {
+  auto promise = manager_.make_response_promise();
+  feed_.execute(request, deliver_to<detail::feed_response>(promise));
   return promise;
 }
 

@@ -13,6 +13,7 @@
 #include <caf/fwd.hpp>
 #include <caf/response_promise.hpp>
 
+#include "actors/entities/inspection/feed_commands.hpp"
 #include "actors/entities/inspection/inbox_commands.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
 #include "actors/entities/inspection/rollback_repair.hpp"
@@ -37,6 +38,7 @@ public:
   /// Call it with each new count of this host's parked messages.
   void note_parked(std::uint64_t messages);
 
+  caf::response_promise handle(const detail::feed_request& request);
   caf::response_promise handle(const inbox_request& request);
   caf::response_promise handle(const json_request& request);
   caf::response_promise handle(const key_batch_request& request);
@@ -71,6 +73,7 @@ private:
   detail::inspection_jobs jobs_{manager_, *region_};
   detail::inbox_commands inboxes_{manager_, *region_, jobs_};
   detail::unhosted_watch unhosted_{manager_, *region_, jobs_};
+  detail::feed_commands feed_{manager_, *region_, jobs_};
   detail::rollback_repair repair_{*region_, jobs_};
 };
 

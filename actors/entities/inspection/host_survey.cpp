@@ -204,4 +204,33 @@ expected<detail::entity_waits> request_waits(caf::actor_system& sys, const node_
   return std::move(result.responses[owner].waits);
 }
 
+expected<detail::feed_response> request_feed(caf::actor_system& sys,
+                                             const detail::feed_request& request) {
+  const auto hosts = surveyed_hosts(sys, request.store_of);
+  const auto* services = entity_services::of(sys);
+  if (!hosts || services == nullptr)
+    return hosts ? fail(errc::not_started, "this node is not running")
+                 : tl::unexpected<error>{hosts.error()};
+  if (const auto enabled = services->directory()->require_enabled(); !enabled)
+    return fail(errc::invalid_state, enabled.error().text);
+  auto gates = *services->directory()->index().find(gate_name);
+  const auto subject = "all hosts of " + in_quotes(request.store_of);
+  std::erase_if(gates, [&](const auto& gate) { return !hosts->contains(gate->member.id); });
+  if (gates.empty())
+    return fail(errc::unreachable, subject + " are joining or leaving; try again");
+  auto chosen =
+      std::ranges::find_if(gates, [](const auto& gate) { return static_cast<bool>(gate->local); });
+  if (chosen == gates.end())
+    chosen = std::ranges::find_if(
+        gates, [](const auto& gate) { return gate->revision >= inbox_revision; });
+  if (chosen == gates.end())
+    return fail(errc::wrong_protocol,
+                subject + " run caf_gossip 0.5.0 or earlier, which has no feed; upgrade one");
+  survey<detail::feed_response> result;
+  collect_responses(sys, {*chosen}, request, result, request.timeout);
+  if (result.responses.empty())
+    return tl::unexpected<error>{result.missing.begin()->second};
+  return std::move(result.responses.begin()->second);
+}
+
 } // namespace caf_gossip

@@ -10,6 +10,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/messages/entity_messages.hpp"
+#include "actors/messages/feed_messages.hpp"
 #include "actors/messages/inbox_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
@@ -47,5 +48,9 @@ struct survey {
 /// The result is empty if the owner's release or store cannot tell.
 [[nodiscard]] expected<detail::entity_waits>
 request_waits(caf::actor_system& sys, const node_id& owner, const entity_selector& entity);
+/// Asks a host of `request.store_of`, and waits up to `request.timeout`. Fails with disabled only
+/// if that store has no feed.
+[[nodiscard]] expected<detail::feed_response> request_feed(caf::actor_system& sys,
+                                                           const detail::feed_request& request);
 
 } // namespace caf_gossip

@@ -120,6 +120,7 @@ caf::behavior region_manager::make_behavior() {
       },
       [this](const key_batch_request& request) { return inspect(request); },
       [this](const json_request& request) { return inspect(request); },
+      [this](const detail::feed_request& request) { return inspect(request); },
       [this](const inbox_request& request) { return inspect(request); },
       [this](const describe_entity& request) { return inspect(request); },
       [this](const delete_entity& request) { return inspect(request); },
