@@ -755,9 +755,9 @@ bool is_health_check(const net::http_request& what) {
 /// These reads wait for other hosts or a store. They run concurrently, so they may use only the
 /// facade and the actor system of the context.
 bool is_slow_read(const net::http_request& request) {
-  constexpr std::string_view prefixes[] = {"/v1/entities/", "/v1/entity/",        "/v1/calls",
-                                           "/v1/messages/", "/v1/message-types/", "/v1/top",
-                                           "/v1/parked",    "/v1/feed-events"};
+  constexpr std::string_view prefixes[] = {
+      "/v1/entities/",      "/v1/entity/", "/v1/calls",  "/v1/messages/",
+      "/v1/message-types/", "/v1/top",     "/v1/parked", "/v1/feed"};
   return request.method == "GET" && std::ranges::any_of(prefixes, [&](std::string_view prefix) {
            return request.path().starts_with(prefix);
          });

@@ -23,6 +23,7 @@
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/stores/feed_store.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
@@ -31,6 +32,7 @@
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/feed.hpp"
 #include "caf_gossip/portable.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/service.hpp"
@@ -154,6 +156,41 @@ std::future<expected<int>> pay(const caf::actor& orders, int id, int cents) {
                              cents);
   });
 }
+
+/// A till adds the events 1 to N in one turn. The follower "sum" adds them up.
+struct followed_tills {
+  followed_tills(host& node, const std::string& type, const std::shared_ptr<entity_store>& store)
+      : feed(detail::feed_store::of(store.get()).value()), self(node.sys()) {
+    const auto make = [](caf::stateful_actor<booking>* entity, int) -> caf::behavior {
+      auto& total = compat::state_of(entity).total;
+      return {[entity, &total](int count) {
+                for (int value = 1; value <= count; ++value)
+                  add_event(entity, value);
+                return total += count;
+              },
+              [&total](int /*till*/, int value) { total += value; }};
+    };
+    tills = node.facade()
+                .entities<int>(type, make, {.wait = patience, .store = store, .events = true})
+                .value();
+    sums = node.facade()
+               .entities<int>(type + "-sum", make, {.wait = patience, .store = store})
+               .value();
+    BOOST_REQUIRE_EQUAL(error_text(follow(node.facade(), "sum", tills, sums, 0)), "");
+  }
+
+  void add(int id, int count) {
+    BOOST_REQUIRE(compat::call<int>(self, tills, patience, id, count));
+  }
+  bool reaches(int sum) {
+    return eventually([&] { return compat::call<int>(self, sums, patience, 0, 0) == sum; });
+  }
+
+  detail::feed_store feed;
+  caf::scoped_actor self;
+  caf::actor tills;
+  caf::actor sums;
+};
 
 #ifdef CAF_GOSSIP_SERVICE_PROGRAM
 /// A gossipd that has joined, and gossipctl.
@@ -564,6 +601,56 @@ BOOST_AUTO_TEST_CASE(name_a_refused_turn_a_type_without_a_host_and_a_failing_sca
   BOOST_TEST(shows("/metrics", "entities_scan_failing{type=\"order\"} 1\n"));
 }
 
+BOOST_AUTO_TEST_CASE(reject_wrong_requests_about_the_feed) {
+  create<int>("order", {1});
+  BOOST_TEST(http("GET /v1/feed").body == "[]\n");
+  BOOST_TEST(http("GET /v1/feed-events").status == 404);
+  BOOST_TEST(json::parse(http("GET /v1/feed-events?type=order&id=1").body).at("events").empty());
+  const followed_tills first{node, "till", store};
+  for (const std::string query :
+       {"limit=0", "limit=1001", "id=1", "type=till&id=x", "type=till&id=", "after=7", "typ=till"})
+    BOOST_TEST(http("GET /v1/feed-events?" + query).status == 400, query);
+  for (const std::string target : {"sum", "sum?to=-1", "sum?to=1", "sum?to=0x", "other?to=end"})
+    BOOST_TEST(http("PUT /v1/followers/" + target).status == 400, target);
+  BOOST_TEST(http("DELETE /v1/followers/sum?to=end").status == 400);
+  BOOST_TEST(mentions(http("GET /v1/feed-events?after=7-7").body, "another history"));
+  BOOST_TEST(http("GET /v1/feed-events", "Origin: http://elsewhere\r\n").status == 403);
+  const followed_tills second{node, "kiosk",
+                              value_or_throw(sqlite_store::open(folder.file("db2")))};
+  BOOST_REQUIRE(eventually([&] { return json::parse(http("GET /v1/feed").body).size() == 2; }));
+  BOOST_TEST(mentions(http("DELETE /v1/followers/sum").body, "several databases"));
+  BOOST_TEST(http("DELETE /v1/followers/sum?database=kiosk").status == 200);
+  BOOST_TEST(first.feed.status().value().followers.size() == 1U);
+  BOOST_TEST(second.feed.status().value().followers.empty());
+}
+
+BOOST_AUTO_TEST_CASE(name_a_lagging_follower_among_many_and_a_stalled_feed) {
+  followed_tills shop{node, "till", store};
+  shop.add(1, 3);
+  BOOST_REQUIRE(shop.reaches(6));
+  sqlite_client sql{folder.file("db")};
+  sql.run("PRAGMA busy_timeout = 600000");
+  sql.run("UPDATE caf_gossip_events SET time_ms = time_ms - 60000");
+  sql.run("CREATE TRIGGER refuse BEFORE INSERT ON caf_gossip_events BEGIN SELECT RAISE(ABORT, "
+          "'no'); END");
+  shop.add(1, 1);
+  sql.run("UPDATE caf_gossip_inbox SET sent_at = sent_at - 60000");
+  for (int index = 0; index < 32; ++index)
+    BOOST_REQUIRE(shop.feed.add_follower({"current-" + std::to_string(index)}, 3));
+  BOOST_REQUIRE(shop.feed.add_follower({"ware\"house"}, 1));
+  BOOST_REQUIRE(eventually(
+      [&] { return mentions(http("GET /v1/feed?poll=true").body, "\"lagging\": true"); }));
+  const auto findings = http("GET /v1/doctor").body;
+  for (const auto* text : {"house' lags by 2 events", "its SQL consumer", "has not numbered"})
+    BOOST_TEST(mentions(findings, text), findings);
+  BOOST_TEST(!mentions(findings, "current-"));
+  for (const auto* sample :
+       {R"(feed_lag_events{type="till",follower="ware\"house"} 2)", R"(feed_head{type="till"} 3)",
+        R"(feed_omitted_followers{type="till"} 2)"})
+    BOOST_TEST(mentions(http("GET /metrics").body, sample), sample);
+  BOOST_TEST(json::parse(http("GET /v1/feed").body).at(0).at("followers").size() == 34U);
+}
+
 BOOST_AUTO_TEST_CASE(are_not_held_up_by_a_service_that_hangs) {
   std::promise<void> release;
   const auto charge = [released = release.get_future().share()](const std::string&, int cents) {
@@ -617,6 +704,33 @@ BOOST_AUTO_TEST_CASE(have_their_open_calls_managed_through_gossipd) {
   BOOST_TEST(console.run("calls retry card --all") == "retried 1\n");
   *is_down = false;
   BOOST_TEST(second.get().value() == 6);
+}
+
+BOOST_AUTO_TEST_CASE(have_their_feed_managed_through_gossipd) {
+  followed_tills shop{node, "till", store};
+  shop.add(7, 3);
+  shop.add(8, 2);
+  BOOST_REQUIRE(shop.reaches(9));
+  operator_console console{node, true};
+  BOOST_REQUIRE(eventually([&] { return mentions(console.run("feed", -1), "head 5, 0 expired"); }));
+  BOOST_TEST(json::parse(console.run("-j feed tail -n 1")).at("position") == 5);
+  const auto third = json::parse(console.run("-j feed tail till 7 -n 1"));
+  BOOST_TEST(third.at("data").dump() == "[3]");
+  const auto part = console.run("feed tail -n 1 --after " + third.at("cursor").get<std::string>());
+  BOOST_TEST((part.starts_with("4  ") && mentions(part, "--after 4-") && !mentions(part, "[2]")),
+             part);
+  BOOST_TEST(console.run("feed move sum 4") == "moved to 4; it was at position 5\n");
+  BOOST_TEST(shop.reaches(11));
+  for (const std::string arguments : {"move sum", "move sum ''", "move sum 6", "drop ''", "drop x"})
+    console.run("feed " + arguments, 2);
+  BOOST_TEST(console.run("feed drop sum --database till") == "dropped; it was at position 5\n");
+  BOOST_TEST(json::parse(console.run("-j feed lag")).at(0).at("followers").empty());
+  console.run("entities delete till 8");
+  BOOST_TEST(eventually([&] { return mentions(console.run("feed tail"), "till 8  (deleted)"); }));
+  const auto purge = operator_console::run_at(node.facade().admin_address().value(),
+                                              "entities purge till 0s --irreversible", 0);
+  BOOST_TEST(mentions(purge, "erased 3 events"), purge);
+  BOOST_TEST(mentions(console.run("feed tail --after start"), "till (erased)"));
 }
 
 BOOST_AUTO_TEST_CASE(are_deleted_with_a_warning_of_their_open_requests) {
