@@ -16,6 +16,7 @@ caf_gossip_test(durability.faults integration "${CMAKE_CURRENT_SOURCE_DIR}/durab
                 "$<TARGET_FILE:durability_node>" partition-5
                 --in-partition everybody --rate 40 --reminders sqlite ${options})
 caf_gossip_test(durability.ledger_history unit "${CMAKE_CURRENT_SOURCE_DIR}/ledger_history_test.py")
+caf_gossip_test(durability.feed_history unit "${CMAKE_CURRENT_SOURCE_DIR}/feed_history_test.py")
 caf_gossip_test(durability.transactions integration "${CMAKE_CURRENT_SOURCE_DIR}/transaction_test.py"
                 "$<TARGET_FILE:durability_node>" short --rate 20 ${options})
 caf_gossip_test(durability.saga_history unit "${CMAKE_CURRENT_SOURCE_DIR}/saga_history_test.py")

@@ -15,7 +15,7 @@ from credentials import security_options
 from gossipd import Connection
 from history import DELETE, LeaseTick, Request
 from network import Network
-from postgres_server import PostgresServer, connection_string
+from postgres_server import PostgresServer, connection_string, pgbouncer
 from timing import Progress, backstop, backstop_setting
 
 HOSTS = (0, 1, 2, 3, 4)
@@ -109,6 +109,7 @@ class Cluster(contextlib.ExitStack):
         self.program_options = {}  # the same by program, because an older one may not know them
         self.timed_types = []  # see alarms.py
         self.on_ledger_result = None  # see ledgers.py
+        self.on_feed_result = None  # see feeds.py
         self.firings = {}  # by (type, key): when the reminder has fired, and how many seconds late
         self.last_firing = 0
         self.last_active = {}  # by (type, key): when a remembered entity has last reported
@@ -122,12 +123,15 @@ class Cluster(contextlib.ExitStack):
         self._request_ids = itertools.count(1)
         self._process_ids = itertools.count(1)
 
-    def launch(self, with_standby):
+    def launch(self, with_standby, with_pooler=False):
         self.create_network(STANDBY + 1)
         if "postgres" in self.types:
             self._add_database(PRIMARY, None)
             if with_standby:
                 self._add_database(STANDBY, self.databases[0])
+            if with_pooler:
+                self.options["postgres"] = connection_string(*(self.enter_context(pgbouncer(server))
+                                                               for server in self.databases))
         self.start_nodes()
 
     def create_network(self, size):
@@ -234,6 +238,8 @@ class Cluster(contextlib.ExitStack):
             self.last_firing = event["time"] / 1e9
         elif event["event"] == "active":
             self.last_active[event["type"], event["key"]] = event["time"] / 1e9
+        elif "feed" in event:
+            self.on_feed_result(event)
         elif "attempt" in event:
             self.on_ledger_result(event)
             del node.in_flight["ledger", event["attempt"]]

@@ -8,6 +8,7 @@
 /// The types "*-alarms" and "*-remembered" have other entities, which take the same requests.
 /// A line "ledger ID STORE IDEMPOTENCY_KEY OPERATION" goes to the entities of ledger.hpp.
 /// A line "trip ID STORE NUMBER FATE" books a trip of saga.hpp.
+/// A line "feed watch|follow|read STORE" goes to the readers of journal.hpp.
 ///
 /// scripts/check_released compiles this file against the releases 7245f65 and adfde30 too.
 #include <unistd.h>
@@ -43,6 +44,7 @@
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
+#include "tests/durability/journal.hpp"
 #include "tests/durability/ledger.hpp"
 #include "tests/durability/saga.hpp"
 
@@ -79,6 +81,7 @@ struct settings : caf::actor_system_config {
         .add(types, "types",
              "entity types; sqlite, postgres, replicas and one-replica configure them")
         .add(ledgers, "ledgers", "those of the types whose store also has ledgers")
+        .add(has_feed, "feed", "the ledgers have events, a follower and traces")
         .add(is_patient, "patient", "no entity is passivated and no lease expires during a test")
         .add(retry_seconds, "retry-seconds", "retry_for of the keyed calls to ledgers")
         .add(provider, "provider",
@@ -95,6 +98,7 @@ struct settings : caf::actor_system_config {
   std::string provider;
   std::string sqlite;
   std::string postgres;
+  bool has_feed = false;
   bool is_patient = false;
   /// By default shorter than the long faults, so that some outcomes stay unknown.
   std::int32_t retry_seconds = 10;
@@ -353,6 +357,34 @@ caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const se
   return checked(node.entities<std::int32_t>(type, make_list, options));
 }
 
+void read_journal(caf::event_based_actor* self, const caf::actor& journal,
+                  const std::string& fields) {
+  compat::request(self, journal, request_timeout, std::int32_t{0}, true)
+      .then(
+          [fields](const std::string& entries) {
+            print("ok", fields + R"(,"entries":[)" + entries + ']');
+          },
+          failure_printer(self, fields));
+}
+
+/// Blocks for the store.
+void run_feed_command(caf::actor_system& sys, const settings& cfg, const ledgers_by_store& ledgers,
+                      const std::string& line) {
+  const auto store = line.substr(line.rfind(' ') + 1);
+  const auto fields = R"("feed":)" + json_string(store);
+  if (line.starts_with("feed read")) {
+    sys.spawn(read_journal, ledgers.at(store).journal, fields);
+  } else if (line.starts_with("feed follow")) {
+    print("ok",
+          fields + R"(,"reason":)"
+              + json_string(journal::follow(caf_gossip::cluster::of(sys), ledgers.at(store))));
+  } else {
+    journal::watch(sys, open_store(store, cfg),
+                   [fields](const std::string& page) { print("page", fields + ',' + page); });
+    print("ok", fields);
+  }
+}
+
 /// Prints the number of members whenever it changes; 0 while the node has not joined.
 void report_members(const std::stop_token& stop, const caf_gossip::cluster& node) {
   for (std::size_t reported = 0; !stop.stop_requested(); std::this_thread::sleep_for(100ms)) {
@@ -386,7 +418,10 @@ int run(settings& cfg) {
     options.idle = idle_time;
     options.store = stores[type];
     ledgers[type].retry_for = cfg.retry_seconds * 1s;
+    ledgers[type].has_feed = cfg.has_feed;
     ledger::add_types(node, type, options, ledgers[type]);
+    if (cfg.has_feed)
+      journal::add_type(node, type, options, ledgers[type]);
     if (!cfg.provider.empty())
       ledgers[type].trips = saga::add_trips(node, type, options, ledgers[type], cfg.provider);
   }
@@ -395,7 +430,10 @@ int run(settings& cfg) {
   const std::jthread reporter{report_members, node};
   const auto requester = sys.spawn(make_requester, types, ledgers);
   for (std::string line; std::getline(std::cin, line);)
-    compat::tell(requester, line);
+    if (line.starts_with("feed "))
+      run_feed_command(sys, cfg, ledgers, line);
+    else
+      compat::tell(requester, line);
   const auto stopped = node.stop();
   for (const auto& actor : {requester, subscriber})
     caf::anon_send_exit(actor, caf::exit_reason::kill);

@@ -34,6 +34,10 @@
 #  include "caf_gossip/stored_map.hpp"
 #  include "caf_gossip/transaction.hpp"
 #endif
+#if __has_include("caf_gossip/feed.hpp")
+#  include "caf_gossip/feed.hpp"
+#  include "caf_gossip/tracing.hpp"
+#endif
 
 namespace ledger {
 
@@ -91,10 +95,50 @@ struct handles {
   caf::actor transaction;
   /// See saga.hpp.
   caf::actor trips;
+  /// See journal.hpp.
+  caf::actor journal;
+  /// Appends add events, and every second operation is traced.
+  bool has_feed = false;
   std::chrono::seconds retry_for{0};
 };
 
 using actor = caf::stateful_actor<state>;
+
+#if __has_include("caf_gossip/feed.hpp")
+
+/// The trace id has the decimal digits of the operation's number.
+inline caf::actor with_trace(const caf::actor& target, const handles& all, std::int32_t number) {
+  if (!all.has_feed || number / 10 % 2 == 0)
+    return target;
+  const auto digits = std::to_string(number);
+  const auto header =
+      "00-" + std::string(32 - digits.size(), '0') + digits + "-0000000000000001-01";
+  return caf_gossip::traced(target, caf_gossip::trace_context{header});
+}
+
+/// Returns 0 outside a trace, and -1 in a trace of no operation.
+inline std::int32_t traced_operation() {
+  const auto trace = caf_gossip::current_context().trace_id();
+  return trace.empty() ? 0 : trace.starts_with(std::string(23, '0')) ? std::stoi(trace) : -1;
+}
+
+#else
+
+inline caf::actor with_trace(const caf::actor& target, const handles&, std::int32_t) {
+  return target;
+}
+
+#endif
+
+template <class Source>
+void append([[maybe_unused]] const Source& source, state& current,
+            [[maybe_unused]] const handles& all, std::int32_t value, std::int32_t amount) {
+  current.append(value, amount);
+#if __has_include("caf_gossip/feed.hpp")
+  if (all.has_feed)
+    caf_gossip::add_event(source, value, amount, traced_operation());
+#endif
+}
 
 #if __has_include("caf_gossip/transaction.hpp")
 
@@ -102,7 +146,7 @@ template <class Sender>
 void run_step(const Sender& sender, state& current, const handles& all, std::int32_t number,
               const step& next) {
   if (next.action != "read")
-    current.append(number, next.amount);
+    append(sender, current, all, number, next.amount);
   if (next.receiver.key >= 0)
     caf_gossip::send_durable(sender, all.types.at(next.receiver.type()), next.receiver, next.action,
                              number, -next.amount);
@@ -147,17 +191,19 @@ inline caf::behavior make(actor* self, const handles& all) {
                 return seen.json(std::to_string(entries.size()));
               },
               index),
-          [&current](const std::string& action, std::int32_t number,
-                     std::int32_t amount) -> caf::result<bool> {
+          [self, &current, &all](const std::string& action, std::int32_t number,
+                                 std::int32_t amount) -> caf::result<bool> {
             if (action == "poison")
               std::abort();
-            current.append(number + 1, action == "bounce" ? 0 : amount);
+            append(self, current, all, number + 1, action == "bounce" ? 0 : amount);
             if (action == "bounce")
               return caf::make_error(caf::sec::invalid_argument);
             return true;
           },
-          [&current](caf_gossip::returned, id, const std::string& /*action*/, std::int32_t number,
-                     std::int32_t amount) { current.append(number + 2, amount); }};
+          [self, &current, &all](caf_gossip::returned, id, const std::string& /*action*/,
+                                 std::int32_t number, std::int32_t amount) {
+            append(self, current, all, number + 2, amount);
+          }};
 }
 
 inline caf::actor add_transaction(caf_gossip::cluster& node, const std::string& name,
@@ -214,7 +260,10 @@ inline caf::actor with_key(const caf::actor&, const std::string&, std::chrono::s
 
 /// Hosts the ledgers if `options` has a store. `all` must live until the node has stopped.
 inline void add_types(caf_gossip::cluster& node, const std::string& name,
-                      const caf_gossip::entity_options& options, handles& all) {
+                      caf_gossip::entity_options options, handles& all) {
+#if __has_include("caf_gossip/feed.hpp")
+  options.events = all.has_feed;
+#endif
   const auto factory = [&all](actor* self, id) { return make(self, all); };
   for (std::size_t i = 0; i < all.types.size(); ++i) {
     const auto type = name + "-ledger-" + std::to_string(i);
@@ -233,11 +282,13 @@ void call(const handles& all, const std::string& key, const std::string& text, c
     std::array<std::vector<id>, 2> ids;
     for (const auto& next : request.steps)
       ids.at(next.entity.type()).push_back(next.entity);
-    return send(with_key(all.transaction, key, all.retry_for), ids[0], ids[1], text);
+    return send(with_trace(with_key(all.transaction, key, all.retry_for), all, request.number),
+                ids[0], ids[1], text);
   }
   const auto& only = request.steps.at(0);
   const auto& type = all.types.at(only.entity.type());
-  const auto receiver = key == "none" ? type : with_key(type, key, all.retry_for);
+  const auto receiver =
+      with_trace(key == "none" ? type : with_key(type, key, all.retry_for), all, request.number);
   return only.action == "read" && only.amount == 0 ? send(receiver, only.entity, true)
                                                    : send(receiver, only.entity, text);
 }

@@ -8,6 +8,7 @@ import sqlite3
 import time
 
 from cluster import CLIENTS, HOSTS, PATIENCE, READ
+from feeds import Feeds
 from history import OK
 from ledger_history import ACCOUNTS, CHOSEN, DECLINED, GENERATED, NO_KEY, Attempt, Operation, Step, View, check_ledgers
 from scenario import Scenario
@@ -134,15 +135,20 @@ class LedgerScenario(Scenario):
         self.parked = collections.Counter()  # by store: the poison that the fault has sent
         self.restarts_at_end = True
         self.keys = ALL_KEYS  # of the final reads
+        self.with_feed = len(set(plan.programs)) == 1
+        self.feeds = None
 
     def launch(self):
-        self.cluster.launch(self.plan.with_standby)
+        self.cluster.launch(self.plan.with_standby, self.plan.with_pooler)
 
     def execute(self):
+        self.feeds = Feeds(self) if self.with_feed else None
         self.launch()
         self.cluster.callback(self.workload.stop)
         self.cluster.await_members()
         self.expect_service(CLIENTS[0])
+        if self.feeds:
+            self.feeds.start_watchers()
         self.load_and_inject_fault()
         self.cluster.await_members()
         self.workload.perform([Step(LISTS[0], "bounce", -1, LISTS[1])], [Step(DELETED_LISTS[0], "delete")])
@@ -161,6 +167,8 @@ class LedgerScenario(Scenario):
                      + self.workload.sweep(CLIENTS[:1], is_append=False)
                      + self.workload.sweep_deleted(CLIENTS[1], READ)):
             read.is_final = True
+        if self.feeds:
+            self.feeds.read_all()
 
     def audit_under_load(self):
         """On a slow machine any load can starve the audit, so the load ends if the audit takes too long."""
@@ -177,14 +185,17 @@ class LedgerScenario(Scenario):
         workload.repeat([workload.add(store, CHOSEN, AUDIT) for store in self.plan.types], limit_load)
 
     def inbox_size(self, store, condition="true"):
-        query = f"SELECT count(*) FROM caf_gossip_inbox WHERE {condition}"
+        return int(self.query(store, f"SELECT count(*) FROM caf_gossip_inbox WHERE {condition}"))
+
+    def query(self, store, statement):
+        """Returns one column, with a line for each row."""
         if store == "postgres":
-            return int(self.cluster.databases[-1].query(query))
+            return self.cluster.databases[-1].query(statement)
         with contextlib.closing(sqlite3.connect(self.cluster.directory / "entities.db", timeout=PATIENCE)) as file:
-            return file.execute(query).fetchone()[0]
+            return "\n".join(str(value) for value, in file.execute(statement))
 
     def history(self):
-        return [*super().history(), *self.workload.operations]
+        return [*super().history(), *self.workload.operations, *(self.feeds.final.items() if self.feeds else ())]
 
     def check(self):
         for store in self.plan.types:
@@ -199,4 +210,6 @@ class LedgerScenario(Scenario):
                               f"{sum(len(operation.steps) > 1 for operation in done)} transactions, "
                               f"{sum(operation.steps[-1].receiver >= 0 for operation in done)} messages, "
                               f"{sum(operation.has('delete') for operation in done)} deletions")
+            if self.feeds:
+                self.feeds.check(store, operations)
         return super().check()

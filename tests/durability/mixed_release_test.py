@@ -9,7 +9,7 @@ import sys
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import previous_release_test  # noqa: E402
-from cluster import HOSTS, Failure, pause_delivery  # noqa: E402
+from cluster import CLIENTS, HOSTS, Failure, pause_delivery  # noqa: E402
 from faults import FAULTS  # noqa: E402
 from flood import FLOODED_KEY, FloodScenario  # noqa: E402
 from ledger_history import Step  # noqa: E402
@@ -83,6 +83,32 @@ def crash_with_backlog(run, program):
     run.workload.start()
 
 
+class MixedFeedScenario(LedgerScenario):
+    def __init__(self, plan, cluster):
+        super().__init__(plan, cluster)
+        self.with_feed = True
+
+
+def expect_follow(run, failure):
+    for store in run.plan.types:
+        reason = run.feeds.request(HOSTS[-1], "follow", store)["reason"]
+        if failure not in reason or bool(reason) != bool(failure):
+            raise Failure(f"follow on {store} has returned '{reason}'; expected '{failure}'")
+
+
+def roll_with_feed(run, old, new):
+    """New nodes use events and traces throughout. Hosts 0 and 1 are upgraded, and host 0 is rolled back once."""
+    for host, program in (0, new), (1, new), (0, old), (0, new):
+        outdated = [index for index in HOSTS if run.cluster.programs[index] == old]
+        expect_follow(run, "runs 0.5.0 or earlier" if outdated else "")
+        run.workload.burst()
+        run.restart(host, program)
+    expect_follow(run, "")
+    run.restart(CLIENTS[0], new)
+    run.feeds.upgraded = range(run.workload.operations[-1].number + 10, sys.maxsize)
+    run.workload.burst()
+
+
 def make_plans(old, new, rate):
     def ledgers(name, fault, hosts, scenario=LedgerScenario):
         return Plan(f"ledgers-{name}", fault, "majority", ["sqlite", "postgres"], [*hosts, old, new], rate,
@@ -94,6 +120,8 @@ def make_plans(old, new, rate):
     yield ledgers("overload-upgrade", functools.partial(roll_under_overload, program=new), [old] * 5, FloodScenario)
     yield ledgers("backlog-crash-upgrade", functools.partial(crash_with_backlog, program=new), [old] * 5)
     yield ledgers("backlog-crash-rollback", functools.partial(crash_with_backlog, program=old), [new] * 5)
+    yield ledgers("feed", functools.partial(roll_with_feed, old=old, new=new), [old, old, new, new, new],
+                  MixedFeedScenario)
     yield rollback_plan(old, new, rate)
 
 

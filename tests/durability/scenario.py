@@ -34,6 +34,7 @@ class Plan:
     with_old_nodes: bool = False  # of 7245f65, which have no leases or rollbacks, and report false losses
     bootstrap: Bootstrap = Bootstrap()
     scenario: type | None = None  # a subclass of Scenario
+    with_pooler: bool = False  # only for ledgers
 
     def is_timed(self):
         return getattr(getattr(self.fault, "func", self.fault), "is_timed", False)

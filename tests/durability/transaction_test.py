@@ -17,11 +17,13 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from cluster import CLIENTS, HOSTS, PATIENCE, Bootstrap, Failure  # noqa: E402
 from durability_test import STRATEGIES  # noqa: E402
 from faults import BOOTSTRAPS, DATABASE_FAULTS, FAULTS, database_failover, timed  # noqa: E402
+from feeds import open_transaction  # noqa: E402
 from ledger_history import CHOSEN, NO_KEY, Step  # noqa: E402
 from ledgers import AUDIT, LISTS, LedgerScenario  # noqa: E402
 from namespaces import require_virtual_hosts  # noqa: E402
 from runner import argument_parser, can_use_postgres, report, run_all  # noqa: E402
 from scenario import Plan  # noqa: E402
+from skipping import require_programs  # noqa: E402
 from timing import Progress  # noqa: E402
 
 COORDINATOR = 0  # has the lowest node id
@@ -137,10 +139,11 @@ def upgrade_plan(old, new, rate):
                 [old] * len(HOSTS) + [new] * len(CLIENTS), rate, scenario=LedgerScenario)
 
 
-SCENARIOS = {"short": short, "kill-coordinator": kill_coordinator, "poison": poison, "wide": wide, **FAULTS}
-SELECTION = ("kill-coordinator", "poison", "kill-two", "kill-all", "freeze-3", "freeze-15", "partition-20", "bridge",
-             "one-way", "flapping", "rolling-restart", "database-restart", "database-unreachable", "unknown-commit",
-             "database-failover")
+SCENARIOS = {"short": short, "kill-coordinator": kill_coordinator, "poison": poison, "wide": wide,
+             "open-transaction": open_transaction, **FAULTS}
+SELECTION = ("open-transaction", "kill-coordinator", "poison", "kill-two", "kill-all", "freeze-3", "freeze-15",
+             "partition-20", "bridge", "one-way", "flapping", "rolling-restart", "database-restart",
+             "database-unreachable", "unknown-commit", "database-failover")
 
 
 def run_scenarios(description, prefix, scenario, faults, selection):
@@ -151,6 +154,7 @@ def run_scenarios(description, prefix, scenario, faults, selection):
     parser.add_argument("--all", action="store_true", help="every scenario")
     parser.add_argument("--in-partition", choices=STRATEGIES, default="everybody",
                         help="default: everybody, which gives each side of a partition a coordinator")
+    parser.add_argument("--pgbouncer", action="store_true", help="connect through a transaction pooler")
     parser.add_argument("--without-postgres", action="store_true", help="for a build without libpq")
     arguments = parser.parse_intermixed_args()
     if unknown := set(arguments.scenarios) - set(faults):
@@ -160,9 +164,12 @@ def run_scenarios(description, prefix, scenario, faults, selection):
     stores = ["sqlite", "postgres"] if can_use_postgres(not arguments.without_postgres) else ["sqlite"]
     plans = [Plan(f"{prefix}-{name}", faults[name], arguments.in_partition, stores,
                   [arguments.program] * len(HOSTS + CLIENTS), arguments.rate, scenario=scenario,
-                  with_standby=faults[name] is database_failover, bootstrap=BOOTSTRAPS.get(name, Bootstrap()))
+                  with_standby=faults[name] is database_failover, bootstrap=BOOTSTRAPS.get(name, Bootstrap()),
+                  with_pooler=arguments.pgbouncer or faults[name] is open_transaction)
              for name in (faults if arguments.all else arguments.scenarios or selection)
-             if "postgres" in stores or faults[name] not in DATABASE_FAULTS]
+             if "postgres" in stores or faults[name] not in (*DATABASE_FAULTS, open_transaction)]
+    if any(plan.with_pooler for plan in plans):
+        require_programs("pgbouncer")
     begin, passed = time.monotonic(), 0
     for result in run_all(plans, arguments.jobs):
         report(result, result.is_clean())

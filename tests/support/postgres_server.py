@@ -128,10 +128,26 @@ class PostgresServer:
             self.process.send_signal(mode)
             self.process.wait(PATIENCE)
 
-    def query(self, statement, check=True):
+    def _psql(self):
         """Uses the Unix socket, which network faults do not affect."""
-        result = subprocess.run([f"{BINARIES}/psql", "-XAtq", "-h", self.directory, "-p", str(self.port),
-                                 "-U", "postgres", "-c", statement], capture_output=True, text=True, timeout=PATIENCE)
+        return [f"{BINARIES}/psql", "-XAtq", "-h", self.directory, "-p", str(self.port), "-U", "postgres"]
+
+    @contextlib.contextmanager
+    def transaction(self, statement):
+        """Runs a statement without a result, and commits it after the block."""
+        with subprocess.Popen([*self._psql(), "-vON_ERROR_STOP=1"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                              text=True) as session:
+            def run(statements):
+                print(f"{statements}; SELECT 1;", file=session.stdin, flush=True)
+                if not session.stdout.readline():
+                    raise RuntimeError(f"{statements} has failed")
+
+            run(f"BEGIN; {statement}")
+            yield
+            run("COMMIT")
+
+    def query(self, statement, check=True):
+        result = subprocess.run([*self._psql(), "-c", statement], capture_output=True, text=True, timeout=PATIENCE)
         if check and result.returncode != 0:
             raise RuntimeError(f"{statement}: {result.stderr}")
         return result.stdout.strip()
@@ -156,14 +172,15 @@ class PostgresServer:
 
 @contextlib.contextmanager
 def pgbouncer(server):
-    """Runs a transaction pooler with 20 sessions on loopback. Yields an argument for `connection_string`."""
-    pooler = types.SimpleNamespace(address="127.0.0.1", port=free_port())
+    """Runs a transaction pooler with 20 sessions beside the server. Yields an argument for `connection_string`."""
+    pooler = types.SimpleNamespace(address=server.address, port=free_port())
     settings = server.directory / "pgbouncer.ini"
     settings.write_text(f"[databases]\npostgres = host={server.address} port={server.port} user=postgres\n"
                         f"[pgbouncer]\nlisten_addr = {pooler.address}\nlisten_port = {pooler.port}\nunix_socket_dir =\n"
                         "auth_type = any\npool_mode = transaction\ndefault_pool_size = 20\nmax_client_conn = 2000\n")
     settings.chmod(0o644)
-    with subprocess.Popen([*AS_OWNER, "pgbouncer", "--quiet", settings], stdin=subprocess.DEVNULL) as process:
+    with subprocess.Popen([*server.inside, *AS_OWNER, "pgbouncer", "--quiet", settings],
+                          stdin=subprocess.DEVNULL) as process:
         try:
             yield pooler  # A store retries while the pooler starts.
         finally:
