@@ -30,6 +30,7 @@
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/feed.hpp"
+#include "caf_gossip/main.hpp"
 #include "caf_gossip/portable.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
