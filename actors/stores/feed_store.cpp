@@ -34,8 +34,8 @@ LEFT JOIN (SELECT position, stamp FROM caf_gossip_events ORDER BY position DESC 
 LEFT JOIN (
   SELECT *, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM (
     SELECT position, stamp, batch_end, time_ms, type, key, coalesce(length(payload), 0) AS bytes
-    FROM caf_gossip_events WHERE position > ?1 AND position <= ?2 {filter}
-    ORDER BY position {order} LIMIT ?3) found) page ON total - bytes < ?4)";
+    FROM caf_gossip_events WHERE {index} > ?1 AND {index} <= ?2 {filter}
+    ORDER BY {index} {order} LIMIT ?3) found) page ON total - bytes < ?4)";
 
 struct feed_range {
   std::int64_t after = 0;
@@ -113,8 +113,10 @@ expected<feed_slice> read_feed_slice(feed_tables& tables, feed_range range,
     condition += " AND {key} = {hash}(?7)";
     request.arguments.emplace_back(*filter.key);
   }
+  const auto* index = filter.key ? "{by_entity}" : filter.type.empty() ? "position" : "{by_type}";
   request.sql = replace_in_sql(
-      feed_slice_sql, {{"{filter}", condition}, {"{order}", range.is_from_end ? "DESC" : ""}});
+      feed_slice_sql,
+      {{"{index}", index}, {"{filter}", condition}, {"{order}", range.is_from_end ? "DESC" : ""}});
   return tables.execute(request).map(
       [&](feed_result rows) { return to_feed_slice(std::move(rows), range); });
 }
@@ -131,8 +133,8 @@ constexpr const char* followers_sql = R"(
 SELECT name, source_type, target_type, target_key, position, stamp, is_dropped, {now},
   CASE WHEN source_type IS NULL
   THEN (SELECT time_ms FROM caf_gossip_events WHERE position > f.position ORDER BY position LIMIT 1)
-  ELSE (SELECT time_ms FROM caf_gossip_events WHERE type = f.source_type AND position > f.position
-        ORDER BY position LIMIT 1) END
+  ELSE (SELECT time_ms FROM caf_gossip_events WHERE type = f.source_type AND {by_type} > f.position
+        ORDER BY {by_type} LIMIT 1) END
 FROM caf_gossip_followers f WHERE )";
 
 // The new version stops an expiry or erasure that has not seen this cursor.
@@ -167,8 +169,8 @@ constexpr const char* copy_events_sql = R"(
 INSERT INTO caf_gossip_inbox AS m
   (type, key, shard, sender_type, sender_key, sender_tag, mark, payload, {inbox_columns})
 SELECT ?2, ?3, ?4, type, key, stamp, 0, payload, {inbox_values} FROM caf_gossip_events
-WHERE type = ?5 AND position > ?6 AND position <= ?7 AND payload IS NOT NULL AND {guarded}
-ORDER BY position RETURNING {in_order})";
+WHERE type = ?5 AND {by_type} > ?6 AND {by_type} <= ?7 AND payload IS NOT NULL AND {guarded}
+ORDER BY {by_type} RETURNING {in_order})";
 
 struct follower_row : feed_follower {
   /// The row stays, so that a restarted host cannot deliver all events again.
@@ -286,7 +288,7 @@ UPDATE caf_gossip_events SET {blank_key}, payload = NULL, context = NULL, is_del
 WHERE {guarded} AND position {in} (
   SELECT e.position FROM caf_gossip_events d {events_with}
     e.type = ?1 AND e.{key} = d.{key} AND e.is_deletion = ?6
-    AND e.position BETWEEN ?6 * d.position AND d.position {end}
+    AND e.{by_entity} BETWEEN ?6 * d.position AND d.position {end}
   WHERE d.is_deletion = 1 AND d.type = ?1 AND d.position > ?2 AND d.position <= ?3 LIMIT ?4))
 RETURNING 1)";
 

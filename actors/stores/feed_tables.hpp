@@ -22,6 +22,7 @@ inline constexpr std::int64_t feed_format = 1;
 /// | `{now}` | the database's time in milliseconds |
 /// | `{name}` | `?1` as text |
 /// | `{key}`, `{hash}(key)` | the indexed column for a key, and its value |
+/// | `{by_type}`, `{by_entity}` | the position of an event, in the form that selects this index |
 /// | `{blank_key}` | the assignments that erase a key |
 /// | `{guarded}` | whether the guard has changed a row |
 /// | `{in} (query))` | `IN`, with one index lookup for each row of the query |

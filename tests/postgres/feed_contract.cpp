@@ -106,7 +106,7 @@ void check_followers(const feed_probe& probe) {
   const auto first = probe.inbox(totals.target).at(0);
   BOOST_CHECK(first.sender == anna && first.context == "trace");
   const mark_change park{totals.target, first.id, message_mark::parked};
-  BOOST_CHECK(probe.groups().mark_messages({&park, 1}));
+  BOOST_CHECK(probe.transactional().mark_messages({&park, 1}));
   BOOST_TEST(delivered(probe, 6) == 1U); // A held source does not stop the others.
   BOOST_TEST(delivered(probe, 32) == 1U);
   BOOST_TEST(feed_probe::names_of(probe.inbox(totals.target)) == "-bcd");
@@ -158,9 +158,9 @@ void check_erasure(const feed_probe& probe) {
   BOOST_TEST((outcome.erased_events == 0 && outcome.unread_deletions == 2));
   BOOST_TEST(delivered(probe) + delivered(probe) == 1204U);
   BOOST_TEST(purged(probe, 1h).erased_events == 0U);
-  BOOST_REQUIRE(probe.groups().enable_erasure("account"));
+  BOOST_REQUIRE(probe.transactional().enable_erasure("account"));
   do // An old snapshot postpones a purge.
-    outcome = value_or_throw(probe.groups().purge_tombstones("account", 0ms));
+    outcome = value_or_throw(probe.transactional().purge_tombstones("account", 0ms));
   while (!outcome.has_run);
   BOOST_TEST((outcome.erased_events == 1202 && outcome.unread_deletions == 2));
   BOOST_CHECK(probe.pages() == "oXb" + std::string(1202, '-') + 'n');
@@ -278,6 +278,22 @@ BOOST_FIXTURE_TEST_CASE(an_open_transaction_delays_no_other_event, feed_server) 
   BOOST_TEST(read_with_sql(probe.status().start).size() == 201U);
 }
 
+BOOST_FIXTURE_TEST_CASE(a_new_follower_stops_a_concurrent_expiry_and_erasure, feed_server) {
+  const auto probe = open(server.connection_string());
+  probe.add(anna, "aXb");
+  const auto blocker = begin("INSERT INTO caf_gossip_followers (name) VALUES ('totals')");
+  const std::string waiting = "SELECT count(*) FILTER (WHERE NOT granted) = ";
+  auto added = std::async([&] { return probe.feed.add_follower(totals, 0); });
+  server.await(waiting + "1 FROM pg_locks");
+  auto expired = std::async([&] { return probe.feed.expire(0ms); });
+  auto erased = std::async([&] { return purged(probe); });
+  server.await(waiting + "3 FROM pg_locks");
+  PQclear(PQexec(blocker.get(), "ROLLBACK"));
+  const auto outcome = erased.get();
+  BOOST_CHECK(added.get() && expired.get() && outcome.unread_deletions == 1);
+  BOOST_TEST(probe.pages() == "aXb");
+}
+
 BOOST_FIXTURE_TEST_CASE(only_hosts_need_privileges_and_the_standby, feed_server) {
   const auto probe = open(server.connection_string("options=-csynchronous_commit=off"));
   probe.commit({probe.change(anna, "a")});
@@ -296,6 +312,8 @@ BOOST_FIXTURE_TEST_CASE(only_hosts_need_privileges_and_the_standby, feed_server)
         interrupt("pg_cancel_backend", [&] { return probe.feed.deliver("totals", 99); })})
     BOOST_TEST(mentions(error_text(outcome), "synchronous standby"));
   BOOST_TEST(reader.pages() == "a");
+  BOOST_TEST(open(server.connection_string("options=-cdefault_transaction_read_only=on")).pages()
+             == "a");
   BOOST_CHECK(reader.feed.number() && reader.feed.deliver("totals", 99) && reader.feed.expire(0ms));
 }
 

@@ -22,7 +22,7 @@ struct feed_probe {
   std::function<std::string(const std::string&)> sql{};
   detail::feed_store feed = value_or_throw(detail::feed_store::of(store.get()));
 
-  [[nodiscard]] transactional_store& groups() const {
+  [[nodiscard]] transactional_store& transactional() const {
     return dynamic_cast<transactional_store&>(*store);
   }
 
@@ -75,7 +75,9 @@ struct feed_probe {
 
   [[nodiscard]] std::vector<inbox_message> inbox(const row_id& receiver) const {
     const inbox_query query{.receiver = receiver, .rows_max = 99'999};
-    return value_or_throw(groups().read_inboxes({&query, 1}, {99'999, 1U << 30U})).at(0).messages;
+    return value_or_throw(transactional().read_inboxes({&query, 1}, {99'999, 1U << 30U}))
+        .at(0)
+        .messages;
   }
 };
 

@@ -47,8 +47,8 @@ BOOST_AUTO_TEST_CASE(a_copy_and_renames_keep_the_event_feed) {
     const feed_probe probe{source()};
     probe.add({"old", "anna"}, "aaX");
     probe.add({"old", "bob"}, "bc");
-    BOOST_REQUIRE(probe.groups().enable_erasure("old")
-                  && probe.groups().purge_tombstones("old", 0ms));
+    BOOST_REQUIRE(probe.transactional().enable_erasure("old")
+                  && probe.transactional().purge_tombstones("old", 0ms));
     BOOST_REQUIRE(probe.feed.add_follower({"totals", "old", {"old", "all"}}, 4));
     BOOST_REQUIRE(probe.feed.add_follower({"mail"}, 1) && probe.feed.expire(0ms));
     probe.commit({probe.change({"old", "bob"}, "d")});

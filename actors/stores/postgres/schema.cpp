@@ -112,7 +112,8 @@ END IF;
 END $$)"};
 
 // A volatile function takes a new snapshot, so the head is read after the lock. The lock's first
-// key is "feed".
+// key is "feed". Each index has its own form of the position, so that a statement can select it.
+// Otherwise the planner may search a whole type for one entity.
 constexpr const char* create_feed_sql = R"(DO $$
 BEGIN
 PERFORM set_config('synchronous_commit', 'off', true);
@@ -128,8 +129,8 @@ CREATE TABLE caf_gossip_events (
   position bigint PRIMARY KEY, stamp bigint NOT NULL, batch_end bigint NOT NULL,
   time_ms bigint NOT NULL, inbox_position bigint NOT NULL, is_deletion smallint NOT NULL,
   type bytea NOT NULL, key_hash bytea, key bytea, context bytea, payload bytea);
-CREATE INDEX caf_gossip_events_by_type ON caf_gossip_events (type, position);
-CREATE INDEX caf_gossip_events_by_entity ON caf_gossip_events (type, key_hash, position);
+CREATE INDEX caf_gossip_events_by_type ON caf_gossip_events (type, (position + 0));
+CREATE INDEX caf_gossip_events_by_entity ON caf_gossip_events (type, key_hash, (position - 0));
 CREATE INDEX caf_gossip_deletions ON caf_gossip_events (type, position) WHERE is_deletion = 1;
 CREATE TABLE caf_gossip_followers (
   name text PRIMARY KEY, position bigint NOT NULL DEFAULT 0, stamp bigint NOT NULL DEFAULT 0,

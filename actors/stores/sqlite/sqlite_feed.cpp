@@ -130,6 +130,8 @@ private:
         detail::replace_in_sql("WITH unused AS (SELECT {now}) " + sql,
                                {{"{name}", "CAST(?1 AS TEXT)"},
                                 {"{key}", "key"},
+                                {"{by_type}", "position"},
+                                {"{by_entity}", "position"},
                                 {"{hash}", ""},
                                 {"{blank_key}", "key = NULL"},
                                 {"{guarded}", "true"},
