@@ -58,7 +58,7 @@ request_failure attempt_failure_kind_of(const error& failure, bool is_durable) {
   using enum detail::attempt_failure;
   const auto kind = failure_kind_of(failure);
   const auto attempt = detail::classify_failure(failure);
-  const bool is_repeated = attempt == transient || (attempt == overload && is_durable);
+  const bool is_repeated = attempt != permanent && (attempt != overload || is_durable);
   return is_repeated && is_shed(kind) ? request_failure::retried : kind;
 }
 

@@ -8,6 +8,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/entities/keyed_call.hpp"
 
 namespace caf_gossip::detail {
 
@@ -19,10 +20,14 @@ enum class attempt_failure : std::uint8_t {
   /// A retry would add to the load.
   overload,
   permanent,
+  /// The handler has committed a reply token, so later attempts only read the receipt.
+  awaits_reply,
 };
 
 /// For the error of a host or a coordinator.
 [[nodiscard]] inline attempt_failure classify_failure(const error& reason) {
+  if (reason == response_deferred())
+    return attempt_failure::awaits_reply;
   const auto cause = decode_failure(reason).cause;
   if (cause == failure_cause::handler || cause == failure_cause::parked
       || cause == failure_cause::unreadable || cause == failure_cause::application
@@ -57,6 +62,9 @@ public:
     if (kind == attempt_failure::permanent)
       return never;
     is_in_doubt_ |= was_delivered;
+    awaits_reply_ |= kind == attempt_failure::awaits_reply;
+    if (awaits_reply_) // No handler runs any more, so the request cannot crash a host.
+      kind = attempt_failure::transient;
     if ((kind == attempt_failure::overload && !is_in_doubt_)
         || (kind == attempt_failure::disconnect && ++disconnects_ >= disconnects_max))
       return never;
@@ -78,6 +86,7 @@ private:
   duration pause_ = pause_min;
   unsigned disconnects_ = 0;
   bool is_in_doubt_ = false;
+  bool awaits_reply_ = false;
 };
 
 } // namespace caf_gossip::detail

@@ -40,6 +40,15 @@ BOOST_AUTO_TEST_CASE(overload_is_retried_only_in_doubt_and_disconnects_only_twic
   BOOST_TEST(retries.is_in_doubt());
 }
 
+BOOST_AUTO_TEST_CASE(a_request_that_awaits_a_reply_outlasts_any_number_of_disconnects) {
+  detail::retry_schedule retries{never};
+  for (const auto kind :
+       {disconnect, disconnect, detail::classify_failure(detail::response_deferred()), disconnect,
+        disconnect, disconnect})
+    BOOST_TEST((retries.failed(kind, true, {}, 0) != never));
+  BOOST_TEST(!retries.may_crash_hosts());
+}
+
 BOOST_AUTO_TEST_CASE(shed_requests_count_as_overload) {
   const entity_config config{.request_age_max = 1s};
   for (const auto& shed : {detail::request_expiry(config, 2s, [] { return false; }),
