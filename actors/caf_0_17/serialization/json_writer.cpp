@@ -18,6 +18,7 @@
 #include "caf_gossip/for_each_value.hpp"
 #include "caf_gossip/std_optional.hpp"
 #include "seam/errors.hpp"
+#include "seam/messages.hpp"
 
 namespace caf_gossip::detail {
 
@@ -142,6 +143,11 @@ private:
   bool is_at_list_start_ = false;
 };
 
+template <class... Types>
+bool is_any_of(const caf::message& values, std::size_t index) {
+  return (values.match_element<Types>(index) || ...);
+}
+
 } // namespace
 
 bool writes_json(const caf::serializer& sink) {
@@ -169,6 +175,19 @@ expected<std::string> write_json(const value_writer& write, bool marks_flat_list
   return fail(errc::invalid_argument,
               "CAF 0.17 does not mark the end of a std::vector<bool>, which makes this state "
               "ambiguous; use std::vector<std::uint8_t>");
+}
+
+expected<std::string> write_json_at(const caf::message& values, std::size_t index) {
+  if (values.match_element<caf::atom_value>(index))
+    return '"' + to_string(values.get_as<caf::atom_value>(index)) + '"';
+  auto json =
+      write_json([&](caf::serializer& sink) { return compat::save_at(values, index, sink); });
+  if (json
+      && is_any_of<bool, std::int8_t, std::int16_t, std::int32_t, std::int64_t, std::uint8_t,
+                   std::uint16_t, std::uint32_t, std::uint64_t, float, double, long double,
+                   std::string>(values, index))
+    return json->substr(1, json->size() - 2);
+  return json;
 }
 
 } // namespace caf_gossip::detail

@@ -3,6 +3,7 @@
 #include "actors/caf_1/serialization/named_writer.hpp"
 #include "actors/serialization/json_builder.hpp"
 #include "seam/errors.hpp"
+#include "seam/messages.hpp"
 
 namespace caf_gossip::detail {
 
@@ -16,6 +17,10 @@ expected<std::string> write_json(const value_writer& write, bool) {
   if (const auto failure = write(sink); failure && !json.has_failed())
     return fail(errc::invalid_argument, "its `inspect` has failed: " + compat::render(failure));
   return json.finish();
+}
+
+expected<std::string> write_json_at(const caf::message& values, std::size_t index) {
+  return write_json([&](caf::serializer& sink) { return compat::save_at(values, index, sink); });
 }
 
 } // namespace caf_gossip::detail

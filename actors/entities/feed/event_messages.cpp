@@ -30,11 +30,10 @@ expected<outbox_message> render_event(const shard_region& sources, const std::st
   auto name = to_database_text(compat::wire_name_at(sys, values, 0).value_or(""));
   std::string json;
   for (std::size_t index = 0; index < values.size(); ++index) {
-    const auto value =
-        write_json([&](caf::serializer& sink) { return compat::save_at(values, index, sink); });
+    const auto value = write_json_at(values, index);
     if (!value)
       return tl::unexpected<error>{value.error()};
-    if (index == 0 && name == "@atom" && value->starts_with('"')) // All atoms of CAF 0.17
+    if (index == 0 && name == "@atom") // The type of all atoms of CAF 0.17
       name = value->substr(1, value->size() - 2);
     json.append(index == 0 ? "[" : ",").append(*value);
   }
