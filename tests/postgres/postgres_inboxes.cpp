@@ -278,6 +278,7 @@ BOOST_AUTO_TEST_CASE(old_tables_work_until_their_owner_gets_the_lock_and_are_not
     limited = limited.other_type();
     check(limited, limited);
   }
+  check_trace_context(limited, false);
   const auto backup = begin_backup();
   auto page = connect_probe(server.connection_string()).page({{"user", "a"}});
   BOOST_TEST((!page.has_details && page.messages.size() == 1U));
@@ -285,6 +286,8 @@ BOOST_AUTO_TEST_CASE(old_tables_work_until_their_owner_gets_the_lock_and_are_not
   page = connect_probe(server.connection_string()).page({{"user", "a"}});
   BOOST_TEST((page.has_details && page.messages.at(0).sent_at > 0));
   BOOST_TEST(server.sql(file_sql) == file);
+  check_trace_context(connect_probe(server.connection_string()));
+  BOOST_TEST(server.sql("SELECT count(context) FROM caf_gossip_inbox") == "1");
 }
 
 BOOST_AUTO_TEST_CASE(statements_run_at_read_committed_whatever_the_default) {

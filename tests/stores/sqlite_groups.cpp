@@ -96,6 +96,7 @@ BOOST_AUTO_TEST_CASE(an_inbox_without_details_is_migrated_and_still_takes_older_
   probe.send("sender", "a", {"2"});
   sql.run("INSERT INTO caf_gossip_inbox (type, key, shard, sender_type, sender_key, sender_tag, "
           "mark, payload) VALUES (CAST('user' AS BLOB), x'61', 0, x'', x'', 10, 0, x'33')");
+  check_trace_context(probe);
   const auto messages = probe.page({{"user", "a"}, {}, cursor}).messages;
   BOOST_TEST_REQUIRE(messages.size() == 3U);
   BOOST_TEST((messages[0].sent_at > 0 && messages[1].sent_at > 0

@@ -40,6 +40,16 @@ void check_bounded_inbox_calls(const conformance::group_probe& probe, const Sql&
   BOOST_TEST((probe.count("a") == inbox_size{2100, 1}));
 }
 
+/// Sends a traced and an untraced message in one commit.
+inline void check_trace_context(const conformance::group_probe& probe, bool is_kept = true) {
+  auto change = probe.change_with_effects("traced");
+  change.sent.push_back({{probe.type, "traced"}, 0, "payload", "context"});
+  probe.apply(change);
+  const auto messages = probe.inbox("traced");
+  BOOST_TEST(messages.at(0).context == "");
+  BOOST_TEST(messages.at(1).context == (is_kept ? "context" : ""));
+}
+
 inline void check_holds_and_reports(const conformance::group_probe& probe) {
   using hold = detail::receipt_hold;
   probe.send("a", "a", {"poison", detail::encode_work_report({})});

@@ -24,6 +24,7 @@ BOOST_AUTO_TEST_CASE(keeps_everything_that_hosts_read) {
   const auto store = target();
   BOOST_CHECK(contents_of(*store) == contents_of(*source()));
   BOOST_TEST(inbox_in(*store).at(0).last_error == "out of stock");
+  BOOST_TEST(inbox_in(*store).at(0).context == "trace");
   BOOST_TEST(inbox_in(*store).at(0).sent_at == inbox_in(*source()).at(0).sent_at);
   BOOST_CHECK(value_or_throw(store->acquire_lease("clock", "new host", 1s)) > 1ULL << 60U);
   require_commit(*store, {.type = "user",

@@ -35,11 +35,12 @@ inline void require_commit(transactional_store& store, const entity_change& chan
 /// Writes rows of every kind, and tombstones in each stage of a purge.
 inline void populate(transactional_store& store) {
   value_or_throw(store.record_key_type("user", "string"));
-  require_commit(store, {.type = "user",
-                         .row = {anna.key, "state", no_row, high_tag, 7, 1234},
-                         .added_receipts = {{"request", {"response", no_wake}}},
-                         .sent = {{receiver, 7, "parked"}, {receiver, 7, "2"}, {receiver, 7, ""}},
-                         .items = {{"", "key type"}, {std::string(9000, 'n'), ""}}});
+  require_commit(store,
+                 {.type = "user",
+                  .row = {anna.key, "state", no_row, high_tag, 7, 1234},
+                  .added_receipts = {{"request", {"response", no_wake}}},
+                  .sent = {{receiver, 7, "parked"}, {receiver, 7, "2", "trace"}, {receiver, 7, ""}},
+                  .items = {{"", "key type"}, {std::string(9000, 'n'), ""}}});
   require_commit(store, {"user", {"deleted", "", no_row, high_tag + 1}});
   require_commit(
       store,

@@ -13,6 +13,7 @@
 #include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
+#include "caf_gossip/tracing.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
@@ -217,6 +218,20 @@ BOOST_AUTO_TEST_CASE(talk_to_entities_while_these_move) {
   }
   BOOST_TEST(front().owner("user", std::string{"1"}).value()
              == facade(other).owner("user", std::string{"1"}).value());
+}
+
+BOOST_AUTO_TEST_CASE(pass_their_trace_context_to_entities) {
+  const auto make = [](caf::stateful_actor<int>*, const std::string&) -> caf::behavior {
+    return {[](int) { return current_context().baggage(); }};
+  };
+  for (std::size_t i = 0; i < 3; ++i)
+    BOOST_REQUIRE(facade(i).entities<std::string>("user", make));
+  const auto users = traced(front().entities<std::string>("user").value(), {"", "", "tenant=7"});
+  for (int id = 0; id < 12; ++id) {
+    auto response = client->ask<std::string>(users, std::to_string(id), 1);
+    world.advance(id == 0 ? 2s : 100ms);
+    BOOST_TEST(response.value() == "tenant=7");
+  }
 }
 
 BOOST_AUTO_TEST_CASE(follow_a_drain_unless_an_older_client_suspends_it) {

@@ -11,6 +11,7 @@
 
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/stored_call.hpp"
 
 namespace caf_gossip::test {
 
@@ -164,6 +165,25 @@ BOOST_AUTO_TEST_CASE(a_dismissal_refuses_one_promise_and_no_reply_token) {
     const auto reply = detail::decode_reply(sent[0].payload).value();
     BOOST_TEST((reply.number == request && detail::decode_refusal(reply.response).has_value()));
   }
+}
+
+BOOST_AUTO_TEST_CASE(trace_contexts_are_stored_up_to_their_limits_and_fail_nothing) {
+  open_calls calls;
+  const auto kept = calls.add_token({.trace = std::string(open_calls::trace_bytes_max, 't')}, 0);
+  const auto dropped = calls.add_token({.trace = "t"}, 0);
+  BOOST_CHECK(!calls.tokens.at(kept).trace.empty() && calls.tokens.at(dropped).trace.empty());
+  BOOST_CHECK(open_calls::decode(calls.encode()) == calls);
+  const detail::stored_call call{"", "", "", 0, "", "t"};
+  BOOST_TEST(encode_stored_call(call) == detail::encode_stored_call({}) + "\1\0\0\0t"s);
+  BOOST_CHECK(detail::decode_stored_call(encode_stored_call(call)) == call);
+  detail::turn_effects later;
+  later.send({{}, 0, "", "t"});
+  BOOST_CHECK(turn.send({{}, 0, "", std::string(detail::turn_effects::context_bytes_max, 't')}));
+  BOOST_CHECK(turn.send({{}, 0, "", "t"}));
+  turn.effects().append(later);
+  const auto& sent = turn.effects().change.sent;
+  BOOST_CHECK(!sent.at(0).context.empty() && sent.at(1).context.empty()
+              && sent.at(2).context.empty());
 }
 
 BOOST_AUTO_TEST_SUITE_END()
