@@ -182,9 +182,11 @@ expected<void> park_after_deletions(transactional_store& store,
         marks.push_back({queries[index].receiver, message.id, message.mark,
                          message_failure{.text = message.last_error}});
       }
+    // A parked event was read without its payload, and must stay to hold its source.
     if (!marks.empty() && !queries[index].with_parked)
-      std::erase_if(pages[index].messages,
-                    [](const auto& message) { return message.mark == message_mark::parked; });
+      std::erase_if(pages[index].messages, [](const auto& message) {
+        return message.mark == message_mark::parked && !message.payload.empty();
+      });
   }
   return marks.empty() ? expected<void>{} : store.mark_messages(marks);
 }

@@ -137,6 +137,10 @@ SELECT name, source_type, target_type, target_key, position, stamp, is_dropped, 
         ORDER BY {by_type} LIMIT 1) END
 FROM caf_gossip_followers f WHERE )";
 
+constexpr const char* other_follower_sql = R"(
+SELECT name FROM caf_gossip_followers
+WHERE name <> {name} AND is_dropped = 0 AND source_type = ?2 AND target_type = ?3 AND target_key = ?4)";
+
 // The new version stops an expiry or erasure that has not seen this cursor.
 constexpr const char* place_follower_guard =
     "UPDATE caf_gossip_feed_meta SET version = version + 1 WHERE start_position <= ?2";
@@ -199,8 +203,8 @@ tl::unexpected<error> unknown_follower_error(const std::string& name) {
 }
 
 tl::unexpected<error> dropped_follower_error(const std::string& name) {
-  return follower_error(name,
-                        "was dropped; use a new name, or restore it with gossipctl feed move");
+  return follower_error(name, "was dropped; use a new name and entity id. gossipctl feed move "
+                              "restores it, but not the events that were in its inbox");
 }
 
 expected<follower_row> find_follower(feed_tables& tables, const std::string& name) {
@@ -209,6 +213,20 @@ expected<follower_row> find_follower(feed_tables& tables, const std::string& nam
         if (rows.empty())
           return unknown_follower_error(name);
         return to_follower_row(rows.front());
+      });
+}
+
+/// Under two names, an entity would get each event twice.
+expected<void> check_sole_follower(feed_tables& tables, const feed_follower& follower) {
+  return tables
+      .execute({other_follower_sql,
+                {follower.name, follower.source_type, follower.target.type, follower.target.key}})
+      .and_then([&](const feed_result& rows) -> expected<void> {
+        if (rows.empty())
+          return {};
+        return follower_error(follower.name, "would repeat the events that its entity gets as "
+                                                 + in_quotes(rows.front()[0].bytes)
+                                                 + "; use another entity id");
       });
 }
 
@@ -402,10 +420,12 @@ expected<feed_status> feed_store::status() const {
 expected<void> feed_store::add_follower(const feed_follower& follower,
                                         std::int64_t position) const {
   const auto& name = follower.name;
-  if (name.empty() || name.size() > follower_name_bytes_max
+  if (name.empty() || name.size() > follower_name_bytes_max || !is_utf8(name)
       || std::ranges::any_of(name, [](unsigned char byte) { return byte < ' '; }))
-    return follower_error(name, "must have a name of 1 to 255 bytes, without control characters");
-  if (auto prepared = prepare(); !prepared)
+    return follower_error(
+        name, "must have a name of 1 to 255 bytes of UTF-8, without control characters");
+  if (auto prepared = prepare().and_then([&] { return check_sole_follower(*tables_, follower); });
+      !prepared)
     return prepared;
   auto stored = find_follower(*tables_, name);
   const auto is_absent = [&] { return !stored && stored.error().code == errc::invalid_argument; };
@@ -437,9 +457,14 @@ expected<void> feed_store::add_follower(const feed_follower& follower,
 }
 
 expected<void> feed_store::move_follower(const std::string& name, std::int64_t position) const {
-  return place_follower(
-             *tables_, position,
-             {move_follower_sql, {name, {}, {}}, feed_access::write, place_follower_guard})
+  return find_follower(*tables_, name)
+      .and_then(
+          [&](const follower_row& follower) { return check_sole_follower(*tables_, follower); })
+      .and_then([&] {
+        return place_follower(
+            *tables_, position,
+            {move_follower_sql, {name, {}, {}}, feed_access::write, place_follower_guard});
+      })
       .and_then([&](bool is_moved) {
         return is_moved ? expected<void>{} : unknown_follower_error(name);
       });

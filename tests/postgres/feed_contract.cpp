@@ -10,6 +10,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
@@ -130,6 +131,32 @@ void check_followers(const feed_probe& probe) {
   BOOST_TEST(mentions(error_text(feed.add_follower({"more"}, 0)), "limit of 1000"));
 }
 
+void check_follower_names(const feed_probe& probe) {
+  const auto& feed = probe.feed;
+  const detail::feed_follower twin{"twin", totals.source_type, totals.target};
+  BOOST_REQUIRE(feed.add_follower(totals, 0) && feed.add_follower({"o", "order", twin.target}, 0));
+  BOOST_TEST(mentions(error_text(feed.add_follower(twin, 0)), "would repeat"));
+  BOOST_CHECK(feed.drop_follower("totals") && feed.add_follower(twin, 0));
+  BOOST_TEST(mentions(error_text(feed.move_follower("totals", 0)), "would repeat"));
+  BOOST_TEST(mentions(error_text(feed.add_follower({"\xff"}, 0)), "bytes of UTF-8"));
+}
+
+void check_hold_beside_a_parked_return(const feed_probe& probe) {
+  BOOST_REQUIRE(probe.feed.add_follower(totals, 0));
+  probe.add(anna, "ab");
+  delivered(probe);
+  const mark_change park{totals.target, probe.inbox(totals.target).at(0).id, message_mark::parked};
+  BOOST_REQUIRE(probe.transactional().mark_messages({&park, 1}));
+  auto deferred_return = probe.change(bob, "");
+  deferred_return.sent = {{order, 0, "t"}};
+  probe.commit({deferred_return});
+  const std::array queries{inbox_query{.receiver = order}, inbox_query{.receiver = totals.target}};
+  auto pages = value_or_throw(probe.transactional().read_inboxes(queries, {}));
+  BOOST_REQUIRE(detail::park_after_deletions(probe.transactional(), queries, pages));
+  BOOST_TEST(pages[0].messages.empty());
+  BOOST_TEST(feed_probe::names_of(pages[1].messages) == "-b");
+}
+
 void check_expiry(const feed_probe& probe) {
   const auto expired = [&](auto age) { return value_or_throw(probe.feed.expire(age)).events; };
   probe.add(anna, std::string(1500, 'a'));
@@ -147,6 +174,10 @@ void check_expiry(const feed_probe& probe) {
   BOOST_TEST(mentions(error_text(probe.feed.read(cursor, {}, 1)), "has expired"));
   probe.add(anna, "e");
   BOOST_TEST((probe.pages() == "de" && probe.status().head.position == 1504));
+  probe.sql(
+      "INSERT INTO caf_gossip_followers (name, position, stamp) SELECT 'report', start_position, "
+      "start_stamp FROM caf_gossip_feed_meta WHERE true ON CONFLICT DO NOTHING");
+  BOOST_TEST(probe.pages({}, 9, probe.status().followers.at(0).cursor) == "de");
 }
 
 void check_erasure(const feed_probe& probe) {
@@ -193,8 +224,10 @@ void check_competing_hosts(const feed_probe& probe) {
   BOOST_TEST(feed_probe::names_of(probe.inbox(totals.target)) == probe.pages());
 }
 
-constexpr std::array contract{check_first_use, check_pages,   check_followers,
-                              check_expiry,    check_erasure, check_competing_hosts};
+constexpr std::array contract{check_first_use,      check_pages,
+                              check_followers,      check_expiry,
+                              check_erasure,        check_competing_hosts,
+                              check_follower_names, check_hold_beside_a_parked_return};
 
 struct feed_server : primary_server {
   [[nodiscard]] feed_probe open(const std::string& connection_string) const {
