@@ -16,7 +16,6 @@
 #include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/error.hpp"
 #include "actors/tracing/trace_scope.hpp"
-#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
@@ -108,11 +107,9 @@ bool entity_activation::report_unhandled() {
   if (invocation_ == nullptr || (invocation_->is_direct && !invocation_->message->mid.is_request()))
     return false;
   auto& call = *invocation_;
-  // A release that has not called `follow` lacks the handlers, so there the event waits.
   if (const auto* message = machine_.handled_message();
-      message != nullptr && detail::is_event(message->payload)
-      && region_->services().entities().feeds().follows({region_->name(), key_},
-                                                        message->sender.type)) {
+      message != nullptr
+      && region_->services().entities().feeds().may_skip({region_->name(), key_}, *message)) {
     reports().note_skipped_event(key_, compat::to_text(region_->system(), signature_));
     machine_.take_result(call.work, {});
     return true;

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <cassert>
+#include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "actors/entities/feed/event_pages.hpp"
 #include "actors/entities/feed/feed_schedule.hpp"
+#include "seam/errors.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip::detail {
@@ -17,6 +20,10 @@ bool ends_watch(const error& failure) {
 }
 
 } // namespace
+
+feed_reader::outgoing_page::outgoing_page(const feed_page& page)
+    : next(page.next),
+      content(page.events.empty() ? caf::message{} : caf::make_message(to_event_page(page))) {}
 
 void feed_reader::add(event_watch watch) {
   if (last_added_ == 0) {
@@ -56,22 +63,40 @@ time_point feed_reader::proceed(time_point now) {
   }
   if (now >= tail_due_)
     read_tail();
-  auto slowest = INT64_MAX;
-  for (const auto& [id, watch] : watches_) {
-    if (!is_in_tail(watch))
-      continue;
-    if (!watch.awaits_response && watch.cursor != tail_->head())
-      send_page(id, tail_->read(*watch.cursor, *watch.filter, watch.query.page_size));
-    slowest = std::min(slowest, watch.cursor->position);
-  }
   if (tail_)
-    tail_->trim(slowest);
+    serve_from_tail();
   // Catching up delays the other watchers by about this time.
   const auto end = clock().now() + feed_schedule::spacing;
   bool has_read = false;
   while (!is_store_down_ && (!has_read || clock().now() < end) && catch_up_next())
     has_read = true;
   return continue_at(has_read ? now : tail_due_);
+}
+
+void feed_reader::serve_from_tail() {
+  // Equal watches share one message.
+  std::map<std::tuple<std::int64_t, std::size_t, std::string_view, std::optional<std::string_view>>,
+           outgoing_page>
+      pages;
+  auto slowest = INT64_MAX;
+  for (const auto& [id, watch] : watches_) {
+    if (!is_in_tail(watch))
+      continue;
+    if (!watch.awaits_response && watch.cursor != tail_->head()) {
+      const auto limit = watch.query.page_size;
+      const decltype(pages)::key_type key{watch.cursor->position, limit, watch.filter->type,
+                                          watch.filter->key};
+      const auto known = pages.find(key);
+      const auto page = known != pages.end()
+                            ? known->second
+                            : outgoing_page{tail_->read(*watch.cursor, *watch.filter, limit)};
+      if (!page.content.empty())
+        pages.try_emplace(key, page);
+      send_page(id, page);
+    }
+    slowest = std::min(slowest, watch.cursor->position);
+  }
+  tail_->trim(slowest);
 }
 
 void feed_reader::read_tail() {
@@ -109,7 +134,7 @@ bool feed_reader::catch_up_next() {
   });
   watch.awaits_tail = !page || !page->has_more;
   if (page) {
-    send_page(last_read_, *page);
+    send_page(last_read_, outgoing_page{*page});
   } else if (ends_watch(page.error())) {
     compat::tell(watch.watcher, watch_failed{page.error().text, page.error().code});
     remove(last_read_);
@@ -119,11 +144,11 @@ bool feed_reader::catch_up_next() {
   return true;
 }
 
-void feed_reader::send_page(watch_id id, const feed_page& page) {
+void feed_reader::send_page(watch_id id, const outgoing_page& page) {
   auto& watch = watches_.at(id);
   assert(!watch.awaits_response);
   watch.cursor = page.next;
-  if (page.events.empty())
+  if (page.content.empty())
     return;
   watch.awaits_response = true;
   // Unlike a continuation, it accepts any response.
@@ -135,7 +160,7 @@ void feed_reader::send_page(watch_id id, const feed_page& page) {
       post<feed_reader>(self, [=](feed_reader& actor) { actor.on_response(id, failure); });
   };
   compat::enqueue(watch.watcher, function_actor::make(system(), receive), caf::make_message_id(1),
-                  caf::make_message(to_event_page(page)), nullptr);
+                  page.content, nullptr);
 }
 
 void feed_reader::on_response(watch_id id, const caf::error& failure) {
@@ -145,6 +170,10 @@ void feed_reader::on_response(watch_id id, const caf::error& failure) {
   if (failure == caf::sec::unexpected_message)
     report("a watch has ended",
            {errc::wrong_interface, "its actor has no handler for `const event_page&`"});
+  if (compat::is_broken_promise(failure))
+    compat::tell(
+        watches_.at(id).watcher,
+        watch_failed{"the watcher has dropped the promise of a page", errc::invalid_state});
   if (failure)
     remove(id);
 }

@@ -42,13 +42,22 @@ public:
 private:
   using watch_id = std::uint64_t;
 
+  struct outgoing_page {
+    explicit outgoing_page(const feed_page& page);
+
+    feed_cursor next;
+    /// Empty without events.
+    caf::message content;
+  };
+
   void on_notice() override { tail_due_ = {}; }
   time_point proceed(time_point now) override;
   void read_tail();
+  void serve_from_tail();
   /// Returns false if no watch needs the store.
   bool catch_up_next();
   [[nodiscard]] bool is_in_tail(const event_watch& watch) const;
-  void send_page(watch_id id, const feed_page& page);
+  void send_page(watch_id id, const outgoing_page& page);
   void on_response(watch_id id, const caf::error& failure);
   void remove(watch_id id);
 

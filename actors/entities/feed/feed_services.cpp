@@ -9,6 +9,7 @@
 #include "actors/spawn_blocking.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/transaction_support.hpp"
 
 namespace caf_gossip::detail {
@@ -45,10 +46,10 @@ expected<void> feed_services::add_source(caf::actor_system& sys, const entity_ki
 
 expected<void> feed_services::add_follower(caf::actor_system& sys,
                                            const std::shared_ptr<entity_store>& store,
-                                           const feed_follower& follower) {
+                                           const feed_follower& follower, bool skips_unhandled) {
   {
     const std::lock_guard guard{mutex_};
-    followed_.emplace(follower.target, follower.source_type);
+    skips_unhandled_[{follower.target, follower.source_type}] = skips_unhandled;
   }
   return post<feed_writer>(writers_, sys, store, [follower](feed_writer& writer) {
     writer.start();
@@ -75,9 +76,11 @@ void feed_services::note_commit(const std::string& database) {
     feed_writer::note_commit(writer->second);
 }
 
-bool feed_services::follows(const row_id& follower, const std::string& source_type) {
+bool feed_services::may_skip(const row_id& follower, const inbox_message& message) {
+  const auto event = decode_event(message.payload);
   const std::lock_guard guard{mutex_};
-  return followed_.contains({follower, source_type});
+  const auto found = skips_unhandled_.find({follower, message.sender.type});
+  return event && found != skips_unhandled_.end() && (found->second || event->is_deletion);
 }
 
 void feed_services::clear() {
@@ -119,7 +122,10 @@ expected<void> start_follower(const std::string& name, shard_region& sources,
     return fail(errc::invalid_argument,
                 "its id must have the key type of " + in_quotes(followers.name()));
   const feed_follower follower{
-      name, sources.name(), {followers.name(), {key->begin(), key->end()}}};
+      name,
+      sources.name(),
+      {followers.name(), {key->begin(), key->end()}},
+      {options.only_new_events ? feed_store::at_head : feed_store::at_start}};
   const std::shared_ptr<entity_store> store{followers.store().backend(),
                                             followers.store().transactional()};
   return followers.config()
@@ -128,12 +134,11 @@ expected<void> start_follower(const std::string& name, shard_region& sources,
       .and_then([&] { return check_follower_hosts(followers, follower); })
       .and_then([&] { return feed_store::of(store.get()); })
       .and_then([&](const feed_store& feed) {
-        return feed.add_follower(follower, options.only_new_events ? feed_store::at_head
-                                                                   : feed_store::at_start);
+        return feed.add_follower(follower, follower.cursor.position);
       })
       .and_then([&] {
         auto& feeds = followers.services().entities().feeds();
-        return feeds.add_follower(followers.system(), store, follower);
+        return feeds.add_follower(followers.system(), store, follower, options.skip_unhandled);
       });
 }
 

@@ -5,7 +5,6 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -31,14 +30,14 @@ public:
   /// The database has the follower's row.
   [[nodiscard]] expected<void> add_follower(caf::actor_system& sys,
                                             const std::shared_ptr<entity_store>& store,
-                                            const feed_follower& follower);
+                                            const feed_follower& follower, bool skips_unhandled);
   [[nodiscard]] expected<void>
   add_watch(caf::actor_system& sys, const std::shared_ptr<entity_store>& store, event_watch watch);
 
   /// Events have been committed to the store with this identity.
   void note_commit(const std::string& database);
-  /// Has this node called `follow` for them?
-  [[nodiscard]] bool follows(const row_id& follower, const std::string& source_type);
+  /// Is it an event that needs no handler? Never in a release that has not called `follow`.
+  [[nodiscard]] bool may_skip(const row_id& follower, const inbox_message& message);
   void clear();
 
 private:
@@ -53,7 +52,8 @@ private:
   std::mutex mutex_;
   actor_map writers_;
   actor_map readers_;
-  std::set<std::pair<row_id, std::string>> followed_;
+  /// By follower and source type.
+  std::map<std::pair<row_id, std::string>, bool> skips_unhandled_;
   /// Each watch holds one copy.
   const std::shared_ptr<const void> permit_ = std::make_shared<bool>();
   bool is_cleared_ = false;

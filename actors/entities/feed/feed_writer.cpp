@@ -1,5 +1,7 @@
 #include "actors/entities/feed/feed_writer.hpp"
 
+#include <algorithm>
+
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -87,9 +89,15 @@ expected<feed_progress> feed_writer::number() {
 
 expected<feed_progress> feed_writer::check_followers() {
   return feed_->status().map([this](const feed_status& status) {
-    for (const auto& follower : status.followers)
-      if (follower.cursor != status.head && followers_.contains(follower.name))
-        schedule_.request({feed_job::kind::deliver, follower.name}, clock().now());
+    for (const auto& [name, follower] : followers_) {
+      const auto stored = std::ranges::find(status.followers, name, &feed_follower::name);
+      if (stored == status.followers.end()) { // A restore has lost it, or it was dropped.
+        if (const auto added = feed_->add_follower(follower, follower.cursor.position); !added)
+          report("a follower gets no events", added.error());
+      } else if (stored->cursor != status.head) {
+        schedule_.request({feed_job::kind::deliver, name}, clock().now());
+      }
+    }
     return feed_progress{};
   });
 }

@@ -38,7 +38,7 @@ private:
   expected<feed_progress> deliver(const feed_follower& follower);
 
   feed_schedule schedule_{!is_deterministic(home_system())};
-  /// By name: those that this node has passed to `follow`.
+  /// By name: those that this node has passed to `follow`, with their initial positions.
   std::map<std::string, feed_follower> followers_;
   /// Since the last numbering began.
   std::atomic<bool> has_commits_ = false;

@@ -46,6 +46,9 @@ struct event_query {
 struct follow_options {
   /// A new follower starts at the end of the feed, and not with the oldest retained event.
   bool only_new_events = false;
+  /// Skips and counts the events that match no handler. By default only `entity_deleted` is
+  /// skipped, and other events wait for a release that handles them.
+  bool skip_unhandled = false;
 };
 
 namespace detail {

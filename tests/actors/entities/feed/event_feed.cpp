@@ -7,16 +7,19 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
+#include <sqlite3.h>
 
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/once.hpp"
+#include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/entities/older_host.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {
 
@@ -104,12 +107,13 @@ struct feed_program {
 };
 
 struct watcher_log {
-  std::vector<feed_event> events;
-  std::vector<watch_failed> failures;
+  std::vector<feed_event> events{};
+  std::vector<watch_failed> failures{};
+  const event_page* last_page = nullptr;
   /// The watcher keeps its promise.
   bool is_slow = false;
-  caf::response_promise promise;
-  caf::actor actor;
+  caf::response_promise promise{};
+  caf::actor actor{};
 };
 
 struct feed_fixture : feed_program {
@@ -147,18 +151,23 @@ struct feed_fixture : feed_program {
   }
   /// On the node that hosts nothing.
   void watch(watcher_log& log, const event_query& query = {}) {
-    log.actor = nodes.system().spawn(
+    watch(nodes, nodes.store(), log, query);
+  }
+  static void watch(test_cluster& members, const store_ptr& store, watcher_log& log,
+                    const event_query& query) {
+    log.actor = members.system().spawn(
         [](caf::event_based_actor* self, watcher_log* own) -> caf::behavior {
           return {[=](const event_page& page) {
                     own->events.insert(own->events.end(), page.events.begin(), page.events.end());
+                    own->last_page = &page;
                     if (own->is_slow)
                       own->promise = self->make_response_promise();
                   },
                   [=](const watch_failed& failure) { own->failures.push_back(failure); }};
         },
         &log);
-    BOOST_REQUIRE(watch_events(nodes.node(), nodes.store(), query, log.actor));
-    nodes.run();
+    BOOST_REQUIRE(watch_events(members.node(), store, query, log.actor));
+    members.run();
   }
 
   test_cluster nodes{setup(), {.configure = configure}};
@@ -274,7 +283,7 @@ BOOST_AUTO_TEST_CASE(deleting_a_follower_returns_no_event) {
   BOOST_TEST((changes.value().discarded == 1U && changes->returned == 0U));
 }
 
-BOOST_AUTO_TEST_CASE(only_a_release_that_follows_skips_an_unhandled_event) {
+BOOST_AUTO_TEST_CASE(an_unhandled_event_is_skipped_only_on_request) {
   const auto owner = nodes.owner(nodes.entities<std::string, journal_actor>("journal"), "all");
   follows = false;
   nodes.restart(owner);
@@ -283,6 +292,9 @@ BOOST_AUTO_TEST_CASE(only_a_release_that_follows_skips_an_unhandled_event) {
   nodes.advance(5s);
   BOOST_TEST(journal() == "");
   BOOST_TEST(follow_on(owner, "v1", "account", "all") == "");
+  nodes.advance(5s);
+  BOOST_TEST(journal() == "");
+  BOOST_TEST(follow_on(owner, "v1", "account", "all", {.skip_unhandled = true}) == "");
   nodes.advance(10s);
   BOOST_TEST(journal() == "1:2 ");
   const auto region = entity_services::of(nodes.system(owner))->entities().find("journal");
@@ -330,6 +342,41 @@ BOOST_AUTO_TEST_CASE(watchers_get_stored_and_new_events_without_a_poll) {
   nodes.advance(2s);
   BOOST_TEST(all.events.size() == 11U);
   BOOST_TEST((single.events == nodes.events({.type = "account", .id = "1"})));
+}
+
+BOOST_AUTO_TEST_CASE(equal_watches_share_their_pages) {
+  std::vector<watcher_log> logs(3);
+  watch(logs[0], {.type = "account", .id = 1});
+  watch(logs[1], {.type = "account", .id = 2});
+  watch(logs[2], {.type = "account", .id = 1});
+  nodes.call(nodes.transaction("move"), 1, 2, 0);
+  nodes.advance(2s);
+  BOOST_TEST((logs[0].events.at(0).id == "1" && logs[1].events.at(0).id == "2"));
+  BOOST_TEST((logs[0].last_page == logs[2].last_page));
+}
+
+BOOST_AUTO_TEST_CASE(a_restore_fails_watches_and_adds_followers_again) {
+  const temporary_folder folder;
+  const auto path = folder.file("feed.db");
+  const store_ptr file = sqlite_store::open(path).value();
+  test_cluster restored{[&](caf::actor_system& sys, const store_ptr&) { setup()(sys, file); },
+                        {1, configure}};
+  const auto sources = restored.entities<int>("account");
+  watcher_log log;
+  watch(restored, file, log, {});
+  restored.call(sources, 1, 5);
+  restored.advance(2s);
+  sqlite3* database = nullptr;
+  sqlite3_open(path.c_str(), &database);
+  BOOST_TEST(sqlite3_exec(database,
+                          "DELETE FROM caf_gossip_followers; DELETE FROM caf_gossip_events",
+                          nullptr, nullptr, nullptr)
+             == SQLITE_OK);
+  sqlite3_close(database);
+  restored.call(sources, 1, 6);
+  restored.advance(3s);
+  BOOST_TEST(journal_of(restored) == "1:5 1:6 ");
+  BOOST_TEST((log.events.size() == 1U && log.failures.size() == 1U));
 }
 
 BOOST_AUTO_TEST_CASE(a_slow_watcher_has_one_page_and_misses_nothing) {
