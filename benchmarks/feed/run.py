@@ -56,7 +56,7 @@ class FeedTestbed(contextlib.ExitStack):
         nodes: list[Process] = []
         for name, mode in ("n0", "member"), ("n1", "member"), ("client", "client"):
             nodes.append(Process(name, [
-                str(program), f"--postgres={connection_string(self.database)}", f"--events={json.dumps(has_events)}",
+                str(program), f"--postgres={connection_string(self.database)}", *["--events"] * has_events,
                 f"--gossip.node-id={name}", f"--gossip.mode={mode}", "--gossip.bind-address=127.0.0.1",
                 "--gossip.port=0", f"--gossip.seeds={json.dumps([node.address for node in nodes])}",
                 "--gossip.log-file=stderr"], directory))

@@ -174,7 +174,7 @@ class Cluster(contextlib.ExitStack):
         if bootstrap.expect:
             options["gossip.bootstrap-expect"] = bootstrap.expect
         return [*self.network.inside(index), "setpriv", "--pdeathsig=KILL", self.programs[index],
-                *(f"--{name}={value}" for name, value in options.items())]
+                *(f"--{name}" if value is True else f"--{name}={value}" for name, value in options.items())]
 
     def spawn(self, *indexes):
         for index in indexes:

@@ -31,7 +31,7 @@ class Feeds:
         self.upgraded = None  # see check_feed
         self.final = {}
         self._responses = []
-        self.cluster.program_options.setdefault(run.plan.programs[WATCHER], {})["feed"] = "true"
+        self.cluster.program_options.setdefault(run.plan.programs[WATCHER], {})["feed"] = True
         self.cluster.on_feed_result = self._on_result
 
     def _on_result(self, event):
