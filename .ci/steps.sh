@@ -4,7 +4,7 @@
 quick_steps=(bootstrap lint decoders test format scripts layers seam links recipes declarations api-docs)
 slow_steps=(sanitize release chaos entities effects sagas install deployment soak includes core-only purity
             tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing rollout durability patroni
-            reminders)
+            reminders opentelemetry)
 
 jobs=$(scripts/jobs)
 export CCACHE_DIR="${CCACHE_DIR:-${XDG_CACHE_HOME:-${HOME:-$root/build}/.cache}/ccache}"
@@ -155,6 +155,12 @@ step_patroni() {
 step_reminders() {
   build release durability_node
   CAF_GOSSIP_TIMING=1 tests/durability/reminder_test.py build/release/tests/durability/durability_node
+}
+
+step_opentelemetry() {
+  build dev exporting_node
+  scripts/bootstrap --opentelemetry
+  build/opentelemetry/bin/python tests/tracing/opentelemetry_test.py build/dev/tests/tracing/exporting_node
 }
 
 core_by_clang() {
