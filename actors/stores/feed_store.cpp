@@ -429,6 +429,15 @@ expected<void> feed_store::add_follower(const feed_follower& follower,
     return prepared;
   auto stored = find_follower(*tables_, name);
   const auto is_absent = [&] { return !stored && stored.error().code == errc::invalid_argument; };
+  // A restore has lost a follower that started at the head, `lag_ms` ago.
+  if (is_absent() && position == at_head && follower.lag_ms) {
+    const auto earlier = tables_->execute({"SELECT position FROM caf_gossip_events WHERE {now} - "
+                                           "time_ms > ?1 ORDER BY position DESC LIMIT 1",
+                                           {*follower.lag_ms}});
+    if (!earlier)
+      return tl::unexpected<error>{earlier.error()};
+    position = earlier->empty() ? at_start : earlier->front()[0].integer;
+  }
   if (is_absent())
     if (const auto added = place_follower(*tables_, position,
                                           {add_follower_sql,

@@ -67,8 +67,11 @@ time_point feed_reader::proceed(time_point now) {
     serve_from_tail();
   // Catching up delays the other watchers by about this time.
   const auto end = clock().now() + feed_schedule::spacing;
+  std::size_t page_bytes = 0;
+  for (const auto& [id, watch] : watches_)
+    page_bytes += watch.page_bytes;
   bool has_read = false;
-  while (!is_store_down_ && (!has_read || clock().now() < end) && catch_up_next())
+  while (!is_store_down_ && (!has_read || clock().now() < end) && catch_up_next(page_bytes))
     has_read = true;
   return continue_at(has_read ? now : tail_due_);
 }
@@ -116,7 +119,7 @@ void feed_reader::read_tail() {
     watch.awaits_tail = false;
 }
 
-bool feed_reader::catch_up_next() {
+bool feed_reader::catch_up_next(std::size_t& page_bytes) {
   const auto needs_store = [this](const auto& entry) {
     return !entry.second.awaits_response && !entry.second.awaits_tail && !is_in_tail(entry.second);
   };
@@ -125,15 +128,25 @@ bool feed_reader::catch_up_next() {
     next = std::ranges::find_if(watches_, needs_store);
   if (next == watches_.end())
     return false;
+  if (page_bytes >= page_bytes_max) {
+    report("a watcher waits",
+           {errc::limit_reached, "other watchers have not responded to "
+                                     + std::to_string(page_bytes) + " bytes of pages"});
+    return false;
+  }
   last_read_ = next->first;
   auto& watch = next->second;
   const auto filter = watch.filter ? *watch.filter : load_event_filter(*store_, watch.query);
   const auto page = filter.and_then([&](const feed_filter& loaded) {
     watch.filter = loaded;
-    return feed_->read(watch.cursor, loaded, watch.query.page_size);
+    return feed_->read(watch.cursor, loaded,
+                       page_bytes < page_bytes_max / 2 ? watch.query.page_size : 1);
   });
   watch.awaits_tail = !page || !page->has_more;
   if (page) {
+    for (const auto& row : page->events)
+      watch.page_bytes += sizeof(feed_event) + row.payload.size();
+    page_bytes += watch.page_bytes;
     send_page(last_read_, outgoing_page{*page});
   } else if (ends_watch(page.error())) {
     compat::tell(watch.watcher, watch_failed{page.error().text, page.error().code});
@@ -167,6 +180,7 @@ void feed_reader::on_response(watch_id id, const caf::error& failure) {
   if (!watches_.contains(id))
     return;
   watches_.at(id).awaits_response = false;
+  watches_.at(id).page_bytes = 0;
   if (failure == caf::sec::unexpected_message)
     report("a watch has ended",
            {errc::wrong_interface, "its actor has no handler for `const event_page&`"});

@@ -27,10 +27,16 @@ struct event_watch {
   bool awaits_response = false;
   /// Its last read has reached the head or has failed, and the tail was not read since.
   bool awaits_tail = false;
+  /// Of the page that awaits a response, if it was read for this watch alone.
+  std::size_t page_bytes = 0;
 };
 
 class feed_reader final : public feed_actor {
 public:
+  /// Of all `page_bytes`. Beyond half of it, each page is one batch, so that stuck watchers leave
+  /// capacity for the others. At the limit, only the tail serves watches.
+  static constexpr std::size_t page_bytes_max = std::size_t{64} << 20U;
+
   using feed_actor::feed_actor;
 
   void add(event_watch watch);
@@ -54,8 +60,8 @@ private:
   time_point proceed(time_point now) override;
   void read_tail();
   void serve_from_tail();
-  /// Returns false if no watch needs the store.
-  bool catch_up_next();
+  /// Returns false if no watch needs the store, or the sum `page_bytes` is at its limit.
+  bool catch_up_next(std::size_t& page_bytes);
   [[nodiscard]] bool is_in_tail(const event_watch& watch) const;
   void send_page(watch_id id, const outgoing_page& page);
   void on_response(watch_id id, const caf::error& failure);

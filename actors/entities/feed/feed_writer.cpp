@@ -26,6 +26,8 @@ void feed_writer::note_commit(const caf::actor& writer) {
 }
 
 void feed_writer::start() {
+  mismatches_.clear();
+  next_comparison_ = clock().now() + feed_schedule::poll_interval; // The type is registered then.
   schedule_.request({feed_job::kind::number}, clock().now());
   if (module_.status()->feed_retention.count() > 0)
     schedule_.request({feed_job::kind::expire}, clock().now());
@@ -33,6 +35,7 @@ void feed_writer::start() {
 
 void feed_writer::add_follower(const feed_follower& follower) {
   followers_[follower.name] = follower;
+  followed_since_.try_emplace(follower.name, clock().now());
   subscribe();
   schedule_.request({feed_job::kind::check_followers}, clock().now());
 }
@@ -51,7 +54,40 @@ void feed_writer::on_notice() {
       schedule_.request({feed_job::kind::deliver, name}, clock().now());
 }
 
+/// A host announces the option by subscribing to a topic without messages.
+void feed_writer::compare_hosts() {
+  constexpr std::size_t type_bytes_max = 234; // in the name of a topic
+  const auto previous = std::exchange(mismatches_, {});
+  auto& index = module_.directory()->index();
+  for (const auto& type : module_.entities().all()) {
+    if (!type.region->type().make || !type.region->config().has_events)
+      continue;
+    const auto topic = "caf.events/" + type.region->name().substr(0, type_bytes_max);
+    if (const auto channel = module_.topics()->channel(topic))
+      (*channel)->subscribe_or_report(ctrl());
+    const auto relays = index.find(relay_name(topic));
+    const auto hosts = index.find(region_name(type.region->name()));
+    for (const auto& host : *hosts) {
+      const auto is_on_host = [&](const auto& relay) {
+        return relay->member.id == host->member.id;
+      };
+      if (host->local || std::ranges::any_of(*relays, is_on_host))
+        continue;
+      const auto subject = "the host " + in_quotes(host->member.id) + " of the entity type "
+                           + in_quotes(type.region->name())
+                           + " adds no events, not even for deletions";
+      mismatches_.insert(subject);
+      if (previous.contains(subject))
+        report(subject, {errc::invalid_state, "give it a release with entity_options::events"});
+    }
+  }
+}
+
 time_point feed_writer::proceed(time_point now) {
+  if (now >= next_comparison_) {
+    next_comparison_ = now + 3 * report_interval;
+    compare_hosts();
+  }
   if (const auto job = schedule_.take(now)) {
     const auto result = run(*job);
     schedule_.finish(result, clock().now());
@@ -89,9 +125,10 @@ expected<feed_progress> feed_writer::number() {
 
 expected<feed_progress> feed_writer::check_followers() {
   return feed_->status().map([this](const feed_status& status) {
-    for (const auto& [name, follower] : followers_) {
+    for (auto& [name, follower] : followers_) {
       const auto stored = std::ranges::find(status.followers, name, &feed_follower::name);
       if (stored == status.followers.end()) { // A restore has lost it, or it was dropped.
+        follower.lag_ms = (clock().now() - followed_since_.at(name)) / std::chrono::milliseconds{1};
         if (const auto added = feed_->add_follower(follower, follower.cursor.position); !added)
           report("a follower gets no events", added.error());
       } else if (stored->cursor != status.head) {

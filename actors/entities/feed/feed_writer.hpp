@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <map>
+#include <set>
 #include <string>
 
 #include "actors/entities/feed/feed_actor.hpp"
@@ -32,6 +33,8 @@ public:
 private:
   void on_notice() override;
   time_point proceed(time_point now) override;
+  /// Reports the hosts that lack `entity_options::events` for a type that has it here.
+  void compare_hosts();
   expected<feed_progress> run(const feed_job& job);
   expected<feed_progress> number();
   expected<feed_progress> check_followers();
@@ -40,6 +43,10 @@ private:
   feed_schedule schedule_{!is_deterministic(home_system())};
   /// By name: those that this node has passed to `follow`, with their initial positions.
   std::map<std::string, feed_follower> followers_;
+  std::map<std::string, time_point> followed_since_;
+  /// What the last `compare_hosts` has found. Gossip may be late, so only a repetition counts.
+  std::set<std::string> mismatches_;
+  time_point next_comparison_{};
   /// Since the last numbering began.
   std::atomic<bool> has_commits_ = false;
 };

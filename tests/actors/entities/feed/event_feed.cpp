@@ -19,6 +19,7 @@
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/entities/older_host.hpp"
+#include "tests/support/captured_stderr.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {
@@ -61,7 +62,8 @@ struct feed_program {
           },
           {.store = store, .inbox_max = 160, .message_attempts = 2});
       BOOST_REQUIRE(transaction(node, "move", move, sources.value(), sources.value()));
-      return follows ? follow(node, "v1", *sources, followers.value(), "all") : expected<void>{};
+      return follows ? follow(node, "v1", *sources, followers.value(), "all", start)
+                     : expected<void>{};
     };
   }
 
@@ -104,6 +106,7 @@ struct feed_program {
   std::function<void(account_actor*)> script;
   bool is_broken = true;
   bool follows = true;
+  follow_options start;
 };
 
 struct watcher_log {
@@ -356,6 +359,7 @@ BOOST_AUTO_TEST_CASE(equal_watches_share_their_pages) {
 }
 
 BOOST_AUTO_TEST_CASE(a_restore_fails_watches_and_adds_followers_again) {
+  start.only_new_events = true;
   const temporary_folder folder;
   const auto path = folder.file("feed.db");
   const store_ptr file = sqlite_store::open(path).value();
@@ -365,7 +369,7 @@ BOOST_AUTO_TEST_CASE(a_restore_fails_watches_and_adds_followers_again) {
   watcher_log log;
   watch(restored, file, log, {});
   restored.call(sources, 1, 5);
-  restored.advance(2s);
+  restored.advance(30min); // The file's clock is real, and must not get ahead.
   sqlite3* database = nullptr;
   sqlite3_open(path.c_str(), &database);
   BOOST_TEST(sqlite3_exec(database,
@@ -404,6 +408,35 @@ BOOST_AUTO_TEST_CASE(a_slow_watcher_has_one_page_and_misses_nothing) {
   book(1, 2);
   nodes.advance(2s);
   BOOST_TEST((slow.events.size() == 6U && fast.events.size() == 7U));
+}
+
+BOOST_AUTO_TEST_CASE(stuck_watchers_hold_a_limited_number_of_bytes) {
+  turn(1, [](auto* self) { add_event(self, std::string(1U << 20U, 'x')); }); // 2 MiB with its JSON
+  nodes.run();
+  std::vector<watcher_log> logs(33);
+  for (auto& log : logs) {
+    log.is_slow = true;
+    watch(log);
+    BOOST_TEST(std::exchange(log.events, {}).empty() == (&log == &logs.back()));
+  }
+  logs.front().promise.deliver(true);
+  nodes.run();
+  BOOST_TEST(logs.back().events.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(a_host_without_the_option_is_reported) {
+  const captured_stderr output;
+  nodes.advance(1min);
+  nodes.advance(1min);
+  nodes.advance(1min);
+  BOOST_TEST(output.text() == "");
+  nodes.restart("host-2", [](cluster& node, const store_ptr& store) {
+    return node.entities<int>("account", [](account_actor*, int) { return caf::behavior{}; },
+                              {.store = store});
+  });
+  nodes.advance(1min);
+  nodes.advance(1min);
+  check_text(output.text(), "'host-2' of the entity type 'account' adds no events");
 }
 
 BOOST_AUTO_TEST_CASE(watches_are_limited_and_end_with_their_actor) {
