@@ -127,6 +127,8 @@ expected<feed_slice> read_feed_slice(feed_tables& tables, feed_range range,
 constexpr std::size_t follower_window = 2 * feed_store::rows_max;
 /// An older message probably holds its source's later events, which must not block other sources.
 constexpr std::int64_t follower_stall_ms = 10'000;
+/// Held messages gather at the front of an inbox, so these rows show whether a stall persists.
+constexpr std::size_t follower_front_rows = 128;
 constexpr std::size_t follower_name_bytes_max = 255;
 
 constexpr const char* followers_sql = R"(
@@ -134,7 +136,7 @@ SELECT name, source_type, target_type, target_key, position, stamp, is_dropped, 
   CASE WHEN source_type IS NULL
   THEN (SELECT time_ms FROM caf_gossip_events WHERE position > f.position ORDER BY position LIMIT 1)
   ELSE (SELECT time_ms FROM caf_gossip_events WHERE type = f.source_type AND {by_type} > f.position
-        ORDER BY {by_type} LIMIT 1) END
+        ORDER BY {by_type} LIMIT 1) END, credit
 FROM caf_gossip_followers f WHERE )";
 
 constexpr const char* other_follower_sql = R"(
@@ -149,23 +151,30 @@ constexpr const char* add_follower_sql = R"(
 INSERT INTO caf_gossip_followers (name, position, stamp, source_type, target_type, target_key)
 SELECT {name}, ?2, ?3, CASE WHEN length(?4) > 0 THEN ?4 END, ?5, ?6
 WHERE {guarded} AND (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = 0) < ?7
-ON CONFLICT (name) DO NOTHING RETURNING 1)";
+ON CONFLICT DO NOTHING RETURNING 1)";
 
 constexpr const char* move_follower_sql = R"(
 UPDATE caf_gossip_followers SET position = ?2, stamp = ?3, is_dropped = 0
-WHERE name = {name} AND {guarded} RETURNING 1)";
+WHERE name = {name} AND (is_dropped < 2 OR ?4 <= 0) AND {guarded} RETURNING 1)";
+
+// `is_dropped` becomes 2 in the commit that discards an event, so no move can miss the loss.
+constexpr const char* discard_copies_guard = R"(
+UPDATE caf_gossip_followers SET is_dropped = 2
+WHERE name = {name} AND is_dropped > 0 AND EXISTS ({copies})
+  AND NOT EXISTS (SELECT 1 FROM caf_gossip_followers WHERE is_dropped = 0
+                  AND target_type = ?2 AND target_key = ?3 AND source_type = ?4))";
 
 constexpr const char* discard_copies_sql = R"(
-DELETE FROM caf_gossip_inbox WHERE type = ?1 AND {key} = {hash}(?2) AND position {in} (
-  SELECT position FROM caf_gossip_inbox
-  WHERE type = ?1 AND {key} = {hash}(?2) AND sender_type = ?3 AND substr(payload, 1, 1) = ?4
-    AND NOT EXISTS (SELECT 1 FROM caf_gossip_followers WHERE is_dropped = 0
-                    AND target_type = ?1 AND target_key = ?2 AND source_type = ?3)
-  ORDER BY position DESC LIMIT ?5))
+DELETE FROM caf_gossip_inbox WHERE type = ?2 AND {key} = {hash}(?3) AND {guarded}
+  AND position {in} ({copies} ORDER BY position DESC LIMIT ?6))
 RETURNING 1)";
 
+constexpr const char* follower_copies_sql = R"(
+SELECT position FROM caf_gossip_inbox
+WHERE type = ?2 AND {key} = {hash}(?3) AND sender_type = ?4 AND substr(payload, 1, 1) = ?5)";
+
 constexpr const char* advance_follower_guard = R"(
-UPDATE caf_gossip_followers SET position = ?7, stamp = ?8
+UPDATE caf_gossip_followers SET position = ?7, stamp = ?8, credit = ?9
 WHERE name = {name} AND position = ?6 AND is_dropped = 0
   AND ?8 = (SELECT stamp FROM caf_gossip_events WHERE position = ?7))";
 
@@ -180,6 +189,8 @@ struct follower_row : feed_follower {
   /// The row stays, so that a restarted host cannot deliver all events again.
   bool is_dropped = false;
   std::int64_t now_ms = 0;
+  /// The events that its stalled inbox takes before it is counted again.
+  std::size_t credit = 0;
 };
 
 follower_row to_follower_row(const feed_values& row) {
@@ -191,7 +202,8 @@ follower_row to_follower_row(const feed_values& row) {
                ? std::nullopt
                : std::optional{std::max<std::int64_t>(row[7].integer - row[8].integer, 0)}},
           row[6].integer != 0,
-          row[7].integer};
+          row[7].integer,
+          static_cast<std::size_t>(row[9].integer)};
 }
 
 tl::unexpected<error> follower_error(const std::string& name, const std::string& problem) {
@@ -203,8 +215,8 @@ tl::unexpected<error> unknown_follower_error(const std::string& name) {
 }
 
 tl::unexpected<error> dropped_follower_error(const std::string& name) {
-  return follower_error(name, "was dropped; use a new name and entity id. gossipctl feed move "
-                              "restores it, but not the events that were in its inbox");
+  return follower_error(name,
+                        "was dropped; use a new name and entity id, or run gossipctl feed move");
 }
 
 expected<follower_row> find_follower(feed_tables& tables, const std::string& name) {
@@ -216,7 +228,8 @@ expected<follower_row> find_follower(feed_tables& tables, const std::string& nam
       });
 }
 
-/// Under two names, an entity would get each event twice.
+/// Under two names, an entity would get each event twice. A unique index prevents that, and this
+/// explains the refusal.
 expected<void> check_sole_follower(feed_tables& tables, const feed_follower& follower) {
   return tables
       .execute({other_follower_sql,
@@ -254,18 +267,38 @@ expected<bool> place_follower(feed_tables& tables, std::int64_t position, feed_s
   }
 }
 
+struct inbox_capacity {
+  std::size_t events = 0;
+  /// The follower's credit before this delivery.
+  std::size_t credit = 0;
+};
+
 /// Returns how many further events the follower's inbox takes. Other senders keep half of it.
-expected<std::size_t> follower_capacity(transactional_store& store, const follower_row& follower,
-                                        std::size_t inbox_max) {
-  const count_query query{follower.target, 0, std::max<std::size_t>(inbox_max / 2, 1)};
-  return store.count_inboxes({&query, 1}).map([&](const std::vector<inbox_count>& counts) {
-    const auto& count = counts.front();
-    const bool is_stalled =
-        count.size.parked > count.size.interrupted
-        || message_age(count.oldest_sent_at, follower.now_ms) > follower_stall_ms;
-    const auto limit =
-        is_stalled ? query.rows_max : std::clamp<std::size_t>(inbox_max / 16, 1, follower_window);
-    return limit - std::min(limit, count.size.waiting + (is_stalled ? count.size.parked : 0));
+expected<inbox_capacity> follower_capacity(transactional_store& store, const follower_row& follower,
+                                           std::size_t inbox_max) {
+  const auto count_rows = [&](std::size_t rows_max) {
+    const count_query query{follower.target, 0, rows_max};
+    return store.count_inboxes({&query, 1}).map([](const std::vector<inbox_count>& counts) {
+      return counts.front();
+    });
+  };
+  const auto is_stalled = [&](const inbox_count& count) {
+    return count.size.parked > count.size.interrupted
+           || message_age(count.oldest_sent_at, follower.now_ms) > follower_stall_ms;
+  };
+  const auto half = std::max<std::size_t>(inbox_max / 2, 1);
+  if (follower.credit > 0 && follower.credit < half)
+    if (const auto front = count_rows(follower_front_rows); !front || is_stalled(*front))
+      return front.map([&](const inbox_count&) {
+        return inbox_capacity{follower.credit, follower.credit};
+      });
+  return count_rows(half).map([&](const inbox_count& count) {
+    const auto window = std::clamp<std::size_t>(inbox_max / 16, 1, follower_window);
+    if (!is_stalled(count))
+      return inbox_capacity{window - std::min(window, count.size.waiting)};
+    const auto credit = half - std::min(half, count.size.waiting + count.size.parked);
+    // A smaller credit would need a long count for every few events.
+    return credit < half / 100 ? inbox_capacity{} : inbox_capacity{credit, credit};
   });
 }
 
@@ -424,8 +457,7 @@ expected<void> feed_store::add_follower(const feed_follower& follower,
       || std::ranges::any_of(name, [](unsigned char byte) { return byte < ' '; }))
     return follower_error(
         name, "must have a name of 1 to 255 bytes of UTF-8, without control characters");
-  if (auto prepared = prepare().and_then([&] { return check_sole_follower(*tables_, follower); });
-      !prepared)
+  if (auto prepared = prepare(); !prepared)
     return prepared;
   auto stored = find_follower(*tables_, name);
   const auto is_absent = [&] { return !stored && stored.error().code == errc::invalid_argument; };
@@ -454,6 +486,8 @@ expected<void> feed_store::add_follower(const feed_follower& follower,
       return added.map([](bool) {});
   if (is_absent()) // Another host may have been first.
     stored = find_follower(*tables_, name);
+  if (auto sole = is_absent() ? check_sole_follower(*tables_, follower) : expected<void>{}; !sole)
+    return sole;
   if (is_absent())
     return fail(errc::limit_reached, "the feed has reached the limit of "
                                          + std::to_string(followers_max)
@@ -466,30 +500,39 @@ expected<void> feed_store::add_follower(const feed_follower& follower,
 }
 
 expected<void> feed_store::move_follower(const std::string& name, std::int64_t position) const {
-  return find_follower(*tables_, name)
-      .and_then(
-          [&](const follower_row& follower) { return check_sole_follower(*tables_, follower); })
-      .and_then([&] {
-        return place_follower(
-            *tables_, position,
-            {move_follower_sql, {name, {}, {}}, feed_access::write, place_follower_guard});
-      })
-      .and_then([&](bool is_moved) {
-        return is_moved ? expected<void>{} : unknown_follower_error(name);
-      });
+  const auto follower = find_follower(*tables_, name);
+  if (!follower)
+    return tl::unexpected<error>{follower.error()};
+  const auto moved = place_follower(
+      *tables_, position,
+      {move_follower_sql, {name, {}, {}, position}, feed_access::write, place_follower_guard});
+  if (!moved)
+    return (follower->is_dropped ? check_sole_follower(*tables_, *follower) : expected<void>{})
+        .and_then([&] { return moved.map([](bool) {}); });
+  if (*moved)
+    return {};
+  if (follower->source_type.empty())
+    return unknown_follower_error(name);
+  return follower_error(name, "cannot resume at a position, because its drop discarded unhandled "
+                              "events; delete its entity and move it to start to rebuild it, or "
+                              "move it to end to accept the loss");
 }
 
 expected<void> feed_store::drop_follower(const std::string& name) const {
   return find_follower(*tables_, name).and_then([&](const follower_row& follower) {
     const std::string change = follower.source_type.empty()
                                    ? "DELETE FROM caf_gossip_followers"
-                                   : "UPDATE caf_gossip_followers SET is_dropped = 1";
-    const feed_statement discard{discard_copies_sql,
-                                 {follower.target.type, follower.target.key, follower.source_type,
-                                  std::string_view{&event_payload::prefix, 1}, feed_rows_max},
-                                 feed_access::long_write};
+                                   : "UPDATE caf_gossip_followers SET is_dropped = 1, credit = 0";
+    const feed_statement discard{
+        replace_in_sql(discard_copies_sql, {{"{copies}", follower_copies_sql}}),
+        {name, follower.target.type, follower.target.key, follower.source_type,
+         std::string_view{&event_payload::prefix, 1}, feed_rows_max},
+        feed_access::long_write,
+        replace_in_sql(discard_copies_guard, {{"{copies}", follower_copies_sql}})};
     return tables_
-        ->execute({change + " WHERE name = {name} RETURNING 1", {name}, feed_access::write})
+        ->execute({change + " WHERE name = {name} AND is_dropped = 0 RETURNING 1",
+                   {name},
+                   feed_access::write})
         .and_then([&](const feed_result&) {
           return repeat_feed_write(*tables_, discard, std::atomic<bool>{false});
         })
@@ -510,22 +553,23 @@ expected<feed_progress> feed_store::deliver(const std::string& name, std::size_t
     return follower_error(name, "reads with SQL, and has no inbox");
   // Without a lag, the cursor only has to pass the events of other types.
   const auto capacity = follower->lag_ms ? follower_capacity(*store_, *follower, inbox_max)
-                                         : expected<std::size_t>{1};
-  if (capacity.value_or(0) == 0)
-    return capacity.map([](std::size_t) { return feed_progress{0, true}; });
+                                         : inbox_capacity{1, follower->credit};
+  if (!capacity || capacity->events == 0)
+    return capacity.map([](inbox_capacity) { return feed_progress{0, true}; });
   const auto cursor = follower->cursor;
   const auto slice = read_feed_slice(
-      *tables_, {.after = cursor.position, .limit = *capacity, .has_payloads = false},
+      *tables_, {.after = cursor.position, .limit = capacity->events, .has_payloads = false},
       {follower->source_type});
   const auto valid = slice.and_then([&](const feed_slice& found) { return found.check(cursor); });
   if (!valid || slice->head == cursor)
     return valid.map([] { return feed_progress{}; });
   const auto next = slice->is_complete ? slice->head : slice->events.back().cursor;
+  const auto credit = capacity->credit - std::min(capacity->credit, slice->events.size());
   const auto& [type, key] = follower->target;
   return tables_
       ->execute({copy_events_sql,
                  {name, type, key, std::int64_t{shard_of(key, shard_count)}, follower->source_type,
-                  cursor.position, next.position, next.stamp},
+                  cursor.position, next.position, next.stamp, static_cast<std::int64_t>(credit)},
                  feed_access::write,
                  advance_follower_guard})
       .map([&](const feed_result& copies) {

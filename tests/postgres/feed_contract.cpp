@@ -123,7 +123,7 @@ void check_followers(const feed_probe& probe) {
   BOOST_CHECK(!feed.deliver("totals", 9) && !feed.drop_follower("totals"));
   BOOST_TEST(mentions(error_text(feed.move_follower("other", 0)), "does not exist"));
   BOOST_TEST(mentions(error_text(feed.move_follower("totals", 6)), "expected 0 to 5"));
-  BOOST_CHECK(feed.move_follower("totals", 2));
+  BOOST_CHECK(feed.move_follower("totals", feed_store::at_head) && feed.move_follower("totals", 2));
   BOOST_TEST(delivered(probe) == 2U);
   probe.sql("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 998) "
             "INSERT INTO caf_gossip_followers (name) SELECT CAST(i AS TEXT) FROM n");
@@ -139,6 +139,91 @@ void check_follower_names(const feed_probe& probe) {
   BOOST_CHECK(feed.drop_follower("totals") && feed.add_follower(twin, 0));
   BOOST_TEST(mentions(error_text(feed.move_follower("totals", 0)), "would repeat"));
   BOOST_TEST(mentions(error_text(feed.add_follower({"\xff"}, 0)), "bytes of UTF-8"));
+}
+
+void check_move_after_a_drop(const feed_probe& probe) {
+  const auto& feed = probe.feed;
+  probe.add(anna, "abc");
+  auto message = probe.change(bob, "");
+  message.sent = {{totals.target, 0, "values"}};
+  probe.commit({message});
+  BOOST_REQUIRE(feed.add_follower(totals, 1) && feed.drop_follower("totals"));
+  BOOST_TEST(error_text(feed.move_follower("totals", 1)) == "");
+  BOOST_TEST(delivered(probe) == 2U);
+  BOOST_CHECK(feed.drop_follower("totals") && !feed.drop_follower("totals"));
+  for (const int position : {2, 3})
+    BOOST_TEST(mentions(error_text(feed.move_follower("totals", position)), "discarded unhandled"));
+  BOOST_CHECK(probe.status().followers.empty()
+              && feed.move_follower("totals", feed_store::at_start));
+  BOOST_TEST(delivered(probe) == 3U);
+}
+
+void check_stalled_inbox(const feed_probe& probe) {
+  constexpr std::size_t inbox_max = 800;
+  const auto consume = [&](const std::string& count) {
+    probe.sql("DELETE FROM caf_gossip_inbox WHERE position IN (SELECT position FROM "
+              "caf_gossip_inbox ORDER BY position DESC LIMIT "
+              + count + ")");
+  };
+  const std::string shift_time = "UPDATE caf_gossip_inbox SET sent_at = sent_at ";
+  BOOST_REQUIRE(probe.feed.add_follower(totals, 0));
+  probe.add(anna, std::string(300, 'a'));
+  BOOST_TEST(delivered(probe, inbox_max) == 50U);
+  probe.sql(shift_time + "+ 3600000");
+  BOOST_TEST(delivered(probe, inbox_max) == 0U);
+  probe.sql(shift_time + "- 3610001");
+  BOOST_TEST(delivered(probe, inbox_max) == 250U);
+  probe.add(order, "o");
+  BOOST_TEST(delivered(probe, inbox_max) == 0U);
+
+  probe.add(bob, std::string(200, 'b'));
+  consume("30");
+  BOOST_TEST(delivered(probe, inbox_max) == 100U); // The credit; a count would find 130.
+  BOOST_TEST(delivered(probe, inbox_max) == 30U);
+  consume("3");
+  BOOST_TEST(delivered(probe, inbox_max) == 0U);
+  consume("200");
+  BOOST_TEST(delivered(probe, inbox_max) == 70U);
+  consume("400"); // The end of the stall voids the credit.
+  probe.add(bob, std::string(99, 'b'));
+  BOOST_TEST(delivered(probe, inbox_max) == 50U);
+}
+
+/// Follows docs/feed-sql.md in `session`, whose transaction is open, while a host keeps writing.
+/// The state of an account is the number of its events.
+void check_start_from_states(const feed_probe& probe, const decltype(feed_probe::sql)& session,
+                             const std::string& feed_type) {
+  static const detail::json_renderer render = [](const std::string& key, std::string_view state) {
+    return detail::json_row{key, std::string{state}, "", 1};
+  };
+  auto& json = dynamic_cast<detail::json_store&>(*probe.store);
+  BOOST_REQUIRE(json.prepare_json());
+  json.renderers().add("account", render);
+  int count = 100; // From before the feed.
+  const auto book = [&] {
+    auto change = probe.change(anna, "a");
+    change.row.state = std::to_string(++count);
+    probe.commit({change});
+  };
+  for (const auto& query : std::vector<std::string>{
+           "states AS SELECT id, state FROM caf_gossip_json WHERE type = 'account'",
+           "head AS SELECT position, stamp FROM caf_gossip_feed ORDER BY position DESC LIMIT 1",
+           "included AS SELECT position FROM caf_gossip_inbox WHERE type = " + feed_type}) {
+    book();
+    BOOST_REQUIRE(probe.feed.number());
+    book();
+    BOOST_TEST(session("CREATE TEMP TABLE " + query) == "");
+  }
+  BOOST_TEST(session("COMMIT") == "");
+  BOOST_REQUIRE(probe.feed.number());
+  BOOST_TEST(session("SELECT state FROM states WHERE id = 'anna'") == "102");
+  const feed_cursor cursor{std::stoll(session("SELECT position FROM head")),
+                           std::stoll(session("SELECT stamp FROM head"))};
+  BOOST_TEST(probe.pages({}, 9, cursor) == "aaaaa");
+  BOOST_TEST(
+      session("SELECT 102 + count(*) FROM caf_gossip_feed f, head WHERE f.position > head.position "
+              "AND inbox_position NOT IN (SELECT position FROM included)")
+      == std::to_string(count));
 }
 
 void check_hold_beside_a_parked_return(const feed_probe& probe) {
@@ -224,10 +309,11 @@ void check_competing_hosts(const feed_probe& probe) {
   BOOST_TEST(feed_probe::names_of(probe.inbox(totals.target)) == probe.pages());
 }
 
-constexpr std::array contract{check_first_use,      check_pages,
-                              check_followers,      check_expiry,
-                              check_erasure,        check_competing_hosts,
-                              check_follower_names, check_hold_beside_a_parked_return};
+constexpr std::array contract{check_first_use,         check_pages,
+                              check_followers,         check_expiry,
+                              check_erasure,           check_competing_hosts,
+                              check_follower_names,    check_hold_beside_a_parked_return,
+                              check_move_after_a_drop, check_stalled_inbox};
 
 struct feed_server : primary_server {
   [[nodiscard]] feed_probe open(const std::string& connection_string) const {
@@ -325,6 +411,51 @@ BOOST_FIXTURE_TEST_CASE(a_new_follower_stops_a_concurrent_expiry_and_erasure, fe
   const auto outcome = erased.get();
   BOOST_CHECK(added.get() && expired.get() && outcome.unread_deletions == 1);
   BOOST_TEST(probe.pages() == "aXb");
+}
+
+BOOST_FIXTURE_TEST_CASE(only_one_of_two_simultaneous_names_follows, feed_server) {
+  const auto probe = open(server.connection_string());
+  BOOST_REQUIRE(probe.feed.prepare());
+  const auto blocker = begin("SELECT * FROM caf_gossip_feed_meta FOR UPDATE");
+  const auto add = [&](const char* name) {
+    return error_text(probe.feed.add_follower({name, totals.source_type, totals.target}, 0));
+  };
+  auto first = std::async(add, "first");
+  auto second = std::async(add, "second");
+  server.await("SELECT count(*) FILTER (WHERE NOT granted) = 2 FROM pg_locks");
+  PQclear(PQexec(blocker.get(), "ROLLBACK"));
+  BOOST_TEST(mentions(first.get() + second.get(), "would repeat"));
+  BOOST_TEST(probe.status().followers.size() == 1U);
+}
+
+BOOST_FIXTURE_TEST_CASE(a_page_ends_inside_a_batch_at_its_byte_limit, feed_server) {
+  constexpr auto fitting = feed_store::page_bytes_max / feed_store::bytes_max;
+  const auto probe = open(server.connection_string());
+  probe.commit({probe.change(anna, "a", feed_store::bytes_max)});
+  probe.add(anna, std::string(fitting - 1, 'a') + "bc");
+  // The server copies the compressed value, which is cheap.
+  server.sql("UPDATE caf_gossip_events SET payload = (SELECT payload FROM caf_gossip_events WHERE "
+             "position = 1) WHERE position <= "
+             + std::to_string(fitting));
+  BOOST_TEST(probe.pages({}, 1) == std::string(fitting, 'a') + " bc");
+}
+
+BOOST_FIXTURE_TEST_CASE(a_consumer_starts_from_the_states, feed_server) {
+  const auto reader = begin("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+  const auto session = [&](const std::string& sql) {
+    auto* rows = PQexec(reader.get(), sql.c_str());
+    std::string value = PQntuples(rows) > 0 ? PQgetvalue(rows, 0, 0) : PQresultErrorMessage(rows);
+    PQclear(rows);
+    return value;
+  };
+  check_start_from_states(open(server.connection_string()), session, R"('\x0166656564')");
+
+  const temporary_folder folder;
+  const feed_probe probe{as_conditional(sqlite_store::open(folder.file("feed.db")))};
+  sqlite_client client{folder.file("feed.db")};
+  client.run("BEGIN");
+  check_start_from_states(
+      probe, [&](const std::string& sql) { return client.run(sql); }, "x'0166656564'");
 }
 
 BOOST_FIXTURE_TEST_CASE(only_hosts_need_privileges_and_the_standby, feed_server) {

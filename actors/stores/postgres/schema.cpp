@@ -134,7 +134,10 @@ CREATE INDEX caf_gossip_events_by_entity ON caf_gossip_events (type, key_hash, (
 CREATE INDEX caf_gossip_deletions ON caf_gossip_events (type, position) WHERE is_deletion = 1;
 CREATE TABLE caf_gossip_followers (
   name text PRIMARY KEY, position bigint NOT NULL DEFAULT 0, stamp bigint NOT NULL DEFAULT 0,
-  source_type bytea, target_type bytea, target_key bytea, is_dropped smallint NOT NULL DEFAULT 0);
+  source_type bytea, target_type bytea, target_key bytea, is_dropped smallint NOT NULL DEFAULT 0,
+  credit bigint NOT NULL DEFAULT 0);
+CREATE UNIQUE INDEX caf_gossip_followers_by_target
+ON caf_gossip_followers (source_type, target_type, sha256(target_key)) WHERE is_dropped = 0;
 CREATE VIEW caf_gossip_feed AS
 SELECT position, stamp, batch_end, to_timestamp(time_ms / 1000.0) AS time,
        convert_from(type, 'UTF8') AS type,

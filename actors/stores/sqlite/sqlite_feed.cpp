@@ -36,7 +36,9 @@ CREATE INDEX caf_gossip_deletions ON caf_gossip_events (type, is_deletion) WHERE
 CREATE TABLE caf_gossip_followers (
   name TEXT NOT NULL PRIMARY KEY, position INTEGER NOT NULL DEFAULT 0,
   stamp INTEGER NOT NULL DEFAULT 0, source_type BLOB, target_type BLOB, target_key BLOB,
-  is_dropped INTEGER NOT NULL DEFAULT 0);
+  is_dropped INTEGER NOT NULL DEFAULT 0, credit INTEGER NOT NULL DEFAULT 0);
+CREATE UNIQUE INDEX caf_gossip_followers_by_target
+ON caf_gossip_followers (source_type, target_type, target_key) WHERE is_dropped = 0;
 CREATE VIEW caf_gossip_feed AS
 SELECT position, stamp, batch_end,
        strftime('%Y-%m-%dT%H:%M:%fZ', time_ms / 1000.0, 'unixepoch') AS time,

@@ -20,6 +20,7 @@
 #include "test_seam/types.hpp"
 #include "tests/actors/entities/older_host.hpp"
 #include "tests/support/captured_stderr.hpp"
+#include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {
@@ -541,6 +542,31 @@ BOOST_AUTO_TEST_CASE(each_wrong_use_is_explained) {
   check_text(read({.type = "account", .id = "seven"}), "expected an integer");
   check_text(read({.page_size = 0}), "1 to 1000");
   BOOST_TEST((!read_events(nullptr) && nodes.events().empty()));
+}
+
+BOOST_FIXTURE_TEST_CASE(inbox_max_limits_the_unnumbered_events, feed_program) {
+  const temporary_folder folder;
+  const store_ptr file = sqlite_store::open(folder.file("feed.db")).value();
+  const auto make = [this](account_actor* self, int id) { return make_account(self, id); };
+  const auto host = [&](cluster& node, const store_ptr&) {
+    BOOST_REQUIRE(
+        node.entities<int>("account", make, {.store = file, .inbox_max = 4, .events = true}));
+  };
+  test_cluster nodes{host, {1, add_type<booking>}};
+  const auto accounts = nodes.entities<int>("account");
+  sqlite_client database{folder.file("feed.db")};
+  BOOST_REQUIRE(database.run_script("CREATE TRIGGER stall BEFORE INSERT ON caf_gossip_events "
+                                    "BEGIN SELECT raise(ABORT, 'stalled'); END"));
+  for (int count = 0; count < 4; ++count) {
+    nodes.call<int>(accounts, 1, 1);
+    nodes.advance(1s);
+  }
+  check_text(nodes.request(accounts, 1, 1).error_text(), "wait to be numbered; inbox_max is 4");
+  BOOST_REQUIRE(database.run_script("DROP TRIGGER stall"));
+  nodes.advance(5s);
+  BOOST_TEST(nodes.call<int>(accounts, 1, 1) == 5);
+  nodes.advance(1s);
+  BOOST_TEST(read_events(file).value().events.size() == 5U);
 }
 
 BOOST_FIXTURE_TEST_CASE(a_follower_is_exact_after_a_crash_at_each_step, feed_program) {
