@@ -1,80 +1,20 @@
-/// The shop's entities, its checkout and its payments. Prices are in cents.
+/// The shop's entities, its checkout and its payments.
 #pragma once
 
 #include <chrono>
-#include <cstdint>
 #include <functional>
-#include <map>
 #include <string>
 #include <vector>
 
 #include <caf_gossip/durable_requests.hpp>
 #include <caf_gossip/entities.hpp>
-#include <caf_gossip/portable.hpp>
+#include <caf_gossip/feed.hpp>
 #include <caf_gossip/reminders.hpp>
 #include <caf_gossip/service.hpp>
 #include <caf_gossip/transaction.hpp>
 
-namespace shop {
-
-using caf_gossip::added_in, caf_gossip::errc, caf_gossip::fail, caf_gossip::refused;
-using caf_gossip::compat::fields, caf_gossip::compat::signature, caf_gossip::compat::state_of;
-using caf_gossip::compat::signature_for, caf_gossip::to_caf;
-using quantities = std::map<std::string, std::int64_t>; // by product id
-
-// clang-format off
-// States
-struct cart { quantities items; };
-struct stock { std::int64_t available = 0, price = 0; };
-struct order { std::string status, user; quantities items; std::int64_t total = 0; };
-auto inspect(auto& f, cart& x) { return fields(f, x, "items", x.items); }
-auto inspect(auto& f, stock& x) { return fields(f, x, "available", x.available, "price", x.price); }
-auto inspect(auto& f, order& x) {
-  return fields(f, x, "status", x.status, "user", x.user, "items", x.items, "total", x.total);
-}
-/// Responses contain only the `order`. With `added_in`, orders from before these fields still load.
-struct order_state : order { std::string receipt_id; caf_gossip::reply_token<order> payer; };
-auto inspect(auto& f, order_state& x) {
-  return fields(f, x, "status", x.status, "user", x.user, "items", x.items, "total", x.total,
-                added_in<1>("receipt_id", x.receipt_id, ""), added_in<1>("payer", x.payer, {}));
-}
-
-// Messages
-struct add_item { std::string product; std::int64_t count = 0; };
-struct restock { std::int64_t count = 0, price = 0; };
-struct release { std::int64_t count = 0; };
-struct show {};
-struct placed {};
-struct pay {};
-struct expire {};
-struct charge { std::string order_id; std::int64_t cents = 0; };
-struct charged {};
-struct receipt { std::string id; };
-auto inspect(auto& f, add_item& x) { return fields(f, x, "product", x.product, "count", x.count); }
-auto inspect(auto& f, restock& x) { return fields(f, x, "count", x.count, "price", x.price); }
-auto inspect(auto& f, release& x) { return fields(f, x, "count", x.count); }
-auto inspect(auto& f, charge& x) { return fields(f, x, "order_id", x.order_id, "cents", x.cents); }
-auto inspect(auto& f, receipt& x) { return fields(f, x, "id", x.id); }
-// clang-format on
-
-} // namespace shop
-
-CAF_BEGIN_TYPE_ID_BLOCK(shop, first_custom_type_id)
-CAF_ADD_TYPE_ID(shop, (shop::cart))
-CAF_ADD_TYPE_ID(shop, (shop::stock))
-CAF_ADD_TYPE_ID(shop, (shop::order))
-CAF_ADD_TYPE_ID(shop, (shop::add_item))
-CAF_ADD_TYPE_ID(shop, (shop::restock))
-CAF_ADD_TYPE_ID(shop, (shop::release))
-CAF_ADD_TYPE_ID(shop, (shop::show))
-CAF_ADD_TYPE_ID(shop, (shop::placed))
-CAF_ADD_TYPE_ID(shop, (shop::pay))
-CAF_ADD_TYPE_ID(shop, (shop::expire))
-CAF_ADD_TYPE_ID(shop, (shop::charge))
-CAF_ADD_TYPE_ID(shop, (shop::charged))
-CAF_ADD_TYPE_ID(shop, (shop::receipt))
-CAF_ADD_TYPE_ID(shop, (std::vector<std::string>))
-CAF_END_TYPE_ID_BLOCK(shop)
+#include "best_sellers.hpp"
+#include "messages.hpp"
 
 namespace shop {
 
@@ -124,6 +64,12 @@ inline stock_actor::behavior_type make_stock(stock_actor::stateful_pointer<stock
           [&state](show) { return state; }};
 }
 
+/// The event commits with the state. `source` is the order's actor, or its participant.
+void set_status(const auto& source, order& state, const std::string& status) {
+  state.status = status;
+  caf_gossip::add_event(source, status_changed{status, state.total, state.items});
+}
+
 /// An order is "reserved", then "paying" and "paid", or else "expired". A declined payment makes it
 /// "reserved" again. Its status is empty before the checkout.
 inline auto order_factory(const stock_handle& stocks, const payment_handle& payments,
@@ -144,18 +90,18 @@ inline auto order_factory(const stock_handle& stocks, const payment_handle& paym
             return to_caf({errc::application_error, "another payment is in progress"});
           if (state.status != "reserved")
             return current(show{});
-          state.status = "paying"; // One commit holds this change, the request and the token.
+          set_status(self, state, "paying"); // It commits with the request and the token.
           caf_gossip::request_durable(self, payments, std::tuple{charged{}},
                                       charge{id, state.total});
           return state.payer.defer(self);
         },
         [=, &state](charged, const receipt& payment) {
-          state.status = "paid";
+          set_status(self, state, "paid");
           state.receipt_id = payment.id;
           state.payer.reply(self, order{state});
         },
         [=, &state](charged, const refused& reason) {
-          state.status = "reserved";
+          set_status(self, state, "reserved");
           state.payer.reply(self, reason);
         },
         [=, &state](expire) {
@@ -163,7 +109,7 @@ inline auto order_factory(const stock_handle& stocks, const payment_handle& paym
             caf_gossip::set_reminder(self, "reservation", reservation, expire{});
           if (state.status != "reserved")
             return;
-          state.status = "expired"; // One commit holds this change and the messages.
+          set_status(self, state, "expired"); // One commit holds this change and the messages.
           for (const auto& [product, count] : state.items)
             caf_gossip::send_durable(self, stocks, product, release{count});
         },
@@ -179,7 +125,6 @@ inline auto checkout_function(const order_handle& orders) {
       return fail(errc::application_error, "order " + created.id() + " already exists");
     if (products.empty())
       return fail(errc::invalid_argument, "an order needs at least one product");
-    created->status = "reserved";
     created->user = buyer.id();
     for (const auto& product : products) {
       const auto line = buyer->items.extract(product.id());
@@ -191,6 +136,7 @@ inline auto checkout_function(const order_handle& orders) {
       created->items[product.id()] = line.mapped();
       created->total += line.mapped() * product->price;
     }
+    set_status(created, *created, "reserved");
     caf_gossip::send_durable(created, orders, created.id(), placed{});
     return order{*created};
   };
@@ -201,11 +147,13 @@ struct handles {
   stock_handle stocks;
   order_handle orders;
   checkout_handle checkout;
+  ranking_handle rankings;
 };
 
 /// Makes this node a host of the shop.
 inline handles host(caf_gossip::cluster node, caf_gossip::entity_options options,
-                    std::chrono::seconds reservation, const payment_provider& provider) {
+                    std::chrono::seconds reservation, const payment_provider& provider,
+                    const std::string& ranking_name = "v1") {
   options.on_poison = caf_gossip::poison_policy::block_sender;
   const auto carts = node.entities<std::string>("cart", make_cart, options).value();
   const auto stocks = node.entities<std::string>("stock", make_stock, options).value();
@@ -213,10 +161,13 @@ inline handles host(caf_gossip::cluster node, caf_gossip::entity_options options
       caf_gossip::service<payment_handle>(node, "payment", provider, {.store = options.store})
           .value();
   const auto make_order = order_factory(stocks, payments, reservation);
-  const auto orders = node.entities<std::string>("order", make_order, options).value();
+  auto with_events = options;
+  with_events.events = true;
+  const auto orders = node.entities<std::string>("order", make_order, with_events).value();
   const auto checkout = caf_gossip::transaction<checkout_handle>(
       node, "checkout", checkout_function(orders), orders, carts, stocks);
-  return {carts, stocks, orders, checkout.value()};
+  return {carts, stocks, orders, checkout.value(),
+          host_best_sellers(node, options, orders, ranking_name)};
 }
 
 } // namespace shop

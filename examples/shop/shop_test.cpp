@@ -3,9 +3,11 @@
 #include "shop.hpp"
 
 #include <cstdlib>
+#include <set>
 
 #include <boost/test/included/unit_test.hpp>
 #include <caf_gossip/test_kit.hpp>
+#include <caf_gossip/tracing.hpp>
 
 using namespace std::chrono_literals;
 using namespace shop;
@@ -27,9 +29,10 @@ struct mock_provider {
   }
 };
 
-caf_gossip::host_setup shop_with(mock_provider& provider) {
-  return [&](caf_gossip::cluster& node, const std::shared_ptr<caf_gossip::entity_store>& store) {
-    host(node, {.store = store}, 30min, std::ref(provider));
+caf_gossip::host_setup shop_with(mock_provider& provider, const std::string& ranking_name = "v1") {
+  return [&provider, ranking_name](caf_gossip::cluster& node,
+                                   const std::shared_ptr<caf_gossip::entity_store>& store) {
+    host(node, {.store = store}, 30min, std::ref(provider), ranking_name);
   };
 }
 
@@ -41,10 +44,21 @@ handles open_shop(caf_gossip::test_cluster& kit) {
   handles app{kit.entities<std::string, cart_actor>("cart"),
               kit.entities<std::string, stock_actor>("stock"),
               kit.entities<std::string, order_actor>("order"),
-              kit.transaction<checkout_handle>("checkout")};
+              kit.transaction<checkout_handle>("checkout"),
+              kit.entities<std::string, ranking_actor>("best_sellers")};
   kit.call(app.stocks, "book", restock{5, 1200});
   kit.call(app.carts, "anna", add_item{"book", 2});
   return app;
+}
+
+/// The statuses in the events of order 1.
+std::string history(caf_gossip::test_cluster& kit) {
+  std::string statuses;
+  for (const auto& event : kit.events({.type = "order", .id = "1"})) {
+    const auto values = event_values(kit.system(), event).value();
+    statuses += (statuses.empty() ? "" : " ") + values.get_as<status_changed>(1).status;
+  }
+  return statuses;
 }
 
 struct fixture {
@@ -65,6 +79,7 @@ BOOST_FIXTURE_TEST_CASE(a_reservation_expires_across_a_crash, fixture) {
   kit.advance(2min);
   BOOST_TEST(books() == 5);
   BOOST_TEST(kit.request(app.orders, "1", pay{}).error_text() == "the reservation has expired");
+  BOOST_TEST(history(kit) == "reserved expired");
 }
 
 BOOST_FIXTURE_TEST_CASE(a_paid_order_keeps_its_products, fixture) {
@@ -83,6 +98,7 @@ BOOST_FIXTURE_TEST_CASE(a_declined_order_can_be_paid_again_but_not_twice, fixtur
   for (int i = 0; i < 2; ++i)
     BOOST_TEST(kit.call(app.orders, "1", pay{}).status == "paid");
   BOOST_TEST(provider.charges.size() == 1U);
+  BOOST_TEST(history(kit) == "reserved paying reserved paying paid");
 }
 
 BOOST_AUTO_TEST_CASE(an_order_does_not_expire_while_its_payment_is_unknown) {
@@ -118,6 +134,8 @@ BOOST_AUTO_TEST_CASE(a_purchase_is_charged_once_whenever_a_host_crashes) {
     require_equal("the number of charges", provider.charges.size(), 1);
     require_equal("the amount", provider.charges.begin()->second, 2400);
     require_equal("the stock", kit.call(app.stocks, "book", show{}).available, 3);
+    require_equal("the events", history(kit), "reserved paying paid");
+    require_equal("the counted orders", kit.call(app.rankings, "v1", show{}).orders, 1);
   };
   const std::size_t stride = std::getenv("CAF_GOSSIP_ALL_ROUNDS") != nullptr ? 1 : 11;
   BOOST_TEST(crash_after_each_step(shop_with(provider), purchase, strict, {.stride = stride}).runs
@@ -132,6 +150,7 @@ BOOST_FIXTURE_TEST_CASE(a_refused_checkout_changes_nothing, fixture) {
   BOOST_TEST(books() == 5);
   BOOST_TEST(kit.call(app.carts, "anna", show{}).items.size() == 2U);
   BOOST_TEST(kit.request(app.orders, "1", show{}).error_text() == "there is no order 1");
+  BOOST_TEST(kit.events().empty());
 }
 
 BOOST_FIXTURE_TEST_CASE(a_repeated_checkout_takes_effect_once, fixture) {
@@ -151,4 +170,46 @@ BOOST_FIXTURE_TEST_CASE(a_checkout_outlasts_an_outage_of_the_store, fixture) {
   kit.heal_store();
   BOOST_TEST(checkout.value().status == "reserved");
   BOOST_TEST(books() == 3);
+}
+
+BOOST_FIXTURE_TEST_CASE(the_best_sellers_count_paid_orders_and_can_be_rebuilt, fixture) {
+  kit.call(app.checkout, "unpaid", "anna", products);
+  products.clear();
+  for (int count = 1; count <= 11; ++count) {
+    const auto product = products.emplace_back("toy" + std::to_string(count));
+    kit.call(app.stocks, product, restock{20, 1});
+    kit.call(app.carts, "ben", add_item{product, count});
+  }
+  kit.call(app.checkout, "1", "ben", products);
+  kit.call(app.orders, "1", pay{});
+  kit.restart("host-1", shop_with(provider, "v2"));
+  kit.call(app.carts, "ben", add_item{"toy1", 19});
+  kit.call(app.checkout, "2", "ben", std::vector<std::string>{"toy1"});
+  kit.call(app.orders, "2", pay{});
+  kit.advance(1min);
+  for (const std::string name : {"v1", "v2"}) {
+    const auto top = kit.call(app.rankings, name, show{});
+    BOOST_TEST(top.orders == 2);
+    BOOST_TEST_REQUIRE(top.products.size() == 10U);
+    BOOST_TEST(top.products.front().count == 20);
+    BOOST_TEST(top.products.back().product == "toy3");
+  }
+}
+
+BOOST_FIXTURE_TEST_CASE(a_payment_keeps_its_trace_across_a_crash, fixture) {
+  kit.call(app.checkout, "1", "anna", products);
+  provider.loses_responses = true;
+  const caf_gossip::trace_span span{kit.node(), "payment"};
+  BOOST_TEST(kit.request(traced(once(app.orders), span.context()), "1", pay{}).error_code()
+             == errc::timeout);
+  kit.crash_all();
+  kit.clear_spans();
+  provider.loses_responses = false;
+  kit.restart_all();
+  kit.advance(5min);
+  std::multiset<std::string> names;
+  for (const auto& step : kit.spans(span.context()))
+    names.insert(step.name);
+  for (const std::string name : {"service payment", "commit order", "commit best_sellers"})
+    BOOST_TEST(names.count(name) == 1U, name << " occurs " << names.count(name) << " times");
 }

@@ -15,6 +15,7 @@ import sys
 import time
 
 from processes import TIMEOUT, Cluster, Failure, check, show
+from timing import wait_until
 
 EXAMPLES = pathlib.Path(__file__).resolve().parents[2] / "examples"
 
@@ -83,10 +84,10 @@ def bank(cluster):
         show("money in all accounts, after 40 orders expired", total, 2000)
 
 
-def call(node, method, path, body, key):
+def call(node, method, path, body, key, headers=None):
     """Repeats the request with its key while the outcome is unknown, as any HTTP client should."""
     deadline = time.monotonic() + TIMEOUT
-    while (response := node.http(method, path, body, key))[0] == 503 and time.monotonic() < deadline:
+    while (response := node.http(method, path, body, key, headers))[0] == 503 and time.monotonic() < deadline:
         time.sleep(0.2)
     return response
 
@@ -157,6 +158,10 @@ def shop(cluster):
     await_stock(second, "book", 3)
     sell_out(survivor, second)
     show("amount that the payment provider has charged", sum(int(cents) for _, cents in payments(cluster)), 29400)
+    wait_until("the best sellers have all paid orders",
+               lambda: survivor.http("GET", "/best-sellers")[1].get("orders", 0) >= 31, interval=0.1)
+    best = call(survivor, "GET", "/best-sellers", None, None)[1]["products"][0]
+    show("best seller, counted from the event feed", f"{best['count']} {best['product']}s", "30 lamps")
 
     print("Ben reserves the last 3 books for 2 s. That expires, although the only node is killed and restarted.")
     survivor.leave()

@@ -96,11 +96,11 @@ class Node:
     def connect(self):
         return contextlib.closing(http.client.HTTPConnection(self.expect(r"http://(\S+)")[1], timeout=TIMEOUT))
 
-    def http(self, method, path, body=None, key=None):
+    def http(self, method, path, body=None, key=None, headers=None):
         """Returns the status and the decoded body. A body of bytes is sent as it is."""
         with self.connect() as connection:
             connection.request(method, path, json.dumps(body) if isinstance(body, dict) else body,
-                               {} if key is None else {"Idempotency-Key": key})
+                               (headers or {}) | ({} if key is None else {"Idempotency-Key": key}))
             response = connection.getresponse()
             return response.status, json.load(response)
 

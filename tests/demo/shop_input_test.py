@@ -10,6 +10,7 @@ import sys
 import unittest
 
 from processes import TIMEOUT, Cluster
+from shop_client import await_equal, event_stream, fill_stock, next_event, pay, place
 
 PROGRAM = sys.argv.pop(1)
 BOOK = {"product": "book", "count": 1}
@@ -23,7 +24,8 @@ class ShopInput(unittest.TestCase):
 
     @classmethod
     def tearDownClass(cls):
-        cls.node.leave()
+        with event_stream(cls.node, "none"):  # An open stream must not hold up the shutdown.
+            cls.node.leave()
 
     def refuses(self, status, text, *request):
         with self.subTest(request=request):
@@ -33,6 +35,7 @@ class ShopInput(unittest.TestCase):
 
     def test_exit_codes(self):
         for option, code, text in [("--help", 0, "--http-port"), ("--gossip.prot=1", 2, "gossip.port"),
+                                   ("--span-ids=yes", 1, "omit or export"),
                                    ("--gossip.security-keyring-file=absent", 1, "absent")]:
             done = subprocess.run([*self.cluster.command, "--http-port=0", option], cwd=self.cluster.directory,
                                   text=True, capture_output=True, timeout=TIMEOUT)
@@ -59,8 +62,47 @@ class ShopInput(unittest.TestCase):
         for _ in range(2):
             self.assertEqual(self.node.http("POST", "/carts/b", BOOK, "key"), (200, {"items": {"book": 1}}))
         self.refuses(422, "different request", "POST", "/carts/b", {**BOOK, "count": 2}, "key")
-        for key in ("", "k" * 1025):
+        for key in ("", '""', "k" * 1025):
             self.refuses(422, "1024", "POST", "/carts/b", BOOK, key)
+
+    def test_quoted_idempotency_keys(self):
+        spellings = [("k", '"k"'), ('"a b"', "a b"), (r'"a\"\\"', 'a"\\'), ("k" * 1024, f'"{"k" * 1024}"'),
+                     ("a",), ('"k',), ('k"',), ('"k"x',), ('"',), (r'"\"k\""',)]
+        for count, keys in enumerate(spellings, 1):
+            for key in keys:
+                self.assertEqual(self.node.http("POST", "/carts/q", BOOK, key), (200, {"items": {"book": count}}), key)
+
+    def test_last_event_ids(self):
+        fill_stock(self.node)
+        place(self.node, "f")
+        pay(self.node, "f")
+        cursor = ""
+        for status in ("reserved", "paying", "paid"):
+            with event_stream(self.node, "f", cursor) as stream:
+                event = next_event(stream)
+            self.assertEqual(event["status"], status)
+            cursor = event["id"]
+        for cursor in ("nonsense", "\xff", "1-1", "999999-1", "9" * 99):
+            with self.subTest(cursor=cursor), event_stream(self.node, "f", cursor) as stream:
+                event = next_event(stream)
+                self.assertEqual((event["event"], event["id"]), ("reset", ""))
+                self.assertIn("cursor", event["error"])
+                self.assertNotIn(b"data", stream.read())
+
+    def test_streams_at_their_limit(self):
+        def status_of_new_stream():
+            with event_stream(node, "g") as stream:
+                return stream.status
+
+        node = self.enterContext(Cluster(PROGRAM)).start("--http-port=0")
+        streams = [self.enterContext(event_stream(node, "g")) for _ in range(512)]
+        self.assertEqual(status_of_new_stream(), 503)
+        fill_stock(node)
+        place(node, "g")
+        self.assertEqual({next_event(stream)["status"] for stream in streams}, {"reserved"})
+        streams[0].close()
+        await_equal(status_of_new_stream, 200)
+        node.leave()
 
     def test_full_cart(self):
         self.assertEqual(self.node.http("POST", "/carts/c", {**BOOK, "count": 1000})[0], 200)

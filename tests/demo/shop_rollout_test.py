@@ -17,6 +17,7 @@ import threading
 import unittest
 
 from processes import Cluster
+from shop_client import await_equal
 from timing import wait_until
 
 VERSION_1, VERSION_2 = (os.path.abspath(sys.argv.pop(1)) for _ in range(2))
@@ -158,6 +159,7 @@ class Rollout(unittest.TestCase):
         self.assertCountEqual([charge[:2] for charge in charges], [[order, str(2 * PRICE)] for order in shop.orders])
         self.assertIn("USD", {charge[-1] for charge in charges})
         self.assertGreater(shop.upgraded_stocks(), 0)
+        await_equal(lambda: shop.call("ranking", "GET", "/best-sellers").get("orders"), len(shop.orders))
 
     def test_by_the_manual_lowest_id_first(self):
         self.roll_out(HOSTS, True)
