@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/inspection/id_text.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/tracing/tracer.hpp"
 
@@ -73,7 +74,7 @@ void entity_span::describe(std::string_view operation, shard_region& region, con
   describe(operation, region.name(), kind);
   set_attribute("caf.entity.type", region.name());
   if (recording_->tracer->records_entity_ids())
-    set_attribute("caf.entity.id", region.reports().printed_id(key));
+    set_attribute("caf.entity.id", format_entity_id(region.type().key_type, key));
 }
 
 void entity_span::append_to_name(const std::string& text) const {
