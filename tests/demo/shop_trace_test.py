@@ -18,7 +18,7 @@ import unittest.mock
 from shop_client import Shop, await_equal, fill_stock, pay, place
 from skipping import run_unittests
 
-ORDERS = 200
+ORDERS = 200 if "CAF_GOSSIP_ALL_ROUNDS" in os.environ else 40
 CALLER = "00f067aa0ba902b7"
 Span = collections.namedtuple("Span", "name parent node attributes")
 
