@@ -11,6 +11,7 @@
 #include "actors/entities/activation/actor_control.hpp"
 #include "actors/messages/activation_signals.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/entities/unread_messages.hpp"
@@ -22,8 +23,10 @@ namespace caf_gossip {
 namespace {
 
 std::size_t hash_of_content(const caf::actor_system& sys, const caf::mailbox_element& element) {
-  return std::hash<std::string>{}(compat::to_text(sys, compat::signature_of(element.content()))
-                                  + caf::to_string(element.content()));
+  auto text = compat::to_text(sys, compat::signature_of(element.content()));
+  // A local message needs no working `inspect`. Its types then identify it.
+  (void)thrown_by([&] { text += caf::to_string(element.content()); });
+  return std::hash<std::string>{}(text);
 }
 
 bool is_plain_message(const caf::mailbox_element& element) {

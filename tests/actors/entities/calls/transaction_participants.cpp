@@ -35,6 +35,12 @@ CAF_GOSSIP_TEST_FIELDS(card_id, x.number)
 CAF_GOSSIP_TEST_TYPE("card_id", card_id)
 CAF_GOSSIP_TEST_TYPE("card_ids", std::vector<card_id>)
 
+struct unprintable_note {
+  int& field() { throw std::logic_error{"only for local messages"}; }
+};
+CAF_GOSSIP_TEST_FIELDS(unprintable_note, x.field())
+CAF_GOSSIP_TEST_TYPE("unprintable_note", unprintable_note)
+
 using card_actor = caf::stateful_actor<int>;
 using card = participant<int, card_id>;
 using store_ptr = std::shared_ptr<entity_store>;
@@ -43,7 +49,8 @@ using promise = caf::typed_response_promise<int>;
 /// A card's state is a number, which the transaction "add" changes. A negative state blocks it.
 struct cards_fixture {
   explicit cards_fixture(const entity_options& options = {})
-      : nodes(release(options), {.configure = add_type<card_id, std::vector<card_id>>}) {}
+      : nodes(release(options),
+              {.configure = add_type<card_id, std::vector<card_id>, unprintable_note>}) {}
 
   host_setup release(const entity_options& options, bool has_factor = false) {
     return [=, this](cluster& node, const store_ptr& store) {
@@ -77,6 +84,7 @@ struct cards_fixture {
             [](bool, int) {},
             [captured = state](caf::get_atom) { return captured; },
             [&state](caf::tick_atom) { state += 1000; },
+            [&state](unprintable_note) { ++state; },
             [=](caf::join_atom) { return *waiter = self->make_response_promise<int>(); },
             [=, this](caf::put_atom) { return on_put(self); }};
   }
@@ -534,6 +542,16 @@ BOOST_AUTO_TEST_CASE(a_wide_transaction_gets_entities_that_keep_awaiting) {
   const auto begin = nodes.now();
   BOOST_TEST(add(ids, 1) == 80);
   BOOST_TEST((nodes.now() - begin < 1s));
+}
+
+BOOST_FIXTURE_TEST_CASE(messages_to_the_own_actor_need_no_working_inspect, cards_fixture) {
+  in_factory = [](card_actor* self, int) {
+    compat::tell(caf::actor{self}, unprintable_note{});
+    compat::send_after(self, self, 1s, unprintable_note{});
+  };
+  state();
+  nodes.advance(2s);
+  BOOST_TEST(state() == 2);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
