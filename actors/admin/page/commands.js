@@ -8,6 +8,7 @@ import { refresh_all } from "./source.js";
 
 const discard_warning = "This cannot be undone. The sender is not notified, except that a durable request is refused.";
 const response_warning = "This cannot be undone. The entity will keep waiting for this response.";
+const event_warning = "The follower will miss this event until it is rebuilt, and continues with the later events of its source.";
 const refusal_warning = "The caller will act as if nothing has happened, but an earlier attempt may have taken effect. "
   + "Look the idempotency key up in the outside system first.";
 
@@ -63,7 +64,7 @@ export function message_buttons({ type, id, position, state, kind, last_error })
   const selection = { id, position, state };
   const question = is_queue(id) ? { verb: "Refuse", subject: `call ${position}`, warning: refusal_warning, has_reason: true } : {
     verb: "Discard", subject: `message ${position} to ${isolated(type)} ${isolated(beginning(id, 60))}`,
-    warning: ["response", "refusal"].includes(kind) ? response_warning : discard_warning, has_reason: kind === "request",
+    warning: { response: response_warning, refusal: response_warning, event: event_warning }[kind] ?? discard_warning, has_reason: kind === "request",
   };
   return [!last_error.startsWith("interrupted work") && button("Retry", () => retry(type, selection)),
     button(question.verb, () => confirm_command(question, (reason) => discard(type, { ...selection, reason })), "danger")];
