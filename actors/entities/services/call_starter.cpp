@@ -74,8 +74,10 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
   if (failure == caf::sec::request_receiver_down)
     return attempt.finish(outcome_kind::failure,
                           "the service's actor has terminated, or is unreachable");
-  if (failure && !refusal_in(failure))
+  if (failure && !refusal_in(failure)) {
+    attempt.span.fail(from_caf(failure));
     return attempt.finish(outcome_kind::failure, from_caf(failure).text);
+  }
   if (auto encoded = encode_outcome(region->system(), response))
     attempt.respond(std::move(*encoded));
   else

@@ -13,6 +13,11 @@ namespace caf_gossip::detail {
 
 namespace {
 
+/// Ends a log line about `message`. A stored context starts with its W3C `traceparent`.
+std::string trace_suffix_of(const inbox_message& message) {
+  return message.context.starts_with("00-") ? " trace_id=" + message.context.substr(3, 32) : "";
+}
+
 /// A previous owner that lives has this long to consume a message, or to remove its mark. The
 /// pause also keeps one burst of unrelated crashes from leaving all marks.
 constexpr std::chrono::seconds mark_grace{2};
@@ -25,8 +30,8 @@ std::size_t counted_bytes(const inbox_message& message) {
 }
 
 inbox_message without_payload(const inbox_message& message) {
-  return {message.id,      message.sender,   {}, message.mark,
-          message.sent_at, message.attempts, {}, message.evidence};
+  return {message.id,       message.sender, {}, message.mark, message.sent_at, message.attempts, {},
+          message.evidence, message.context};
 }
 
 /// Stores the marks too, because the message with the guard mark may have its turn first.
@@ -264,7 +269,8 @@ void inbox_round::park(const inbox_message& message, const std::string& reason, 
   delay(message, delay_reason::behind_poison, now, now);
   context_.actions.emplace_back(entity_action::warn{
       "a durable message from an entity of type " + in_quotes(message.sender.type)
-          + " is parked, because " + reason + "; fix the handler, and run gossipctl messages retry",
+          + " is parked, because " + reason + "; fix the handler, and run gossipctl messages retry"
+          + trace_suffix_of(message),
       key_});
 }
 

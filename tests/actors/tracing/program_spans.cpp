@@ -12,6 +12,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/test_kit/recorded_spans.hpp"
+#include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "caf_gossip/tracing.hpp"
 #include "seam/sending.hpp"
@@ -117,6 +118,26 @@ BOOST_AUTO_TEST_CASE(log_lines_name_the_trace_of_their_message) {
   test::check_contains(line_with("no handler"), unhandled);
   test::check_contains(line_with("stuck"), skipped);
   test::check_contains(line_with("mailbox"), rejected);
+}
+
+BOOST_AUTO_TEST_CASE(the_log_line_of_a_dead_letter_names_its_trace) {
+  const auto relay = [](caf::stateful_actor<int>* self, int id) -> caf::behavior {
+    return {[=](int) {
+              (void)send_durable(self, *cluster::of(self->system()).entities<int>("relay"), -id,
+                                 true);
+            },
+            [](bool) { throw std::runtime_error{"poison"}; }};
+  };
+  nodes->restart("host-1", [=](cluster& node, const auto& store) {
+    return node.entities<int>("relay", relay, {.store = store, .message_attempts = 1});
+  });
+  const auto context = trace_span{nodes->node(), "outer"}.context();
+  nodes->call(traced(nodes->entities<int>("relay"), context), 1, 0);
+  nodes->call(nodes->entities<int>("relay"), 2, 0);
+  nodes->advance(5s);
+  test::check_contains(line_with("-1: a durable message from"),
+                       R"("trace_id":")" + context.trace_id());
+  BOOST_TEST(line_with("-2: a durable message from").find("trace_id") == std::string::npos);
 }
 
 BOOST_AUTO_TEST_CASE(the_kit_returns_no_incomplete_list) {

@@ -422,6 +422,9 @@ BOOST_AUTO_TEST_CASE(an_actor_of_a_service_reads_the_context_of_each_attempt) {
   BOOST_REQUIRE(nodes.advance_until([&] { return runs["done"] == 2; }));
   BOOST_TEST(tree_of(nodes.spans(), roots[1], {"commit", "load", "mailbox"})
              == "(handler(handler inbox service service!))");
+  for (const auto& span : nodes.spans())
+    if (span.error)
+      BOOST_TEST(*span.error == to_string(errc::timeout));
   BOOST_TEST(std::get<std::int64_t>(last_span(nodes, "service mail").attributes.at("caf.attempts"))
              == 2);
   BOOST_TEST(strays == "");
