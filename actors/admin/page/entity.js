@@ -71,7 +71,8 @@ function history_panel(signal, type, id, cursor) {
   return panel(signal, { id: "entity-history", title: "History", sources: [page] }, ({ events = [], next, unsupported }) => [
     table(cursor ? events : [...events].reverse(), ({ position }) => position, event_columns, unsupported || "No events in the feed."),
     element("p", "pager", cursor && page_link("", "Latest events"),
-      events.length >= events_max && (cursor ? page_link(next, "Next page") : page_link("start", "Read from the start")))]);
+      // Large events shorten a page, so a short page need not be the last.
+      events.length > 0 && (cursor ? page_link(next, "Next page") : page_link("start", "Read from the start")))]);
 }
 
 // Findings print string ids in quotes.

@@ -31,7 +31,7 @@ function service_health({ calls: queues, missing }) {
   const remark = count_of(sum(queues, "open"), "open call");
   if (bad_queues > 0) return [`${bad_queues} of ${queues.length} ${sum(queues, "failing") > 0 ? "failing" : "delayed"}`, remark, true];
   const figure = queues.length > 0 ? `${queues.length} working` : "None";
-  return missing.length > 0 ? [figure, `${count_of(missing.length, "host")} not included`] : [figure, remark, false];
+  return missing.length > 0 ? ["Unknown", `${count_of(missing.length, "host")} not included`] : [figure, remark, false];
 }
 
 const tiles = (signal) => element("div", "tiles wide",
@@ -56,12 +56,12 @@ function types_panel(signal, filter_text) {
 const follower_table = (databases) => table(bad_first(databases.flatMap(({ followers }) => followers), ({ lagging, parked }) => lagging || parked),
   ({ name }) => name, [
   ["Follower", ({ name, target_type }) => (target_type ? link(type_url(target_type), short_name(name)) : short_name(name)), "name"],
-  ["Lag", ({ lag, lag_seconds, lagging }) => marked(lagging, count_of(lag, "event"), lag > 0 && `, ${duration_text(lag_seconds)}`), "number"],
+  ["Lag", ({ lag, lag_seconds, lagging }) => marked(lagging, rounded(lag), lag > 0 && `, ${duration_text(lag_seconds)}`), "number"],
   ["Waiting", ({ waiting }) => rounded(waiting), "number"],
   ["Parked", ({ parked }) => marked(parked > 0, rounded(parked)), "number"]]);
 
 export const overview_view = (signal, { filter = "" }) => ({
   panels: [tiles(signal), headlines_panel(signal), types_panel(signal, filter), element("div", "row wide",
-    panel(signal, { id: "queues", title: "Services and transactions", sources: [calls] }, (open) => queue_table(open.calls, false)),
+    panel(signal, { id: "queues", title: "Services and transactions", sources: [calls] }, (open) => open.calls.length > 0 && [queue_table(open.calls, false), missing_hosts(open)]),
     panel(signal, { id: "followers", title: "Feed followers", sources: [feeds] }, follower_table))],
 });
