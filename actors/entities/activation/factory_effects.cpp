@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <caf/actor_system.hpp>
 
@@ -39,6 +40,18 @@ bool is_durable_response(const caf::mailbox_element& element) {
          && detail::is_response(element.content().get_as<durable_signal>(0).message->payload);
 }
 
+/// In ascending order.
+std::vector<detail::request_number> awaited_requests(const caf::scheduled_actor& self) {
+  std::vector<detail::request_number> requests;
+  (void)actor_control::has_continuation(self, [&](auto request) {
+    requests.push_back(request);
+    return false;
+  });
+  if (!std::ranges::is_sorted(requests))
+    std::ranges::sort(requests);
+  return requests;
+}
+
 } // namespace
 
 void factory_effects::succeed(factory_effects& predecessor) {
@@ -50,23 +63,28 @@ void factory_effects::succeed(factory_effects& predecessor) {
 // -- turns ----------------------------------------------------------------------------------------
 
 void factory_effects::begin_factory(caf::scheduled_actor& self) {
+  track_sent_messages(self);
   timers_.begin_generation();
   unread_.clear();
   initial_references_ = initial_references_.value_or(self.ctrl()->weak_refs.load());
   origin_ = origin::factory;
   last_request_ = actor_control::checkpoint_of(self).last_request;
-  earlier_messages_ = untracked_messages(self);
+  run_ = turn_run{origin_, scan_mailbox(self).untracked, 0};
 }
 
 void factory_effects::begin_turn(caf::scheduled_actor& self, const caf::mailbox_element& input) {
   if (!transactions_.empty() && !was_lent_ && actor_control::is_awaiting(self))
     early_messages_.insert(&input);
+  if (run_ && run_->source != origin_of(input))
+    track_sent_messages(self);
   origin_ = origin_of(input);
   if (const auto* timer = timers_.find(&input))
     fired_ = *timer;
   last_request_ = actor_control::checkpoint_of(self).last_request;
-  if (origin_ < origin::later_timer)
-    earlier_messages_ = untracked_messages(self);
+  if (origin_ < origin::later_timer && !run_) {
+    auto mailbox = scan_mailbox(self);
+    run_ = turn_run{origin_, std::move(mailbox.untracked), mailbox.size / visits_per_turn};
+  }
 }
 
 void factory_effects::end_turn(caf::scheduled_actor& self, const caf::mailbox_element* consumed) {
@@ -77,17 +95,18 @@ void factory_effects::end_turn(caf::scheduled_actor& self, const caf::mailbox_el
   if (origin_ != origin::handler) {
     while (last_request_ < actor_control::checkpoint_of(self).last_request)
       requests_.emplace(++last_request_, origin_);
-    std::erase_if(requests_, [&](const auto& open) {
-      return !actor_control::has_continuation(self, [&](auto id) { return id == open.first; });
-    });
+    if (!requests_.empty())
+      std::erase_if(requests_, [awaited = awaited_requests(self)](const auto& open) {
+        return !std::ranges::binary_search(awaited, open.first);
+      });
     std::erase_if(transactions_, [this](const auto& call) {
       return call.first != 0 && !requests_.contains(call.first);
     });
   }
-  if (origin_ < origin::later_timer)
-    for (const auto* element : untracked_messages(self))
-      if (!earlier_messages_.contains(element))
-        track_message(self.system(), *element);
+  if (run_ && run_->turns_left > 0 && (origin_ != origin::factory || is_starting()))
+    --run_->turns_left;
+  else
+    track_sent_messages(self);
   origin_ = origin::handler;
   fired_.reset();
 }
@@ -153,26 +172,37 @@ factory_effects::admit_timer(caf::actor_system& sys, time_point due,
   return started.due;
 }
 
-factory_effects::message_set factory_effects::untracked_messages(caf::scheduled_actor& self) const {
-  message_set messages;
+factory_effects::mailbox_scan factory_effects::scan_mailbox(caf::scheduled_actor& self) const {
+  mailbox_scan mailbox;
   compat::for_each_unread(self, [&](caf::mailbox_element& element) {
+    ++mailbox.size;
     if ((!element.sender || element.sender == self.ctrl())
         && entity_envelope::in(element) == nullptr && is_plain_message(element)
         && !is_tracked(element))
-      messages.insert(&element);
+      mailbox.untracked.insert(&element);
   });
-  return messages;
+  return mailbox;
 }
 
-void factory_effects::track_message(caf::actor_system& sys, const caf::mailbox_element& element) {
+void factory_effects::track_sent_messages(caf::scheduled_actor& self) {
+  if (!run_)
+    return;
+  for (const auto* element : scan_mailbox(self).untracked)
+    if (!run_->earlier_messages.contains(element))
+      track_message(self.system(), *element, run_->source);
+  run_.reset();
+}
+
+void factory_effects::track_message(caf::actor_system& sys, const caf::mailbox_element& element,
+                                    origin source) {
   const detail::timer_ledger::timer sent{
-      hash_of_content(sys, element), {}, sys.clock().now(), origin_};
+      hash_of_content(sys, element), {}, sys.clock().now(), source};
   // Its handler may initialize the actor, so it yields to a later round only to prevent a loop.
   const bool is_duplicate = timers_.adopt(sent, calls_transactions_) != nullptr;
   timers_.add(&element, sent);
   if (is_duplicate)
     timers_.cancel(&element);
-  else if (origin_ == origin::factory)
+  else if (source == origin::factory)
     unread_.insert(&element);
 }
 

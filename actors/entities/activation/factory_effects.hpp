@@ -68,9 +68,27 @@ private:
   using origin = detail::turn_origin;
   using message_set = std::set<const caf::mailbox_element*>;
 
+  struct mailbox_scan {
+    /// Plain messages from the actor itself, or without a sender.
+    message_set untracked;
+    std::size_t size = 0;
+  };
+
+  /// Consecutive turns of one origin. Scans before and after them find what they have sent to their
+  /// own actor. A run is shorter than the mailbox, so it ends before those messages are read.
+  struct turn_run {
+    origin source;
+    message_set earlier_messages;
+    std::size_t turns_left;
+  };
+  /// The length of a run keeps the cost of a scan at this many messages for each turn.
+  static constexpr std::size_t visits_per_turn = 16;
+
   [[nodiscard]] origin origin_of(const caf::mailbox_element& input) const;
-  [[nodiscard]] message_set untracked_messages(caf::scheduled_actor& self) const;
-  void track_message(caf::actor_system& sys, const caf::mailbox_element& element);
+  [[nodiscard]] mailbox_scan scan_mailbox(caf::scheduled_actor& self) const;
+  /// Ends the run, if any.
+  void track_sent_messages(caf::scheduled_actor& self);
+  void track_message(caf::actor_system& sys, const caf::mailbox_element& element, origin source);
 
   detail::timer_ledger timers_;
   /// The open requests, unless they go back to a handler.
@@ -98,7 +116,7 @@ private:
   origin origin_ = origin::handler;
   std::optional<detail::timer_ledger::timer> fired_;
   detail::request_number last_request_ = 0;
-  message_set earlier_messages_;
+  std::optional<turn_run> run_;
 };
 
 } // namespace caf_gossip

@@ -74,6 +74,8 @@ public:
   /// For a timer that goes back to the factory. Returns the timer of an earlier generation that
   /// continues in its place. That needs an equal message, and the same delay or deadline.
   [[nodiscard]] const timer* adopt(const timer& started, bool ignores_time = false) {
+    if (generation_ == 1)
+      return nullptr;
     timer* match = nullptr;
     for (auto [entry, end] = by_hash_.equal_range(started.hash); entry != end; ++entry) {
       auto& pending = entry->second;

@@ -554,6 +554,17 @@ BOOST_FIXTURE_TEST_CASE(messages_to_the_own_actor_need_no_working_inspect, cards
   BOOST_TEST(state() == 2);
 }
 
+// With a scan of the mailbox for each message, this would exceed the suite's time limit.
+BOOST_FIXTURE_TEST_CASE(a_factory_can_fill_its_own_mailbox, cards_fixture) {
+  in_factory = [](card_actor* self, int) {
+    for (int message = 0; message < 40'000; ++message)
+      compat::tell(caf::actor{self}, caf::tick_atom{});
+  };
+  state();
+  nodes.advance(1s);
+  BOOST_TEST(state() == 40'000'000);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
