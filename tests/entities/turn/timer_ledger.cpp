@@ -17,6 +17,7 @@ BOOST_AUTO_TEST_CASE(revoked_timers_do_not_accumulate) {
   detail::timer_ledger ledger;
   const std::array<char, 10> pending{};
   const std::array<char, 100> revoked{};
+  ledger.begin_generation();
   for (const auto& message : pending)
     ledger.add(&message, {});
   for (const auto& message : revoked) {
