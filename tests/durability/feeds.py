@@ -14,12 +14,11 @@ OPEN_SECONDS = 60
 DELAY_MAX = 2  # seconds
 # What a host's commit writes for an event. A real host would cancel its statement long before a minute has passed.
 ADD_EVENT = r"""INSERT INTO caf_gossip_inbox (type, key_hash, key, shard, sender_type, sender_key, sender_tag, payload)
-VALUES ('\001feed', sha256(''), '', 0, 'foreign', '', 1, 'felate\000hex:ffffffff\000[0]\000')"""
+VALUES ('\001feed', sha256(''), '', 0, 'foreign', '', 1, 'felate\000-1\000[0]\000')"""
 
 
 def to_row(position, entity_id, values):
-    key = int.from_bytes(bytes.fromhex(entity_id.removeprefix("hex:")), "big", signed=True)
-    return position, Event(key, *values or ())
+    return position, Event(int(entity_id), *values or ())
 
 
 class Feeds:
