@@ -221,6 +221,8 @@ std::string feed_metrics_text(const cluster& node) {
       &feed_report::omitted_followers);
   add("feed_lag_events", "events of all types behind a follower's position",
       [](const auto& feed, const auto& follower) { return feed.head - follower.position; });
+  add("feed_inbox_messages", "waiting and parked messages of a follower's entity, up to 1024",
+      [](const auto&, const auto& follower) { return follower.waiting + follower.parked; });
   add("feed_lag_seconds", "age of a follower's first unread event",
       [](const auto&, const auto& follower) { return follower.lag_seconds; });
   return out.text();

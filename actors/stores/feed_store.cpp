@@ -59,6 +59,17 @@ struct feed_slice {
   /// The range has no further event.
   bool is_complete = false;
 
+  /// `position` is the range's `after`.
+  [[nodiscard]] expected<feed_cursor> cursor_at(std::int64_t position) const {
+    if (position == feed_store::at_start || position == feed_store::at_head)
+      return position == feed_store::at_start ? start : head;
+    if (origin)
+      return *origin;
+    return fail(errc::invalid_argument, "the feed has no position " + std::to_string(position)
+                                            + "; expected " + std::to_string(start.position)
+                                            + " to " + std::to_string(head.position));
+  }
+
   [[nodiscard]] expected<void> check(feed_cursor cursor) const {
     if (origin == cursor)
       return {};
@@ -252,14 +263,10 @@ expected<bool> place_follower(feed_tables& tables, std::int64_t position, feed_s
       return tl::unexpected<error>{slice.error()};
     if (tried && tried->position >= slice->start.position) // Otherwise it has just expired.
       return false;
-    tried = position == feed_store::at_start  ? slice->start
-            : position == feed_store::at_head ? slice->head
-                                              : slice->origin;
-    if (!tried)
-      return fail(errc::invalid_argument, "the feed has no position " + std::to_string(position)
-                                              + "; expected "
-                                              + std::to_string(slice->start.position) + " to "
-                                              + std::to_string(slice->head.position));
+    const auto cursor = slice->cursor_at(position);
+    if (!cursor)
+      return tl::unexpected<error>{cursor.error()};
+    tried = *cursor;
     request.arguments[1] = tried->position;
     request.arguments[2] = tried->stamp;
     if (const auto rows = tables.execute(request); !rows || !rows->empty())
@@ -433,6 +440,12 @@ expected<feed_page> feed_store::tail(const feed_filter& filter, std::size_t limi
       .map([](feed_slice slice) {
         return feed_page{std::move(slice.events), slice.head};
       });
+}
+
+expected<feed_cursor> feed_store::cursor_at(std::int64_t position) const {
+  return read_feed_slice(*tables_, {position}).and_then([&](const feed_slice& slice) {
+    return slice.cursor_at(position);
+  });
 }
 
 expected<feed_status> feed_store::status() const {

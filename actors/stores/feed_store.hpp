@@ -114,6 +114,8 @@ public:
   /// `limit` may be 0.
   expected<feed_page> tail(const feed_filter& filter, std::size_t limit) const;
   expected<feed_status> status() const;
+  /// For operators, because a bare position cannot reveal a restore.
+  expected<feed_cursor> cursor_at(std::int64_t position) const;
 
   /// A new follower gets the events behind `position`. An existing follower keeps its cursor, and
   /// must have the same source and target.

@@ -3,7 +3,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <fstream>
 #include <future>
+#include <iterator>
 #include <memory>
 #include <set>
 #include <string>
@@ -100,9 +102,10 @@ struct administered_host {
 
   temporary_folder folder;
   std::shared_ptr<entity_store> store = value_or_throw(sqlite_store::open(folder.file("db")));
-  host node{
-      {{"node-id", caf::config_value{"host"}}, {"admin-address", caf::config_value{"127.0.0.1:0"}}},
-      true};
+  host node{{{"node-id", caf::config_value{"host"}},
+             {"log-file", caf::config_value{folder.file("log")}},
+             {"admin-address", caf::config_value{"127.0.0.1:0"}}},
+            true};
 };
 
 /// Entities whose handlers do not return until this object is destroyed.
@@ -608,7 +611,8 @@ BOOST_AUTO_TEST_CASE(reject_wrong_requests_about_the_feed) {
   BOOST_TEST(json::parse(http("GET /v1/feed-events?type=order&id=1").body).at("events").empty());
   const followed_tills first{node, "till", store};
   for (const std::string query :
-       {"limit=0", "limit=1001", "id=1", "type=till&id=x", "type=till&id=", "after=7", "typ=till"})
+       {"limit=0", "limit=1001", "id=1", "type=till&id=x", "type=till&id=", "after=7", "after=-1",
+        "after=99999999999999999999", "typ=till"})
     BOOST_TEST(http("GET /v1/feed-events?" + query).status == 400, query);
   for (const std::string target : {"sum", "sum?to=-1", "sum?to=1", "sum?to=0x", "other?to=end"})
     BOOST_TEST(http("PUT /v1/followers/" + target).status == 400, target);
@@ -634,18 +638,22 @@ BOOST_AUTO_TEST_CASE(name_a_lagging_follower_among_many_and_a_stalled_feed) {
   sql.run("CREATE TRIGGER refuse BEFORE INSERT ON caf_gossip_events BEGIN SELECT RAISE(ABORT, "
           "'no'); END");
   shop.add(1, 1);
+  sql.run("INSERT INTO caf_gossip_inbox (type, key, shard, sender_type, sender_key, sender_tag, "
+          "mark, payload) SELECT target_type, target_key, 0, x'61', x'02', 1, 3, x'00' FROM "
+          "caf_gossip_followers");
   sql.run("UPDATE caf_gossip_inbox SET sent_at = sent_at - 60000");
   for (int index = 0; index < 32; ++index)
-    BOOST_REQUIRE(shop.feed.add_follower({"current-" + std::to_string(index)}, 3));
+    BOOST_REQUIRE(shop.feed.add_follower({"up-to-date-" + std::to_string(index)}, 3));
   BOOST_REQUIRE(shop.feed.add_follower({"ware\"house"}, 1));
   BOOST_REQUIRE(eventually(
       [&] { return mentions(http("GET /v1/feed?poll=true").body, "\"lagging\": true"); }));
   const auto findings = http("GET /v1/doctor").body;
   for (const auto* text : {"house' lags by 2 events", "its SQL consumer", "has not numbered"})
     BOOST_TEST(mentions(findings, text), findings);
-  BOOST_TEST(!mentions(findings, "current-"));
+  BOOST_TEST(!mentions(findings, "up-to-date"));
   for (const auto* sample :
        {R"(feed_lag_events{type="till",follower="ware\"house"} 2)", R"(feed_head{type="till"} 3)",
+        R"(feed_inbox_messages{type="till",follower="sum"} 1)",
         R"(feed_omitted_followers{type="till"} 2)"})
     BOOST_TEST(mentions(http("GET /metrics").body, sample), sample);
   BOOST_TEST(json::parse(http("GET /v1/feed").body).at(0).at("followers").size() == 34U);
@@ -719,12 +727,20 @@ BOOST_AUTO_TEST_CASE(have_their_feed_managed_through_gossipd) {
   const auto part = console.run("feed tail -n 1 --after " + third.at("cursor").get<std::string>());
   BOOST_TEST((part.starts_with("4  ") && mentions(part, "--after 4-") && !mentions(part, "[2]")),
              part);
+  BOOST_TEST(console.run("feed tail -n 1 --after 3") == part);
   BOOST_TEST(console.run("feed move sum 4") == "moved to 4; it was at position 5\n");
   BOOST_TEST(shop.reaches(11));
   for (const std::string arguments : {"move sum", "move sum ''", "move sum 6", "drop ''", "drop x"})
     console.run("feed " + arguments, 2);
   BOOST_TEST(console.run("feed drop sum --database till") == "dropped; it was at position 5\n");
   BOOST_TEST(json::parse(console.run("-j feed lag")).at(0).at("followers").empty());
+  std::ifstream file{folder.file("log")};
+  std::string log;
+  BOOST_TEST(eventually([&] {
+    log.append(std::istreambuf_iterator<char>{file}, {});
+    return mentions(log, "moved the follower 'sum' at position 5 to 4")
+           && mentions(log, "dropped the follower 'sum' at position 5");
+  }));
   console.run("entities delete till 8");
   BOOST_TEST(eventually([&] { return mentions(console.run("feed tail"), "till 8  (deleted)"); }));
   const auto purge = operator_console::run_at(node.facade().admin_address().value(),

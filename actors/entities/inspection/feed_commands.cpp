@@ -1,7 +1,9 @@
 #include "actors/entities/inspection/feed_commands.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -69,11 +71,24 @@ event_page to_operator_page(feed_page rows, const feed_request& request) {
   return page;
 }
 
+expected<std::optional<feed_cursor>> find_operator_cursor(const feed_store& feed,
+                                                          const std::string& text) {
+  std::int64_t position = -1;
+  const auto* const end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, position).ptr == end && position >= 0)
+    return feed.cursor_at(position).map([](feed_cursor cursor) { return std::optional{cursor}; });
+  return parse_event_query({.after = text}).map_error([&](const error& failure) {
+    return error{failure.code, "cannot read after " + in_quotes(text)
+                                   + "; expected start, a position, or a cursor"};
+  });
+}
+
 expected<event_page> read_for_operator(entity_store& store, const feed_store& feed,
                                        const feed_request& request) {
-  const event_query query{request.after, request.type,
+  const event_query query{"", request.type,
                           request.id.empty() ? id_filter{} : id_filter{request.id}, request.limit};
-  const auto after = parse_event_query(query);
+  const auto after = parse_event_query(query).and_then(
+      [&](const auto&) { return find_operator_cursor(feed, request.after); });
   return after.and_then([&](const auto&) { return load_event_filter(store, query); })
       .and_then([&](const feed_filter& filter) {
         return request.operation == feed_operation::tail ? feed.tail(filter, request.limit)
@@ -101,6 +116,21 @@ expected<void> run_feed_request(shard_region& region, const feed_store& feed,
   });
 }
 
+std::string follower_change_text(const feed_request& request, const feed_report& before) {
+  auto subject = "the follower " + in_quotes(request.follower);
+  if (const auto follower =
+          std::ranges::find(before.followers, request.follower, &follower_report::name);
+      follower != before.followers.end())
+    subject += " at position " + std::to_string(follower->position);
+  if (request.operation == feed_operation::drop)
+    return "an operator has dropped " + subject;
+  return "an operator has moved " + subject + " to "
+         + (request.position == feed_store::at_start ? "the start"
+            : request.position == feed_store::at_head
+                ? "the end, " + std::to_string(before.head) + " or later"
+                : std::to_string(request.position));
+}
+
 } // namespace
 
 void feed_commands::execute(const feed_request& request,
@@ -117,9 +147,7 @@ void feed_commands::execute(const feed_request& request,
       },
       [this, request, response, finish](const expected<void>& result) {
         if (result && !request.follower.empty())
-          region_.reports().warn(std::string{"an operator has "}
-                                 + (request.operation == feed_operation::move ? "moved" : "dropped")
-                                 + " the follower " + in_quotes(request.follower));
+          region_.reports().warn(follower_change_text(request, response->report));
         finish(result.map([&] { return std::move(*response); }));
       });
 }
