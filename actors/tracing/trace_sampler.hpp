@@ -19,7 +19,8 @@ struct trace_sampler {
     if (incoming && is_parent_based)
       return *incoming ? decision::sampled : decision::unsampled;
     constexpr std::uint64_t range = std::uint64_t{1} << 56U;
-    if (low_trace_id % range < range - static_cast<std::uint64_t>(ratio * double{range}))
+    if (low_trace_id % range
+        < range - static_cast<std::uint64_t>(ratio * static_cast<double>(range)))
       return decision::unsampled;
     return !roots || roots->allow(now) ? decision::sampled : decision::rate_limited;
   }
