@@ -14,6 +14,7 @@
 #include "actors/links/relay/relay_frame.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/remote_proxy.hpp"
+#include "actors/messages/feed_notice.hpp"
 #include "actors/passed_message.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
@@ -259,7 +260,7 @@ caf::strong_actor_ptr remoting::make_proxy(const caf::node_id& node, std::uint64
 
 void remoting::give_up(const caf::mailbox_element& what, const caf::error& why) {
   ++counters_.messages_failed;
-  if (!what.mid.is_request())
+  if (!what.mid.is_request() && !detail::is_feed_notice(what.content()))
     lost_.add(from_caf(why).text);
   turn_back(what, why);
 }

@@ -643,8 +643,9 @@ expected<void> feed_store::erase(const std::string& type, std::chrono::milliseco
   }
   return tables_->execute({unread_deletions_sql, {type, grace.count(), "fd"}})
       .map([&](const feed_result& counts) {
-        for (const auto& count : counts)
-          outcome.unread_deletions += static_cast<std::size_t>(count[0].integer);
+        for (const auto& count : counts) // A deletion can be in the feed and in several inboxes.
+          outcome.unread_deletions =
+              std::max(outcome.unread_deletions, static_cast<std::size_t>(count[0].integer));
       });
 }
 

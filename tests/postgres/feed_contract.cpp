@@ -272,7 +272,10 @@ void check_erasure(const feed_probe& probe) {
   probe.add(anna, std::string(600, 'a') + 'X' + std::string(600, 'a') + "Xn");
   auto outcome = purged(probe);
   BOOST_TEST((outcome.erased_events == 0 && outcome.unread_deletions == 2));
+  BOOST_REQUIRE(probe.feed.add_follower({"lagging", "account"}, 0));
   BOOST_TEST(delivered(probe) + delivered(probe) == 1204U);
+  BOOST_TEST(purged(probe).unread_deletions == 2U);
+  BOOST_REQUIRE(probe.feed.drop_follower("lagging"));
   BOOST_TEST(purged(probe, 1h).erased_events == 0U);
   BOOST_REQUIRE(probe.transactional().enable_erasure("account"));
   do // An old snapshot postpones a purge.
@@ -394,6 +397,9 @@ BOOST_FIXTURE_TEST_CASE(an_open_transaction_delays_no_other_event, feed_server) 
   BOOST_TEST(mentions(read_with_sql({before.position, before.stamp + 1}), "another history"));
   BOOST_CHECK(probe.feed.expire(0ms));
   BOOST_TEST(mentions(read_with_sql({}), "has expired"));
+  BOOST_CHECK_EXCEPTION(
+      (void)server.sql("SELECT * FROM caf_gossip_read_feed(NULL, NULL, 1)"), std::runtime_error,
+      [](const auto& failure) { return mentions(failure.what(), "was dropped"); });
   BOOST_TEST(read_with_sql(probe.status().start).size() == 201U);
 }
 

@@ -242,8 +242,9 @@ void purge_entities(const node& at, const entity_arguments& arguments) {
   if (!at.as_json && purge.value("erased_events", 0) > 0)
     std::cout << "erased " << purge["erased_events"] << " events\n";
   if (purge.value("unread_deletions", 0) > 0)
-    std::cerr << "gossipctl: followers have not handled " << purge["unread_deletions"]
-              << " deletions, so the events of those entities remain; see `gossipctl feed`\n";
+    std::cerr
+        << "gossipctl: followers have not handled " << purge["unread_deletions"]
+        << " or more deletions, so the events of those entities remain; see `gossipctl feed`\n";
   if (purge.value("discarded_messages", 0) > 0)
     std::cerr << "gossipctl: discarded " << purge["discarded_messages"]
               << " durable messages that had returned to deleted entities\n";

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <set>
+#include <string>
 #include <utility>
 
 #include <caf/actor.hpp>
@@ -34,7 +35,7 @@ public:
 protected:
   /// Returns when it has to be called again.
   virtual time_point proceed(time_point now) = 0;
-  /// A topic has delivered a notice. That is a `bool`, because no atom passes between CAF versions.
+  /// A topic has delivered a `feed_notice`.
   virtual void on_notice() {}
   /// Returns the result for `proceed`. Work that is due continues behind the unread messages.
   [[nodiscard]] time_point continue_at(time_point due) {
@@ -49,7 +50,7 @@ protected:
               job.what();
               flush();
             },
-            [this](bool) {
+            [this](const std::string&) {
               on_notice();
               flush();
             },

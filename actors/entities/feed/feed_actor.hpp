@@ -10,6 +10,7 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/messages/feed_notice.hpp"
 #include "actors/stores/feed_store.hpp"
 #include "actors/topics/topic_channel.hpp"
 #include "actors/topics/topic_registry.hpp"
@@ -38,7 +39,9 @@ protected:
 
   /// From now on, `on_notice` says that a host has numbered events. A notice may be lost.
   void subscribe() { notices_->subscribe_or_report(ctrl()); }
-  void publish_notice() { notices_->publish(nullptr, caf::make_message(true), nullptr); }
+  void publish_notice() {
+    notices_->publish(nullptr, caf::make_message(std::string{feed_notice}), nullptr);
+  }
 
   void report(const std::string& subject, const error& failure) {
     if (clock().now() < next_report_)

@@ -162,6 +162,9 @@ DECLARE meta caf_gossip_feed_meta := (SELECT m FROM caf_gossip_feed_meta m);
 BEGIN
   IF (page_size >= 1) IS NOT TRUE THEN
     RAISE invalid_parameter_value USING MESSAGE = 'the page size must be 1 or more';
+  ELSIF after_position IS NULL OR after_stamp IS NULL THEN
+    RAISE null_value_not_allowed USING MESSAGE = 'the cursor is NULL; expected a position and a '
+      'stamp. Check whether the follower was dropped, or was never registered';
   ELSIF after_position < meta.start_position THEN
     RAISE 'the cursor at position % has expired; the oldest event has position %',
       after_position, meta.start_position + 1;
