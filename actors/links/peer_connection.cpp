@@ -22,10 +22,13 @@
 #include "actors/links/remote_proxy.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/messages.hpp"
+#include "actors/messages/call_messages.hpp"
+#include "actors/messages/entity_messages.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/mailbox.hpp"
+#include "seam/messages.hpp"
 #include "seam/runtime.hpp"
 
 namespace caf_gossip {
@@ -70,6 +73,29 @@ void send_signal(net::letter_stream& stream, wire::letter signal, std::vector<ch
     stream.flush();
 }
 
+/// Returns an empty message unless `message` has a trace context for a region or a coordinator.
+caf::message without_trace_context(const caf::mailbox_element& message) {
+  const auto& content = message.content();
+  if (content.size() > 1 && content.match_element<traced_header>(0))
+    return compat::concat_copies(caf::make_message(content.get_as<traced_header>(0).header),
+                                 compat::without_first(compat::copy_content(message)));
+  if (content.match_elements<keyed_request, std::string>())
+    return caf::make_message(content.get_as<keyed_request>(0));
+  if (content.match_elements<keyed_request, call_origin, std::string>())
+    return caf::make_message(content.get_as<keyed_request>(0), content.get_as<call_origin>(1));
+  return {};
+}
+
+/// A message that is too long with its trace context travels without it.
+caf::error encode_to_fit(const message_codec& codec, const caf::mailbox_element& message,
+                         std::vector<char>& bytes, std::uint64_t& fingerprint) {
+  auto failure = codec.encode_checked(message.content(), bytes, fingerprint);
+  if (failure && from_caf(failure).code == errc::limit_reached)
+    if (const auto untraced = without_trace_context(message); !untraced.empty())
+      return codec.encode_checked(untraced, bytes, fingerprint);
+  return failure;
+}
+
 } // namespace
 
 peer_connection::peer_connection(std::shared_ptr<remoting> wire, caf::node_id node)
@@ -108,7 +134,7 @@ void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_el
                                      caf::actor_control_block* router) {
   std::vector<char> content;
   std::uint64_t fingerprint = 0;
-  if (const auto failure = wire_->codec().encode_checked(message->content(), content, fingerprint))
+  if (const auto failure = encode_to_fit(wire_->codec(), *message, content, fingerprint))
     return reject(target.id(), *message, failure);
   const auto outgoing = describe(target, *message, router);
   std::unique_lock guard{mutex_};
@@ -162,8 +188,7 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
   thread_local std::vector<char> kept;
   auto content = std::exchange(kept, {});
   wire::letter envelope{wire::letter_kind::message, target};
-  if (const auto failure =
-          wire_->codec().encode_checked(message.content(), content, envelope.category))
+  if (const auto failure = encode_to_fit(wire_->codec(), message, content, envelope.category))
     return reject(target, message, failure);
   const auto number = track_request(target, message);
   if (!number)

@@ -9,13 +9,13 @@
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/percent_encoding.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/trace_suffix.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
 
 constexpr std::string_view trace_hex_digits = "0123456789abcdef";
-constexpr std::string_view trace_id_label = " trace_id=";
 
 /// Returns zero ids if the header is malformed. A later version may append fields.
 trace_data parse_traceparent(std::string_view header) {

@@ -36,6 +36,8 @@ struct table_store final : conditional_store {
                                        std::span<const store_write> writes) override {
     if (is_down)
       return {}; // A faulty result counts as unknown.
+    if (refuses_writes)
+      return std::vector(writes.size(), write_result{write_status::refused, "bad row"});
     std::vector<write_result> results;
     for (const auto& write : writes) {
       auto& row = rows[write.key];
@@ -86,6 +88,7 @@ struct table_store final : conditional_store {
   wakeup_index wakeups;
   std::optional<std::string> key_type;
   bool is_down = false;
+  bool refuses_writes = false;
 };
 
 } // namespace caf_gossip::test

@@ -12,6 +12,8 @@
 #include "actors/error.hpp"
 #include "actors/messages/activation_signals.hpp"
 #include "actors/response_origin.hpp"
+#include "actors/tracing/trace_data.hpp"
+#include "actors/tracing/trace_scope.hpp"
 #include "actors/type_ids.hpp"
 #include "seam/entities/entity_envelope.hpp"
 
@@ -37,6 +39,10 @@ std::optional<std::string> actor_adapter::exit_reason() const {
   if (!actor_control::has_called_quit(self_))
     return std::nullopt;
   return self_.fail_state() ? render_error(self_.system(), self_.fail_state()) : "";
+}
+
+std::string actor_adapter::trace_suffix() const {
+  return detail::with_trace_id({}, detail::trace_scope::current());
 }
 
 wake_time actor_adapter::time_of_day() const {

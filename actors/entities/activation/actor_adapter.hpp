@@ -24,6 +24,7 @@ public:
   [[nodiscard]] bool has_mail() const override;
   [[nodiscard]] std::optional<std::string> exit_reason() const override;
   [[nodiscard]] wake_time time_of_day() const override;
+  [[nodiscard]] std::string trace_suffix() const override;
 
 private:
   caf::scheduled_actor& self_;

@@ -103,6 +103,7 @@ expected<void> entity_activation::restore(entity_body& body) {
   const auto record = decode_record(turn().committed());
   if (stored) {
     auto loaded = record.and_then([&](const auto& found) { return load(body, found); });
+    const detail::trace_scope scope{trace_.cause()}; // For the log.
     region_->reports().report_load(key_, *stored, loaded);
     if (!loaded) {
       turn().fail(loaded.error());

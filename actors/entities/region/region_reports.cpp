@@ -17,6 +17,7 @@
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/trace_suffix.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 #include "seam/sending.hpp"
 
@@ -82,8 +83,12 @@ void region_reports::report_load(const std::string& key, state_type stored,
   if (result)
     return clear_unreadable(key);
   const auto& reason = result.error().text;
-  publish(entity_state_unreadable{
-      {}, name_, printed_id(key), stored.version, type_.state_version, reason});
+  publish(entity_state_unreadable{{},
+                                  name_,
+                                  printed_id(key),
+                                  stored.version,
+                                  type_.state_version,
+                                  detail::with_trace_id(reason, current_context())});
   const std::lock_guard guard{mutex_};
   if (unreadable_.size() < unreadable_max || unreadable_.contains(key))
     unreadable_[key] = reason;
@@ -143,12 +148,19 @@ void region_reports::report_missed(const std::string& key, std::size_t count,
 
 void region_reports::report_interrupted(const std::string& key, std::string text,
                                         const std::string& payload) const {
+  // The origin of traced work ends with its trace id, which a log line has at its end.
+  const auto work = detail::decode_work_report(payload)->work;
+  std::string trace_suffix;
+  if (const auto id = detail::trace_id_in(work.origin); !id.empty()) {
+    trace_suffix.append(detail::trace_id_label).append(id);
+    text.erase(text.find(trace_suffix), trace_suffix.size());
+  }
   const char* separator = "; its message type is ";
   for (const auto& name : durable_type_names(payload).value_or(std::vector<std::string>{}))
     text.append(std::exchange(separator, ",")).append(printable(name));
-  if (!detail::is_response(detail::decode_work_report(payload)->work.message))
+  if (!detail::is_response(work.message))
     text += "; use request_durable for work that must finish";
-  warn_of_loss(key, text + "; see `gossipctl messages list " + name_ + "`");
+  warn_of_loss(key, text + "; see `gossipctl messages list " + name_ + "`" + trace_suffix);
   detail::report_test_defect(system_, label(key) + text);
 }
 

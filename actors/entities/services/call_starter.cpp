@@ -1,7 +1,9 @@
 #include "actors/entities/services/call_starter.hpp"
 
+#include <atomic>
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -36,17 +38,48 @@ using outcome_kind = detail::attempt_outcome::kind;
 constexpr std::chrono::seconds keyed_attempt_time{12};
 static_assert(keyed_attempt_time < detail::call_settings{}.timeout);
 
+/// The response or the timeout finishes it, whichever is first. Thread-safe.
+class attempt_span {
+public:
+  explicit attempt_span(entity_span span) : span_(std::move(span)) {}
+
+  void finish(const std::optional<error>& failure) {
+    if (is_finished_.exchange(true))
+      return;
+    if (failure)
+      span_.fail(*failure);
+    span_.finish();
+  }
+
+private:
+  const entity_span span_;
+  std::atomic<bool> is_finished_ = false;
+};
+
+/// The retrier sets the timer, because the region's executor must not call the clock.
+void finish_at_timeout(shard_region& region, const std::weak_ptr<attempt_span>& span) {
+  const auto expire = [span] {
+    if (const auto open = span.lock())
+      open->finish(error{errc::timeout, "no response within the service's timeout"});
+  };
+  const auto due = region.now() + region.config().service->timeout;
+  service_actor::post<call_retrier>(
+      region.services().entities().calls().retrier(region.system()),
+      [=](auto& retrier) { compat::send_at(&retrier, &retrier, due, directory_call{expire}); });
+}
+
 /// For any thread. It does not keep the region alive, because a provider may never respond.
 struct running_attempt {
   std::weak_ptr<shard_region> region;
   entity_action::start_call call;
   /// Only for a service, because the retrier records the other calls.
-  entity_span span{};
+  std::shared_ptr<attempt_span> span{};
 
-  void finish(outcome_kind result, std::string content = {}) const {
-    if (result == outcome_kind::failure)
-      span.fail({errc::entity_failed, content});
-    span.finish();
+  void finish(outcome_kind result, std::string content = {},
+              errc code = errc::entity_failed) const {
+    if (span)
+      span->finish(result == outcome_kind::failure ? std::optional{error{code, content}}
+                                                   : std::nullopt);
     if (const auto owner = region.lock())
       owner->drive(nullptr, [&](entity_core& core, time_point now) {
         core.finish_call(call, {result, std::move(content)}, now);
@@ -74,10 +107,8 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
   if (failure == caf::sec::request_receiver_down)
     return attempt.finish(outcome_kind::failure,
                           "the service's actor has terminated, or is unreachable");
-  if (failure && !refusal_in(failure)) {
-    attempt.span.fail(from_caf(failure));
-    return attempt.finish(outcome_kind::failure, from_caf(failure).text);
-  }
+  if (failure && !refusal_in(failure))
+    return attempt.finish(outcome_kind::failure, from_caf(failure).text, from_caf(failure).code);
   if (auto encoded = encode_outcome(region->system(), response))
     attempt.respond(std::move(*encoded));
   else
@@ -86,12 +117,16 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
 
 void call_provider(shard_region& region, running_attempt attempt) {
   const auto& request = *attempt.call.request;
-  attempt.span = {region.system(), detail::decode_context(request.context)};
-  attempt.span.describe("service",
-                        std::string_view{region.name()}.substr(detail::service_type_prefix.size()),
-                        span_kind::consumer);
-  attempt.span.set_attribute("caf.attempts", std::int64_t{request.attempts});
-  const detail::trace_scope scope{attempt.span.context()};
+  const entity_span span{region.system(), detail::decode_context(request.context)};
+  span.describe("service",
+                std::string_view{region.name()}.substr(detail::service_type_prefix.size()),
+                span_kind::consumer);
+  span.set_attribute("caf.attempts", std::int64_t{request.attempts});
+  if (span.is_recording()) {
+    attempt.span = std::make_shared<attempt_span>(span);
+    finish_at_timeout(region, attempt.span);
+  }
+  const detail::trace_scope scope{span.context()};
   expected<caf::message> values;
   if (const auto thrown =
           thrown_by([&] { values = decode_durable(region.system(), request.payload); }))

@@ -153,7 +153,7 @@ void activation_trace::finish_turn(turn_result& result) {
     turn_->span.fail(*result.failure);
   else
     commit_links();
-  if (!result.failure && has_commit && turn_->span.is_recording()) {
+  if (!result.failure && has_commit) { // Also unsampled, for the log line of a refusal.
     auto output = std::make_unique<held_response>(nullptr, nullptr);
     output->commit_span = std::make_unique<entity_span>(turn_->span.child("commit"));
     result.outputs.insert(result.outputs.begin(), {std::move(output)});

@@ -49,6 +49,9 @@ public:
 
   /// The factory runs in the trace of the message that activates the entity.
   void set_cause(const trace_context& parent, time_point arrival = never);
+  [[nodiscard]] trace_context cause() const {
+    return tables_ ? tables_->load.context() : trace_context{};
+  }
   void run_factory(caf::scheduled_actor& self, const std::function<void()>& factory);
   void fail_load(const error& failure);
 

@@ -7,16 +7,12 @@
 #include <limits>
 
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/trace_suffix.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
-
-/// Ends a log line about `message`. A stored context starts with its W3C `traceparent`.
-std::string trace_suffix_of(const inbox_message& message) {
-  return message.context.starts_with("00-") ? " trace_id=" + message.context.substr(3, 32) : "";
-}
 
 /// A previous owner that lives has this long to consume a message, or to remove its mark. The
 /// pause also keeps one burst of unrelated crashes from leaving all marks.
@@ -270,7 +266,7 @@ void inbox_round::park(const inbox_message& message, const std::string& reason, 
   context_.actions.emplace_back(entity_action::warn{
       "a durable message from an entity of type " + in_quotes(message.sender.type)
           + " is parked, because " + reason + "; fix the handler, and run gossipctl messages retry"
-          + trace_suffix_of(message),
+          + trace_suffix_of(message.context),
       key_});
 }
 

@@ -7,6 +7,8 @@
 
 #include "caf_gossip/entities/effects/message_history.hpp"
 #include "caf_gossip/entities/hashed_key.hpp"
+#include "caf_gossip/entities/stored_call.hpp"
+#include "caf_gossip/entities/trace_suffix.hpp"
 
 namespace caf_gossip::detail {
 
@@ -170,9 +172,9 @@ void call_queue::park(inbox_id call, const std::string& reason) {
   const message_history history{.recoveries = known.crashes, .reason = delay_reason::host_crashed};
   context_.marks.add({inbox_, call, message_mark::parked,
                       message_failure{std::max(known.attempts, 1U), reason, history.packed()}});
-  context_.actions.emplace_back(
-      entity_action::warn{"call " + std::to_string(call.position) + " is parked: " + reason
-                          + "; fix the cause and retry the call with gossipctl, or refuse it"});
+  context_.actions.emplace_back(entity_action::warn{
+      "call " + std::to_string(call.position) + " is parked: " + reason
+      + "; fix the cause and retry the call with gossipctl, or refuse it" + known.trace_suffix});
   ++context_.deliveries.parked;
   schedule_.erase(call);
 }
@@ -268,11 +270,15 @@ void call_queue::add_calls(const inbox_page& page, time_point now) {
     const auto* known = schedule_.find(message.id);
     if (known == nullptr) {
       const auto crashes = crashes_of_call(message, page.has_details);
-      schedule_.add(message.id,
-                    {message.sent_at,
-                     crashes > 0 ? "a host has crashed during the call" : message.last_error,
-                     message.attempts, crashes},
-                    now);
+      const auto keyed = decode_stored_call(message.payload);
+      schedule_.add(
+          message.id,
+          {.sent_at = message.sent_at,
+           .last_error = crashes > 0 ? "a host has crashed during the call" : message.last_error,
+           .attempts = message.attempts,
+           .crashes = crashes,
+           .trace_suffix = trace_suffix_of(keyed ? keyed->trace : message.context)},
+          now);
     } else if (page.has_details && message.attempts == 0 && known->attempts > 0) {
       schedule_.reset(message.id, now); // An operator's retry.
     }

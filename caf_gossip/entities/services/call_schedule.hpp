@@ -46,6 +46,8 @@ struct queued_call {
   std::uint8_t slots = 0;
   std::uint64_t last_attempt = 0;
   time_point due{};
+  /// For the log.
+  std::string trace_suffix{};
 };
 
 class call_schedule {

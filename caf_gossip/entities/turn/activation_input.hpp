@@ -89,6 +89,8 @@ public:
   /// Nothing unless the actor has quit; empty if it has quit without an error.
   [[nodiscard]] virtual std::optional<std::string> exit_reason() const = 0;
   [[nodiscard]] virtual wake_time time_of_day() const = 0;
+  /// Ends a log line about the present turn; empty if the turn is untraced.
+  [[nodiscard]] virtual std::string trace_suffix() const { return {}; }
 
   [[nodiscard]] bool waits_for_responses() const {
     return has_continuation([](request_number) { return true; });

@@ -9,6 +9,7 @@
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/trace_suffix.hpp"
 
 namespace caf_gossip::detail {
 
@@ -131,14 +132,16 @@ void reply_to_token(entity_turn& turn, call_number token, const std::string& res
 void report_dropped_tokens(entity_turn& turn) {
   for (const auto token : turn.dropped_tokens()) {
     const auto& caller = turn.header().calls.tokens.at(token);
-    auto mark = caller.kind == caller_kind::keyed
-                    ? work_mark::of(keyed_call{caller.receipt_id}, {})
-                    : work_mark::of(caller.entity.type.empty()
-                                        ? "a request"
-                                        : "a request from type " + in_quotes(caller.entity.type));
-    turn.work().report({std::move(mark.origin), request_without_values(token), true},
-                       "its open reply token is no longer stored; keep a token in the state or in "
-                       "a stored_map until its reply");
+    const auto mark =
+        caller.kind == caller_kind::keyed
+            ? work_mark::of(keyed_call{caller.receipt_id}, {})
+            : work_mark::of(caller.entity.type.empty()
+                                ? "a request"
+                                : "a request from type " + in_quotes(caller.entity.type));
+    turn.work().report(
+        {mark.origin + trace_suffix_of(caller.trace), request_without_values(token), true},
+        "its open reply token is no longer stored; keep a token in the state or in "
+        "a stored_map until its reply");
   }
 }
 

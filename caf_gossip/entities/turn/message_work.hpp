@@ -79,6 +79,8 @@ struct message_work {
   bool has_failed_call = false;
   /// Why an operator has to check it. The next turn that finds it committed reports that.
   std::string problem;
+  /// Of its first turn.
+  std::string trace_suffix;
 };
 
 using work_ref = std::shared_ptr<message_work>;

@@ -13,11 +13,17 @@ namespace caf_gossip::detail {
 
 namespace {
 
-work_mark mark_of_work(const message_work& work) {
+work_mark untraced_mark_of(const message_work& work) {
   if (work.delivery.message)
     return work_mark::of(*work.delivery.message);
   return work.key ? work_mark::of(*work.key, work.description)
                   : work_mark::of(std::string_view{work.description});
+}
+
+work_mark mark_of_work(const message_work& work) {
+  auto mark = untraced_mark_of(work);
+  mark.origin += work.trace_suffix;
+  return mark;
 }
 
 std::string passed_on_text(const handler_result& result) {
@@ -356,6 +362,8 @@ void work_table::prepare(const turn_facts& facts, const actor_port& actor) {
   draft_.exit_reason = actor.exit_reason();
   if (draft_.work)
     add_requests(draft_.work, actor);
+  if (draft_.work && draft_.work->first_turn == turn_.number())
+    draft_.work->trace_suffix = actor.trace_suffix();
   if (draft_.exit_reason && draft_.work) {
     // The actor stays for the requests that it has made after `quit()`.
     auto dropped = actor.last_request();
@@ -541,10 +549,10 @@ void work_table::follow_committed(message_work& work) {
     work.numbers.reset();
   if (work.mark != mark_status::absent)
     return;
-  auto mark = mark_of_work(work);
   if (!std::exchange(has_warned_, true))
-    warning_ = mark.origin + ", which has committed with an open continuation or promise,";
-  turn_.work().begin(work.id, std::move(mark));
+    warning_ = untraced_mark_of(work).origin
+               + ", which has committed with an open continuation or promise,";
+  turn_.work().begin(work.id, mark_of_work(work));
   work.mark = mark_status::set;
 }
 

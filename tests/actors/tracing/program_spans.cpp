@@ -3,9 +3,12 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <tuple>
+#include <vector>
 
 #include <unistd.h>
 
@@ -13,10 +16,13 @@
 
 #include "actors/test_kit/recorded_spans.hpp"
 #include "caf_gossip/durable_messages.hpp"
+#include "caf_gossip/durable_requests.hpp"
+#include "caf_gossip/service.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "caf_gossip/tracing.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/test_kit/failure_text.hpp"
+#include "tests/support/table_store.hpp"
 
 using namespace caf_gossip;
 using namespace std::chrono_literals;
@@ -31,6 +37,8 @@ caf::behavior fragile(caf::stateful_actor<int>* self, int /*id*/) {
           },
           [self](caf::get_atom) { compat::set_default_handler(*self, caf::skip); }};
 }
+
+constexpr int logging_bytes_max = 2 << 20;
 
 struct logging_host {
   ~logging_host() { ::unlink(log.c_str()); }
@@ -51,10 +59,14 @@ struct logging_host {
       [](cluster& node, const auto&) {
         return node.entities<int>("fragile", fragile, {.mailbox_max = 1});
       },
-      test_options{.hosts = 1, .configure = [this](caf::actor_system_config& cfg) {
-                     cfg.set("gossip.log-file", log);
-                     cfg.set("gossip.log-format", "json");
-                   }}};
+      test_options{.hosts = 1,
+                   .configure =
+                       [this](caf::actor_system_config& cfg) {
+                         cfg.set("gossip.log-file", log);
+                         cfg.set("gossip.log-format", "json");
+                         cfg.set("gossip.actors-message-bytes-max", logging_bytes_max);
+                       },
+                   .strict = false}};
   caf::actor entities = nodes->entities<int>("fragile");
 };
 
@@ -138,6 +150,99 @@ BOOST_AUTO_TEST_CASE(the_log_line_of_a_dead_letter_names_its_trace) {
   test::check_contains(line_with("-1: a durable message from"),
                        R"("trace_id":")" + context.trace_id());
   BOOST_TEST(line_with("-2: a durable message from").find("trace_id") == std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(the_log_line_of_interrupted_work_names_its_trace_after_a_crash) {
+  const auto make = [](caf::stateful_actor<int>* self, int) -> caf::behavior {
+    return {[self, promise = caf::response_promise{}](int) mutable {
+              ++compat::state_of(self);
+              return promise = self->make_response_promise();
+            },
+            [](bool) {}};
+  };
+  nodes->restart("host-1", [=](cluster& node, const auto& store) {
+    return node.entities<int>("slow", make, {.store = store});
+  });
+  const auto context = trace_span{nodes->node(), "outer"}.context();
+  (void)nodes->request(traced(once(nodes->entities<int>("slow")), context), 1, 0);
+  nodes->advance(1s);
+  nodes->crash("host-1");
+  nodes->restart("host-1");
+  nodes->call(nodes->entities<int>("slow"), 1, true);
+  test::check_contains(line_with("interrupted work:"), R"("trace_id":")" + context.trace_id());
+}
+
+BOOST_AUTO_TEST_CASE(log_lines_about_the_store_name_an_unsampled_trace) {
+  const auto make = [](caf::stateful_actor<int>* self, int) -> caf::behavior {
+    return {[self](int amount) { compat::state_of(self) += amount; }};
+  };
+  const auto store = std::make_shared<test::table_store>();
+  const auto sums =
+      nodes->node("host-1").entities<int>("sum", make, {.idle = 1s, .store = store}).value();
+  const auto send = [&](int id) {
+    const auto trace_id = std::string(31, 'a') + std::to_string(id);
+    (void)nodes->request(traced(sums, {"00-" + trace_id + "-00000000000000a1-00"}), id, 1);
+    return R"("trace_id":")" + trace_id;
+  };
+  nodes->call(sums, 1, 1);
+  nodes->advance(10s);
+  for (auto& [key, row] : store->rows)
+    row = {"x", row.tag};
+  store->refuses_writes = true;
+  const auto unreadable = send(1);
+  const auto first = send(2);
+  const auto second = send(3);
+  nodes->advance(10s);
+  test::check_contains(line_with("state_unreadable"), unreadable);
+  test::check_contains(line_with("sum 2: table 1 has refused"), first);
+  test::check_contains(line_with("sum 3: table 1 has refused"), second);
+}
+
+BOOST_AUTO_TEST_CASE(a_message_near_the_size_limit_travels_without_its_context) {
+  const auto make = [](caf::stateful_actor<int>*, int) -> caf::behavior {
+    return {[](const std::string&) { return static_cast<bool>(current_context()); }};
+  };
+  nodes->restart("host-1", [=](cluster& node, const auto& store) {
+    const auto run = [](const participant<int, int>&, const std::string&) {
+      return static_cast<bool>(current_context());
+    };
+    return transaction(node, "upload", run,
+                       node.entities<int>("file", make, {.store = store}).value());
+  });
+  const trace_span span{nodes->node(), "outer", {"", "", "key=" + std::string(3000, 'v')}};
+  const auto files = nodes->entities<int>("file");
+  for (const auto& target : {files, once(files), nodes->transaction("upload")}) {
+    const auto handle = traced(target, span.context());
+    BOOST_TEST(!nodes->call<bool>(handle, 1, std::string(logging_bytes_max - 1000, 'x')));
+    BOOST_TEST(nodes->call<bool>(handle, 1, std::string(logging_bytes_max - 5000, 'x')));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(the_timeout_of_a_service_ends_the_span_of_its_attempt) {
+  const auto make = [](caf::stateful_actor<int>* self, int) -> caf::behavior {
+    return {[self](int) {
+              (void)request_durable(self, service(cluster::of(self->system()), "mail").value(),
+                                    std::tuple{true});
+            },
+            [](bool) {}};
+  };
+  const auto hang = [](caf::event_based_actor* self) -> caf::behavior {
+    return {[self, promises = std::vector<caf::response_promise>{}](const std::string&) mutable {
+      return promises.emplace_back(self->make_response_promise());
+    }};
+  };
+  nodes->restart("host-1", [=](cluster& node, const auto& store) {
+    BOOST_REQUIRE(node.entities<int>("order", make, {.store = store}));
+    return service(node, "mail", detail::system_access::of(node).spawn(+hang),
+                   {.store = store, .timeout = 2s});
+  });
+  nodes->call(traced(nodes->entities<int>("order"), trace_span{nodes->node(), "outer"}.context()),
+              1, 0);
+  nodes->advance(5s);
+  const auto spans = nodes->spans();
+  const auto attempt = std::ranges::find(spans, "service mail", &span_record::name);
+  BOOST_TEST_REQUIRE((attempt != spans.end()));
+  BOOST_TEST((attempt->error == to_string(errc::timeout) && attempt->end - attempt->start == 2s));
 }
 
 BOOST_AUTO_TEST_CASE(the_kit_returns_no_incomplete_list) {

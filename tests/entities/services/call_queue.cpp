@@ -258,6 +258,14 @@ BOOST_AUTO_TEST_CASE(a_call_that_crashes_other_hosts_is_parked) {
   BOOST_TEST((starts[1].size() == 4U && stored[1].mark == message_mark::parked));
 }
 
+BOOST_AUTO_TEST_CASE(the_warning_about_a_parked_call_names_its_trace) {
+  const std::string trace_id(32, 'a');
+  stored[add("hang")].context = "00-" + trace_id + "-00000000000000a1-01";
+  pass(1s);
+  queue().finish(hanging.at(0), {outcome::poison, "expired"}, now);
+  BOOST_TEST(std::get<entity_action::warn>(actions.back()).text.ends_with(" trace_id=" + trace_id));
+}
+
 BOOST_AUTO_TEST_CASE(handoffs_and_crashes_between_attempts_park_nothing) {
   const auto shard = shard_of(detail::call_queue_key(), config.shards);
   add("fail");
