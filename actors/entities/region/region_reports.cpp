@@ -153,7 +153,8 @@ void region_reports::report_interrupted(const std::string& key, std::string text
   std::string trace_suffix;
   if (const auto id = detail::trace_id_in(work.origin); !id.empty()) {
     trace_suffix.append(detail::trace_id_label).append(id);
-    text.erase(text.find(trace_suffix), trace_suffix.size());
+    if (const auto position = text.find(trace_suffix); position != std::string::npos)
+      text.erase(position, trace_suffix.size());
   }
   const char* separator = "; its message type is ";
   for (const auto& name : durable_type_names(payload).value_or(std::vector<std::string>{}))
