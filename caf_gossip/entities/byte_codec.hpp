@@ -1,6 +1,7 @@
 /// Little-endian numbers and length-prefixed strings, for the stored formats of entities.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -10,8 +11,10 @@ namespace caf_gossip::detail {
 
 template <class Number>
 void append_number(std::string& bytes, Number value) {
-  for (std::size_t index = 0; index < sizeof value; ++index)
-    bytes.push_back(static_cast<char>(static_cast<std::uint64_t>(value) >> (8 * index)));
+  std::array<char, sizeof value> encoded{};
+  for (std::size_t index = 0; index < encoded.size(); ++index)
+    encoded[index] = static_cast<char>(static_cast<std::uint64_t>(value) >> (8 * index));
+  bytes.append(encoded.data(), encoded.size());
 }
 
 inline void append_text(std::string& bytes, std::string_view text) {
