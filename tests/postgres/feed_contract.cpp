@@ -419,6 +419,24 @@ BOOST_FIXTURE_TEST_CASE(a_new_follower_stops_a_concurrent_expiry_and_erasure, fe
   BOOST_TEST(probe.pages() == "aXb");
 }
 
+BOOST_FIXTURE_TEST_CASE(events_are_neither_reordered_nor_ignored, feed_server) {
+  const auto probe = open(server.connection_string());
+  probe.add(anna, "a");
+  server.sql("ALTER SEQUENCE caf_gossip_inbox_position_seq RESTART 100");
+  probe.commit({probe.change(anna, "b")});
+  server.sql("ALTER SEQUENCE caf_gossip_inbox_position_seq RESTART 50");
+  probe.add(anna, "cd");
+  std::vector<commit_group> batch{{probe.change(bob, "r")}, {probe.change(anna, "ef")}};
+  batch[0][0].row.expected_tag = first_write_tag;
+  BOOST_TEST(initials(probe.transactional().commit(batch)) == "cd");
+  server.sql("CREATE FUNCTION ignore_row() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; "
+             "END'; CREATE TRIGGER ignore_row BEFORE INSERT ON caf_gossip_inbox FOR EACH ROW "
+             "EXECUTE FUNCTION ignore_row()");
+  BOOST_TEST(mentions(commit_once(*probe.store, {probe.change(anna, "g")}).reason, "ignored"));
+  BOOST_CHECK(probe.feed.number());
+  BOOST_TEST(probe.pages() == "abcdef");
+}
+
 BOOST_FIXTURE_TEST_CASE(only_one_of_two_simultaneous_names_follows, feed_server) {
   const auto probe = open(server.connection_string());
   BOOST_REQUIRE(probe.feed.prepare());

@@ -15,6 +15,7 @@
 #include "actors/stores/postgres/effect_statements.hpp"
 #include "actors/stores/postgres/schema.hpp"
 #include "actors/stores/postgres/statements.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 
 namespace caf_gossip::test {
 
@@ -68,6 +69,15 @@ BOOST_AUTO_TEST_CASE(updates_leave_out_erasure_and_messages) {
   const std::vector<postgres::typed_write> rows(2, {"type", &group[0].row});
   check_golden("write_batch_updates", postgres::write_statement(rows, {}));
   check_golden("commit_updates", postgres::commit_statement(std::vector{&group}, {}, {}));
+}
+
+BOOST_AUTO_TEST_CASE(events_leave_out_other_effects) {
+  const commit_group group{
+      {.type = "type", .row = {"key", "state", 10, 11}, .sent = {detail::encode_event({})}}};
+  const std::vector<detail::json_row> json(1);
+  const auto request = postgres::commit_statement(std::vector{&group}, {}, json);
+  check_golden("commit_events_json", request);
+  BOOST_TEST(request.parameters.size() == 23U);
 }
 
 BOOST_AUTO_TEST_CASE(other_statements_match_their_golden_files) {

@@ -7,8 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "actors/stores/feed_tables.hpp"
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/group_support.hpp"
 
 namespace caf_gossip::postgres {
@@ -32,24 +34,14 @@ namespace {
 //
 // Correlated subqueries force index lookups, whatever the statistics. The client computes the
 // hashes, because the server's `sha256` sets up an OpenSSL context for each call.
-constexpr sql_template commit_sql{R"(
+constexpr const char* commit_sql = R"(
 WITH changes AS MATERIALIZED (
   SELECT *, coalesce((SELECT s.tag FROM caf_gossip_states s
                       WHERE s.type = c.type AND s.key_hash = c.key_hash), 0) AS stored_tag
   FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[],
-              $8::bytea[], $11::bigint[], $12::bytea[] ${if_json:, $24::bytea[], $25::bytea[], $26::bytea[], $27::bigint[]})
+              $8::bytea[], $11::bigint[], $12::bytea[] ${if_json:, {json_parameters}})
     AS c(type, key, shard, tag, expected, wake_at, state, group_number, key_hash
-         ${if_json:, ${json_inputs}})),
-effects AS MATERIALIZED (
-  SELECT *
-  FROM unnest($13::bigint[], $14::bytea[], $15::bytea[], $16::bytea[], $17::bytea[], $18::bytea[],
-              $19::bigint[], $20::bigint[], $21::bytea[], $22::bytea[], $23::bytea[])
-    AS e(group_number, kind, type, key, name, value, number, tag, sender_type, key_hash, name_hash)
-  ${if_messages:LEFT JOIN LATERAL (
-    SELECT ${row_address} FROM caf_gossip_inbox i
-    WHERE kind = 'consume'
-      AND (i.type, i.key_hash, i.position, i.sender_tag) = (e.type, e.key_hash, e.number, e.tag)
-    LIMIT 1) message ON true}),
+         ${if_json:, ${json_inputs}})),{effect_inputs}
 verdicts AS MATERIALIZED (
   SELECT array_agg(verdict ORDER BY group_number) AS by_group FROM (
     SELECT group_number, max(verdict) AS verdict FROM (
@@ -57,13 +49,7 @@ verdicts AS MATERIALIZED (
         WHEN 0 THEN ${may_insert} WHEN expected THEN true
         ${if_erasure:ELSE (SELECT ${row_accepts:w.expected} FROM caf_gossip_states s
               WHERE s.type = w.type AND s.key_hash = w.key_hash)} END THEN 0 ELSE 1 END AS verdict
-      FROM changes w
-      UNION ALL
-      SELECT group_number, 1 FROM effects e WHERE CASE kind
-        WHEN 'add' THEN number <= (SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint)
-          OR (SELECT true FROM caf_gossip_receipts r
-              WHERE (r.type, r.key_hash, r.id_hash) = (e.type, e.key_hash, e.name_hash))
-        ${if_messages:WHEN 'consume' THEN row_id IS NULL} END) checks
+      FROM changes w{effect_checks}) checks
     GROUP BY group_number) grouped),
 settings AS MATERIALIZED (
   SELECT ${knows_erasure} AND ${row_settings}),
@@ -90,7 +76,31 @@ written AS (
 verified AS MATERIALIZED (
   SELECT ${abort_if_missing}
   FROM (SELECT count(*) - (SELECT count(*) FROM written WHERE is_applied) AS missing FROM changes
-        WHERE (SELECT by_group FROM verdicts)[group_number] = 0) counted),
+        WHERE (SELECT by_group FROM verdicts)[group_number] = 0) counted),{effect_writes}
+SELECT translate(array_to_string(by_group, ''), '012', '101') AS group_results
+FROM verdicts WHERE (TABLE verified) AND (TABLE effects_verified) AND (TABLE repeated) >= 0)";
+
+constexpr const char* effect_inputs_sql = R"(
+effects AS MATERIALIZED (
+  SELECT *
+  FROM unnest($13::bigint[], $14::bytea[], $15::bytea[], $16::bytea[], $17::bytea[], $18::bytea[],
+              $19::bigint[], $20::bigint[], $21::bytea[], $22::bytea[], $23::bytea[])
+    AS e(group_number, kind, type, key, name, value, number, tag, sender_type, key_hash, name_hash)
+  ${if_messages:LEFT JOIN LATERAL (
+    SELECT ${row_address} FROM caf_gossip_inbox i
+    WHERE kind = 'consume'
+      AND (i.type, i.key_hash, i.position, i.sender_tag) = (e.type, e.key_hash, e.number, e.tag)
+    LIMIT 1) message ON true}),)";
+
+constexpr const char* effect_checks_sql = R"(
+      UNION ALL
+      SELECT group_number, 1 FROM effects e WHERE CASE kind
+        WHEN 'add' THEN number <= (SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint)
+          OR (SELECT true FROM caf_gossip_receipts r
+              WHERE (r.type, r.key_hash, r.id_hash) = (e.type, e.key_hash, e.name_hash))
+        ${if_messages:WHEN 'consume' THEN row_id IS NULL} END)";
+
+constexpr const char* effect_writes_sql = R"(
 applied AS MATERIALIZED (
   SELECT * FROM effects
   WHERE (TABLE verified) AND (SELECT by_group FROM verdicts)[group_number] = 0),
@@ -142,9 +152,40 @@ effects_verified AS MATERIALIZED (
   SELECT ${abort_if_missing:${if_messages: || (TABLE marked)}} FROM (
     SELECT count(*) - (SELECT count(*) FROM (TABLE added UNION ALL
       ${if_messages:TABLE consumed UNION ALL TABLE sent UNION ALL} TABLE put) done) AS missing
-    FROM applied WHERE kind IN ('add', 'consume', 'send', 'put')) counted)
-SELECT translate(array_to_string(by_group, ''), '012', '101') AS group_results
-FROM verdicts WHERE (TABLE verified) AND (TABLE effects_verified) AND (TABLE repeated) >= 0)"};
+    FROM applied WHERE kind IN ('add', 'consume', 'send', 'put')) counted))";
+
+// For commits whose only effects are events: the server sets up every part of a plan for each
+// execution. Events share one inbox, so only the first needs the check of its order.
+constexpr const char* event_writes_sql = R"(
+sent AS (
+  INSERT INTO caf_gossip_inbox (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
+                                payload${if_details:, context})
+  SELECT $19::bytea, sha256(''), '', 0, type, key, tag, payload${if_details:, nullif(context, '')}
+  FROM (SELECT unnest($13::bigint[]), unnest($14::bytea[]), unnest($15::bytea[]),
+               unnest($16::bigint[]), unnest($17::bytea[]), unnest($18::bytea[]))
+    AS e(group_number, type, key, tag, payload, context)
+  WHERE (TABLE verified) AND (SELECT by_group FROM verdicts)[group_number] = 0
+  RETURNING position),
+effects_verified AS MATERIALIZED (
+  SELECT ${abort_if_missing} AND ${in_order} IS NULL FROM (
+    SELECT $19::bytea AS type, sha256('') AS key_hash, min(position) AS position,
+           (SELECT count(*) FROM unnest($13::bigint[]) AS group_number
+            WHERE (SELECT by_group FROM verdicts)[group_number] = 0) - count(*) AS missing
+    FROM sent) m))";
+
+sql_template commit_template(bool has_only_events) {
+  static const auto* const for_effects = detail::intern_sql(detail::replace_in_sql(
+      commit_sql, {{"{json_parameters}", "$24::bytea[], $25::bytea[], $26::bytea[], $27::bigint[]"},
+                   {"{effect_inputs}", effect_inputs_sql},
+                   {"{effect_checks}", effect_checks_sql},
+                   {"{effect_writes}", effect_writes_sql}}));
+  static const auto* const for_events = detail::intern_sql(detail::replace_in_sql(
+      commit_sql, {{"{json_parameters}", "$20::bytea[], $21::bytea[], $22::bytea[], $23::bigint[]"},
+                   {"{effect_inputs}", ""},
+                   {"{effect_checks}", ""},
+                   {"{effect_writes}", event_writes_sql}}));
+  return {has_only_events ? for_events : for_effects};
+}
 
 /// A row of `effects`. For "send", the entity is the receiver, and `name` is the sender's key.
 struct effect_row {
@@ -163,6 +204,10 @@ struct effect_row {
   /// From 1.
   std::size_t group_number = 0;
 };
+
+bool is_event_row(const effect_row& row) {
+  return row.kind == "send" && row.type == detail::feed_receiver_type && row.key.empty();
+}
 
 std::string effect_key_hash(const effect_row& row) {
   return detail::key_hash(row.key);
@@ -218,20 +263,28 @@ statement commit_statement(std::span<const commit_group* const> groups,
       effects, [](const effect_row& row) { return row.kind == "send" || row.kind == "consume"; });
   const bool has_contexts =
       std::ranges::any_of(effects, [](const effect_row& row) { return !row.context.empty(); });
-  statement request{build_sql(commit_sql, {.json = !json.empty(),
-                                           .details = has_inbox_details && has_contexts,
-                                           .messages = has_messages,
-                                           .erasure = depends_on_epoch(writes)}),
-                    batch_parameters(writes, limits)};
+  const bool has_only_events = has_messages && std::ranges::all_of(effects, is_event_row);
+  statement request{
+      build_sql(commit_template(has_only_events), {.json = !json.empty(),
+                                                   .details = has_inbox_details && has_contexts,
+                                                   .messages = has_messages,
+                                                   .erasure = depends_on_epoch(writes)}),
+      batch_parameters(writes, limits)};
   request.parameters.push_back(binary_array<numbered_write>(numbered, &numbered_write::second));
   request.parameters.push_back(binary_array<typed_write>(
       writes, [](const typed_write& write) { return detail::key_hash(write.row->key); }));
   const auto append = [&](auto... fields) {
     (request.parameters.push_back(binary_array<effect_row>(effects, fields)), ...);
   };
-  append(&effect_row::group_number, &effect_row::kind, &effect_row::type, &effect_row::key,
-         &effect_row::name, &effect_row::value, &effect_row::number, &effect_row::sender_tag,
-         &effect_row::sender_type, effect_key_hash, effect_name_hash);
+  if (has_only_events) {
+    append(&effect_row::group_number, &effect_row::sender_type, &effect_row::name,
+           &effect_row::sender_tag, &effect_row::value, &effect_row::context);
+    request.parameters.emplace_back(detail::feed_receiver_type);
+  } else {
+    append(&effect_row::group_number, &effect_row::kind, &effect_row::type, &effect_row::key,
+           &effect_row::name, &effect_row::value, &effect_row::number, &effect_row::sender_tag,
+           &effect_row::sender_type, effect_key_hash, effect_name_hash);
+  }
   if (groups.size() == 1) {
     request.subject = "commit " + std::string{writes.front().type} + '\t' + writes.front().row->key;
     for (const auto& change : *groups.front())

@@ -113,7 +113,8 @@ END $$)"};
 
 // A volatile function takes a new snapshot, so the head is read after the lock. The lock's first
 // key is "feed". Each index has its own form of the position, so that a statement can select it.
-// Otherwise the planner may search a whole type for one entity.
+// Otherwise the planner may search a whole type for one entity. The hash precedes the type, so that
+// most comparisons end at the first column.
 constexpr const char* create_feed_sql = R"(DO $$
 BEGIN
 PERFORM set_config('synchronous_commit', 'off', true);
@@ -130,7 +131,7 @@ CREATE TABLE caf_gossip_events (
   time_ms bigint NOT NULL, inbox_position bigint NOT NULL, is_deletion smallint NOT NULL,
   type bytea NOT NULL, key_hash bytea, key bytea, context bytea, payload bytea);
 CREATE INDEX caf_gossip_events_by_type ON caf_gossip_events (type, (position + 0));
-CREATE INDEX caf_gossip_events_by_entity ON caf_gossip_events (type, key_hash, (position - 0));
+CREATE INDEX caf_gossip_events_by_entity ON caf_gossip_events (key_hash, type, (position - 0));
 CREATE INDEX caf_gossip_deletions ON caf_gossip_events (type, position) WHERE is_deletion = 1;
 CREATE TABLE caf_gossip_followers (
   name text PRIMARY KEY, position bigint NOT NULL DEFAULT 0, stamp bigint NOT NULL DEFAULT 0,
