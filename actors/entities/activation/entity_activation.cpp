@@ -496,9 +496,9 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
                                      &signature_, result.has_durable_message);
     if (call.is_intercepted)
       response_interceptor::from(call.stage)
-          .fail(call.thrown ? call.thrown
-                            : to_response({errc::entity_failed, result.failure->text}),
-                ctx);
+          .report_rollback(call.thrown ? call.thrown
+                                       : to_response({errc::entity_failed, result.failure->text}),
+                           ctx);
     if (call.thrown && call.stage)
       compat::report_exception(call.stage, call.thrown, ctx);
     const auto record = decode_record(turn().committed()).value_or(entity_record{});

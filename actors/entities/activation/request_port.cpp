@@ -145,7 +145,8 @@ private:
     auto* const interceptor = activation_.running_interceptor();
     if (interceptor == nullptr)
       return {};
-    const auto request = interceptor->hand_over(*activation_.running_message());
+    std::shared_ptr<const detail::keyed_call> keyed;
+    const auto request = interceptor->hand_over(*activation_.running_message(), keyed);
     if (!request)
       return tl::unexpected<error>{detail::second_response_error()};
     if (!request->mid.is_request())
@@ -154,13 +155,14 @@ private:
     const reply_waiters::waiter waiter{
         activation_.key(), token, std::make_shared<open_request>(*request),
         activation_.machine().handled_call() != nullptr, region_->now()};
-    after_commit(self.system(), activation_, [region = region_, waiter](const caf::error& failure) {
+    const auto on_commit = [region = region_, waiter](const caf::error& failure) {
       if (failure)
         waiter.request->fail(failure, true);
       else if (const auto displaced = region->waiters().add(waiter))
         region->monitor().count_failure(request_failure::overloaded, waiter.key, displaced->text,
                                         nullptr);
-    });
+    };
+    after_commit(self.system(), activation_, on_commit, true, std::move(keyed));
     return {};
   }
 

@@ -85,6 +85,17 @@ private:
   const commit_callback callback_;
 };
 
+std::unique_ptr<held_response> make_callback_output(caf::actor_system& sys,
+                                                    entity_activation& activation,
+                                                    commit_callback callback) {
+  caf::actor_config cfg;
+  auto response =
+      compat::make_element(caf::make_actor<commit_waiter, caf::strong_actor_ptr>(
+                               sys.next_actor_id(), sys.node(), &sys, cfg, std::move(callback)),
+                           caf::make_message_id(1), caf::make_message());
+  return std::make_unique<held_response>(activation.shared_from_this(), std::move(response));
+}
+
 } // namespace
 
 caf::error without_false_cause(const entity_activation& activation, const caf::error& failure) {
@@ -178,7 +189,7 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
     auto held =
         std::make_unique<held_response>(activation_, std::move(response), responder_.lock());
     if (is_keyed) {
-      keyed_.reset();
+      held->call = std::move(keyed_); // For `failed_calls`, unless the receipt has the call.
       held->is_in_doubt = !activation_->is_in_handler() || activation_->turn().number() != origin_;
     }
     activation_->add_output({.payload = std::move(held), .receipt = std::move(receipt)}, origin_,
@@ -213,16 +224,23 @@ void response_interceptor::on_destroy() {
 }
 
 bool response_interceptor::cancel() {
+  std::shared_ptr<const detail::keyed_call> keyed;
+  return cancel(keyed);
+}
+
+bool response_interceptor::cancel(std::shared_ptr<const detail::keyed_call>& keyed) {
   const bool was_open = status_.exchange(request_status::cancelled) == request_status::open;
   if (was_open) {
-    keyed_.reset();
+    keyed = std::move(keyed_);
     activation_->count_open_requests(-1);
   }
   return was_open;
 }
 
-caf::mailbox_element_ptr response_interceptor::hand_over(const caf::mailbox_element& request) {
-  if (!cancel())
+caf::mailbox_element_ptr
+response_interceptor::hand_over(const caf::mailbox_element& request,
+                                std::shared_ptr<const detail::keyed_call>& keyed) {
+  if (!cancel(keyed))
     return nullptr;
   auto element = compat::make_element(requester(), id_, {});
   compat::set_stages(*element, compat::stages_of(request));
@@ -235,6 +253,23 @@ void response_interceptor::fail(const caf::error& reason, compat::execution_unit
     fail_request(requester(), id_, reason, ctx);
 }
 
+void response_interceptor::report_rollback(const caf::error& reason, compat::execution_unit* ctx) {
+  std::shared_ptr<const detail::keyed_call> keyed;
+  if (!cancel(keyed))
+    return;
+  if (!keyed || !keyed->needs_lookup) {
+    keyed.reset(); // The caller may use the key again at once.
+    return fail_request(requester(), id_, reason, ctx);
+  }
+  const auto respond = [receiver = requester(), id = id_, reason](const caf::error& failure) {
+    fail_request(receiver, id,
+                 failure_of(failure).cause == detail::failure_cause::handler ? reason : failure);
+  };
+  auto held = make_callback_output(home_system(), *activation_, respond);
+  held->call = std::move(keyed);
+  activation_->add_output({std::move(held)}, origin_, ctx, this);
+}
+
 caf::strong_actor_ptr make_durability_barrier(caf::actor_system& sys,
                                               std::shared_ptr<entity_activation> activation) {
   caf::actor_config cfg;
@@ -243,16 +278,10 @@ caf::strong_actor_ptr make_durability_barrier(caf::actor_system& sys,
 }
 
 void after_commit(caf::actor_system& sys, entity_activation& activation, commit_callback callback,
-                  bool is_barrier) {
-  caf::actor_config cfg;
-  auto response =
-      compat::make_element(caf::make_actor<commit_waiter, caf::strong_actor_ptr>(
-                               sys.next_actor_id(), sys.node(), &sys, cfg, std::move(callback)),
-                           caf::make_message_id(1), caf::make_message());
-  activation.add_output(
-      {std::make_unique<held_response>(activation.shared_from_this(), std::move(response)),
-       is_barrier},
-      activation.turn().number(), nullptr);
+                  bool is_barrier, std::shared_ptr<const detail::keyed_call> keyed) {
+  auto held = make_callback_output(sys, activation, std::move(callback));
+  held->call = std::move(keyed);
+  activation.add_output({std::move(held), is_barrier}, activation.turn().number(), nullptr);
 }
 
 } // namespace caf_gossip

@@ -68,10 +68,13 @@ public:
   /// Drops all later responses. Returns whether the request was still open.
   bool cancel();
   /// The same for a reply token. Returns the `request` as it was before this stage, without its
-  /// content; null unless it was open.
-  [[nodiscard]] caf::mailbox_element_ptr hand_over(const caf::mailbox_element& request);
+  /// content; null unless it was open. `keyed` takes its key.
+  [[nodiscard]] caf::mailbox_element_ptr
+  hand_over(const caf::mailbox_element& request, std::shared_ptr<const detail::keyed_call>& keyed);
   /// As `cancel`, and the sender of an open request gets this error.
   void fail(const caf::error& reason, compat::execution_unit* ctx);
+  /// As `fail`, after the turn has failed. A keyed request passes `failed_calls` first.
+  void report_rollback(const caf::error& reason, compat::execution_unit* ctx);
 
   /// The turn that received the request has failed. A delegate can respond before `fail` is called,
   /// so the activation's lock guards this.
@@ -82,6 +85,7 @@ private:
 
   void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override;
   void on_destroy() override;
+  bool cancel(std::shared_ptr<const detail::keyed_call>& keyed);
   /// Replaces the content with its stored form.
   [[nodiscard]] std::unique_ptr<receipt_completion> store(caf::mailbox_element_ptr& response);
 
@@ -104,8 +108,9 @@ make_durability_barrier(caf::actor_system& sys, std::shared_ptr<entity_activatio
 using commit_callback = std::function<void(const caf::error& failure)>;
 
 /// Calls back, on any thread, once the present turn is durable or has failed. Without
-/// `is_barrier` it waits only as long as a response would.
+/// `is_barrier` it waits only as long as a response would. `keyed` is for `failed_calls`.
 void after_commit(caf::actor_system& sys, entity_activation& activation, commit_callback callback,
-                  bool is_barrier = true);
+                  bool is_barrier = true,
+                  std::shared_ptr<const detail::keyed_call> keyed = nullptr);
 
 } // namespace caf_gossip

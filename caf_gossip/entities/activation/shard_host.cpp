@@ -18,7 +18,7 @@ shard_host::shard_host(const entity_config& config, shard_placement& placement,
       storage_(storage),
       gate_(gate),
       actions_(actions),
-      replica_lanes_(config.replicas > 0 ? config.shards : 0),
+      lanes_(config.replicas > 0 || config.has_effects() ? config.shards : 0),
       draining_since_(config.shards, never),
       random_(seed),
       table_(config, placement, storage, actions, random_),
@@ -178,6 +178,13 @@ void shard_host::send_reports(shard_id shard, const std::string& key, turn_effec
 
 void shard_host::respond(shard_id shard, const activation& source, turn_output& output,
                          time_point now) {
+  if (config_.has_effects()
+      && lanes_[shard].failed.try_hold(gate_, inboxes_.receipts(), shard, source.key, output,
+                                       now)) {
+    const auto limit = placement_.is_revoked(shard) ? never : now;
+    next_expiry_ = std::min(next_expiry_, release_failed(shard, limit));
+    return;
+  }
   switch (gate_.admit(output, source.is_fenced, placement_.is_revoked(shard))) {
     case output_gate::condition::none:
       return;
@@ -185,7 +192,7 @@ void shard_host::respond(shard_id shard, const activation& source, turn_output& 
       storage_.respond(shard, source.key, std::move(output.payload), now);
       break;
     case output_gate::condition::replicas:
-      gate_.hold(shard, replica_lanes_[shard], placement_.content(shard).version.changes,
+      gate_.hold(shard, lanes_[shard].replicas, placement_.content(shard).version.changes,
                  std::move(output.payload), now);
       release_replicated(shard, now);
   }
@@ -193,9 +200,9 @@ void shard_host::respond(shard_id shard, const activation& source, turn_output& 
 }
 
 time_point shard_host::release_replicated(shard_id shard, time_point limit) {
-  if (replica_lanes_.empty())
+  if (lanes_.empty())
     return never;
-  auto& lane = replica_lanes_[shard];
+  auto& lane = lanes_[shard].replicas;
   while (!lane.empty() && placement_.is_replicated(shard, lane.first_position()))
     gate_.release(shard, lane, lane.first_position());
   if (!lane.empty() && lane.deadline() <= limit)
@@ -205,6 +212,11 @@ time_point shard_host::release_replicated(shard_id shard, time_point limit) {
   if (!lane.empty())
     placement_.prioritize(shard);
   return lane.deadline();
+}
+
+time_point shard_host::release_failed(shard_id shard, time_point limit) {
+  return lanes_.empty() ? never
+                        : lanes_[shard].failed.release(gate_, inboxes_.receipts(), shard, limit);
 }
 
 void shard_host::apply(storage_progress progress, time_point now) {
@@ -249,8 +261,11 @@ void shard_host::apply(storage_progress progress, time_point now) {
 }
 
 void shard_host::queried(store_lane lane, expected<effect_rows> rows, time_point now) {
-  for (const auto shard : inboxes_.queried(lane, rows, now))
+  for (const auto shard : inboxes_.queried(lane, rows, now)) {
+    release_failed(shard, now);
     deliver_buffered(shard, now);
+    try_handoff(shard, now);
+  }
 }
 
 // -- activations ----------------------------------------------------------------------------------
@@ -433,8 +448,9 @@ void shard_host::expire(time_point now) {
 time_point shard_host::expire_responses(shard_id shard, time_point now) {
   const bool is_revoked = placement_.is_revoked(shard);
   const bool is_hurried = placement_.is_draining(shard) && now >= table_.hurry_time();
-  return std::min(release_replicated(shard, is_revoked ? never : now),
-                  storage_.expire_responses(shard, is_revoked || is_hurried ? never : now, now));
+  const auto limit = is_revoked || is_hurried ? never : now;
+  return std::min({release_replicated(shard, is_revoked ? never : now),
+                   release_failed(shard, limit), storage_.expire_responses(shard, limit, now)});
 }
 
 time_point shard_host::next_expiry() const {

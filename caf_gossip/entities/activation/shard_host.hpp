@@ -18,6 +18,7 @@
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
+#include "caf_gossip/entities/activation/failed_calls.hpp"
 #include "caf_gossip/entities/activation/inbox_driver.hpp"
 #include "caf_gossip/entities/activation/loan_table.hpp"
 #include "caf_gossip/entities/activation/message_buffer.hpp"
@@ -104,6 +105,11 @@ public:
 private:
   using phase = activation_phase;
 
+  struct shard_lanes {
+    output_gate::lane replicas;
+    failed_calls failed;
+  };
+
   /// Delivers or rejects a message. Returns false if it has to be buffered.
   bool try_deliver(shard_id shard, entity_message& message, time_point now);
   /// Takes the message, unless it is to run or to wait.
@@ -112,6 +118,7 @@ private:
   void respond(shard_id shard, const activation& source, turn_output& output, time_point now);
   /// Releases the outputs whose changes the replicas have, and fails those that are due at `limit`.
   time_point release_replicated(shard_id shard, time_point limit);
+  time_point release_failed(shard_id shard, time_point limit);
   void send_reports(shard_id shard, const std::string& key, turn_effects& effects);
   void remove(activation_ref target, time_point now);
   void adopt(shard_id shard, time_point now);
@@ -128,8 +135,8 @@ private:
   storage_queue& storage_;
   output_gate& gate_;
   entity_actions& actions_;
-  /// By shard; empty without replicas.
-  std::vector<output_gate::lane> replica_lanes_;
+  /// By shard; empty without replicas and effects.
+  std::vector<shard_lanes> lanes_;
   /// By shard.
   std::vector<time_point> draining_since_;
   random_source random_;

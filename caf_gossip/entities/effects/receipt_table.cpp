@@ -29,11 +29,16 @@ receipt_table::verdict receipt_table::admit(const std::string& key,
   if (const auto running = known.call.lock())
     return running == call ? known.current
                            : verdict{step::reject, tl::unexpected<error>{call_in_progress()}};
-  const bool needs_lookup = call->needs_lookup || !is_new;
-  known = {call, {needs_lookup ? step::wait : step::run}};
-  if (needs_lookup)
-    queued_.push_back({key, call});
+  if (call->needs_lookup || !is_new)
+    look_up(key, call);
+  else
+    known = {call, {step::run}};
   return known.current;
+}
+
+void receipt_table::look_up(const std::string& key, const std::shared_ptr<const keyed_call>& call) {
+  calls_[{key, call->id}] = {call, {step::wait}};
+  queued_.push_back({key, call});
 }
 
 void receipt_table::fill(effect_query& query) {

@@ -42,6 +42,8 @@ public:
   /// May be repeated for a call.
   [[nodiscard]] verdict admit(const std::string& key,
                               const std::shared_ptr<const keyed_call>& call);
+  /// `admit` returns `wait` for the running call until a new lookup has ended.
+  void look_up(const std::string& key, const std::shared_ptr<const keyed_call>& call);
 
   [[nodiscard]] bool has_lookups() const { return !queued_.empty(); }
   void fill(effect_query& query);

@@ -8,6 +8,9 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/entities/activation/failed_calls.hpp"
+#include "caf_gossip/entities/calls/retry_schedule.hpp"
+
 namespace caf_gossip::test {
 
 using step = detail::receipt_table::step;
@@ -47,6 +50,26 @@ BOOST_AUTO_TEST_CASE(a_full_table_forgets_only_the_calls_that_have_ended) {
   const auto duplicate = std::make_shared<detail::keyed_call>();
   BOOST_TEST((table.admit("1", duplicate).next == step::run));
   BOOST_TEST((table.admit("a", duplicate).next == step::reject));
+}
+
+BOOST_AUTO_TEST_CASE(a_failed_call_whose_second_lookup_hangs_is_retried_after_wait) {
+  entity_config settings;
+  settings.store = store_kind::conditional;
+  entity_actions actions;
+  caf_gossip::output_gate gate{settings, actions};
+  detail::receipt_table table{settings};
+  detail::failed_calls failed;
+  turn_output output{std::make_unique<entity_payload>(), false, error{errc::entity_failed, "no"}};
+  const auto call = std::make_shared<detail::keyed_call>();
+  output.payload->call = call;
+  BOOST_TEST_REQUIRE(!failed.try_hold(gate, table, 0, "a", output, {}));
+  call->needs_lookup = true;
+  BOOST_TEST_REQUIRE(failed.try_hold(gate, table, 0, "a", output, {}));
+  const auto deadline = failed.release(gate, table, 0, {});
+  BOOST_TEST((deadline == time_point{} + settings.wait && gate.holds(0)));
+  BOOST_TEST((failed.release(gate, table, 0, deadline) == never && !gate.holds(0)));
+  const auto failure = std::get<entity_action::respond>(actions.at(0)).failure.value();
+  BOOST_TEST((detail::classify_failure(failure) == detail::attempt_failure::transient));
 }
 
 BOOST_AUTO_TEST_CASE(another_request_a_broken_promise_and_an_expired_key_are_errors) {

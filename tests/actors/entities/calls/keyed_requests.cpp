@@ -8,6 +8,8 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/entities/calls/call_retrier.hpp"
+#include "caf_gossip/durable_requests.hpp"
+#include "caf_gossip/entity_context.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -70,6 +72,46 @@ BOOST_AUTO_TEST_CASE(a_refusal_is_stored_and_an_exception_is_not) {
   BOOST_TEST(keys.size() == 2U);
   call(accounts, 1, "decline", 1);
   BOOST_TEST(keys.contains("none"));
+}
+
+BOOST_AUTO_TEST_CASE(a_failed_turn_yields_to_a_receipt_that_was_committed_after_the_lookup) {
+  add_host();
+  int id = 0;
+  for (const std::string ending :
+       {"throw", "abort", "promise and throw", "promise and abort", "defer and throw"}) {
+    on_command = [](ledger_actor*, const std::string&, int amount) { return amount; };
+    BOOST_TEST(call(once(accounts, "key"), ++id, ending, 5).value() == 5);
+    BOOST_TEST(sql("CREATE TABLE late AS SELECT * FROM caf_gossip_receipts").empty());
+    BOOST_TEST(sql("DELETE FROM caf_gossip_receipts").empty());
+    bool has_other_owner = false;
+    on_command = [&](ledger_actor* self, const std::string&, int) {
+      if (has_other_owner)
+        BOOST_TEST(sql("INSERT INTO caf_gossip_receipts SELECT * FROM late").empty());
+      if (ending.starts_with("promise"))
+        (void)self->make_response_promise<int>();
+      if (ending.starts_with("defer"))
+        (void)reply_token<int>{}.defer(self);
+      if (ending.ends_with("throw"))
+        throw std::runtime_error{"already booked"};
+      context_of(self).abort("already booked");
+      return 0;
+    };
+    BOOST_TEST(call(once(accounts, "key"), id, ending, 5).code() == errc::entity_failed, ending);
+    has_other_owner = true;
+    const auto response = call(once(accounts, "key"), id, ending, 5);
+    BOOST_TEST((response.code() == errc::none && response.value() == 5), ending);
+    BOOST_TEST(sql("DROP TABLE late").empty());
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_failed_turn_is_not_reported_as_a_rollback_while_receipts_are_unreadable) {
+  add_host();
+  on_command = [&](ledger_actor*, const std::string&, int) -> int {
+    BOOST_TEST(sql("ALTER TABLE caf_gossip_receipts RENAME TO unreadable").empty());
+    throw std::runtime_error{"already booked"};
+  };
+  CAF_GOSSIP_FAILS_WITH(call(once(accounts, "key", {.retry_for = 1s}), 1, "book", 5),
+                        "outcome is unknown");
 }
 
 BOOST_AUTO_TEST_CASE(a_receipt_outlives_its_entity_until_it_expires) {
