@@ -13,7 +13,7 @@ namespace caf_gossip {
 namespace {
 
 template <class Inspector>
-caf::error failure_of(const Inspector& inspector) {
+caf::error serializer_error(const Inspector& inspector) {
   return inspector.get_error() ? inspector.get_error() : caf::error{caf::sec::invalid_argument};
 }
 
@@ -27,7 +27,7 @@ caf::error save_content(caf::actor_system& sys, exposed_actors& own, const caf::
     return content_errors::thrown(*thrown);
   if (sink.output().is_too_long())
     return content_errors::too_long(bytes_max);
-  return is_written ? caf::error{} : failure_of(sink);
+  return is_written ? caf::error{} : serializer_error(sink);
 }
 
 caf::expected<caf::message> load_content(caf::actor_system& sys, caf::proxy_registry* proxies,
@@ -45,7 +45,7 @@ caf::expected<caf::message> load_content(caf::actor_system& sys, caf::proxy_regi
   if (thrown || (is_read && !source.input().rest().empty()))
     return caf::error{caf::sec::invalid_argument};
   if (!is_read)
-    return failure_of(source);
+    return serializer_error(source);
   return values;
 }
 
