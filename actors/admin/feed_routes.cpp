@@ -18,7 +18,6 @@
 
 namespace caf_gossip::feed_routes {
 
-using detail::feed_operation;
 using detail::feed_report;
 using detail::feed_request;
 using detail::feed_store;

@@ -9,6 +9,13 @@
 #include "caf_gossip/feed_event.hpp"
 #include "caf_gossip/fields.hpp"
 
+namespace caf_gossip {
+
+/// The values travel. CAF 1.x finds the `inspect` for enumerations only in this namespace.
+enum class feed_operation : std::uint8_t { report, tail, read, move, drop };
+
+} // namespace caf_gossip
+
 namespace caf_gossip::detail {
 
 struct follower_report {
@@ -41,9 +48,6 @@ struct feed_report {
   std::vector<follower_report> followers{};
   std::uint64_t omitted_followers = 0;
 };
-
-/// The values travel.
-enum class feed_operation : std::uint8_t { report, tail, read, move, drop };
 
 /// Asks for a `feed_response`.
 struct feed_request {
