@@ -1,4 +1,4 @@
-/// The flow control of a CAF stream between two nodes, without I/O. Docs: streams.md.
+/// The flow control of a CAF stream between two nodes, without I/O. Docs: guide/streams.md.
 ///
 /// Batches are numbered from 0. The sink's node pulls them, and the source's node keeps each batch
 /// until a pull acknowledges it. So a pull can be repeated after a lost connection.

@@ -54,5 +54,5 @@ if(missing_dependencies)
   message(FATAL_ERROR "These dependencies were not found (Debian's package names in parentheses):\n"
                       "  ${missing_dependencies}\n"
                       "Install them, or name their prefix with -DCMAKE_PREFIX_PATH=<prefix>. "
-                      "docs/installing.md has the package names of other distributions.")
+                      "docs/start/installing.md has the package names of other distributions.")
 endif()

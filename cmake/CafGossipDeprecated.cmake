@@ -1,5 +1,5 @@
 # Makes the headers that programs of earlier versions include. They stand in a folder that the compiler
-# looks through last, so that nobody's own headers are hidden by them. See docs/deprecated.md.
+# looks through last, so that nobody's own headers are hidden by them. See docs/reference/deprecated.md.
 
 set(CAF_GOSSIP_DEPRECATED "${PROJECT_BINARY_DIR}/deprecated")
 
@@ -32,7 +32,7 @@ endif()
 while(moved)
   list(POP_FRONT moved before now)
   file(CONFIGURE OUTPUT "${CAF_GOSSIP_DEPRECATED}/${before}" @ONLY CONTENT
-       "/// Deprecated: include <${now}>. See docs/deprecated.md.\n#pragma once\n\n#include \"${now}\"\n")
+       "/// Deprecated: include <${now}>. See docs/reference/deprecated.md.\n#pragma once\n\n#include \"${now}\"\n")
 endwhile()
 
 # Those that hold more than that.
@@ -50,6 +50,6 @@ if(NOT CAF_GOSSIP_CORE_ONLY)
   foreach(name IN ITEMS consensus_handle error inspect messages state_access typed_state)
     string(REPLACE error caf_error now "${name}")
     file(CONFIGURE OUTPUT "${CAF_GOSSIP_DEPRECATED}/actors/${name}.hpp" @ONLY CONTENT
-         "/// Deprecated: include <caf_gossip/${now}.hpp>. See docs/deprecated.md.\n#pragma once\n\n#include \"cluster.hpp\"\n")
+         "/// Deprecated: include <caf_gossip/${now}.hpp>. See docs/reference/deprecated.md.\n#pragma once\n\n#include \"cluster.hpp\"\n")
   endforeach()
 endif()

@@ -3,7 +3,7 @@
 /// It is a shell like any other: it calls the `node_core` of real nodes, carries its messages,
 /// and decides nothing. Equal seeds and equal calls give equal runs. No step costs
 /// more than what the cores themselves do and O(log n) for the agenda. After every input the
-/// invariants of that node are checked. docs/simulator.md has the models.
+/// invariants of that node are checked. docs/internals/simulator.md has the models.
 #pragma once
 
 #include <cstdint>

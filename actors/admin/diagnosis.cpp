@@ -117,7 +117,8 @@ void check_network(const net::transport_stats& now, const net::transport_stats& 
       to.push_back({std::to_string(count - old) + " " + what + " since the last check", advice});
   };
   check(now.wrong_key, before.wrong_key, "messages used an unknown key",
-        "a node has outdated keys, or an unauthenticated peer is connecting; see docs/security.md");
+        "a node has outdated keys, or an unauthenticated peer is connecting; see "
+        "docs/operate/security.md");
   check(now.wrong_cluster, before.wrong_cluster, "messages were for another cluster",
         "check gossip.cluster-name and the seeds of the other cluster");
   check(unreadable(now), unreadable(before), "messages could not be decoded",

@@ -1,4 +1,4 @@
-/// The HTTP routes for the event feed. Docs: administration.md.
+/// The HTTP routes for the event feed. Docs: reference/routes.md.
 #pragma once
 
 #include <caf/fwd.hpp>

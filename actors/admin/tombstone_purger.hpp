@@ -1,4 +1,4 @@
-/// Runs the purges that operators request. Docs: erasure.md.
+/// Runs the purges that operators request. Docs: operate/erasure.md.
 #pragma once
 
 #include <atomic>

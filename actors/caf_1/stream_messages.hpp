@@ -1,4 +1,4 @@
-/// What the two ends of a stream between nodes exchange. Docs: wire-format.md.
+/// What the two ends of a stream between nodes exchange. Docs: internals/wire-format.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-/// Ends a process whose shutdown is stuck, so that `shutdown-timeout` holds. Docs: deployment.md.
+/// Ends a process whose shutdown is stuck, so that `shutdown-timeout` holds. Docs:
+/// operate/deployment.md.
 ///
 /// A thread cannot be cancelled, and `~actor_system` waits for all of them.
 ///

@@ -1,5 +1,5 @@
 /// Builds JSON that SQLite and PostgreSQL accept, from the calls of any `inspect`. Docs:
-/// readable-state.md.
+/// guide/readable-state.md.
 #pragma once
 
 #include <concepts>

@@ -1,5 +1,5 @@
 /// Finds out whether two nodes mean the same by the types of a message, and says so if they do not.
-/// Docs: serialization.md.
+/// Docs: guide/serialization.md.
 #pragma once
 
 #include <array>

@@ -1,5 +1,5 @@
 /// The versions of one entity type's state: which stored states this program can read, how it
-/// upgrades them, and in which version it writes. Docs: serialization.md.
+/// upgrades them, and in which version it writes. Docs: guide/serialization.md.
 #pragma once
 
 #include <cstdint>

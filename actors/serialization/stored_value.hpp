@@ -1,4 +1,4 @@
-/// One value of a stored message, in any version of its type. Docs: stores.md.
+/// One value of a stored message, in any version of its type. Docs: internals/storage-format.md.
 ///
 /// A value's *label* is the registered name of its type. It may end in "+version=N", which 0.5.0
 /// takes for an unregistered type. Without that suffix the reader infers the added fields from the

@@ -6,7 +6,7 @@
 /// Invariant: after a successful deletion, the entity has a marker as long as an inbox holds a
 /// message that it has sent before, or the return of such a message.
 ///
-/// All functions block on the store. Docs: protocol/exactly-once.md.
+/// All functions block on the store. Docs: internals/protocol/exactly-once.md.
 #pragma once
 
 #include <atomic>

@@ -1,4 +1,4 @@
-/// The event feed of a built-in store. Docs: protocol/feed.md.
+/// The event feed of a built-in store. Docs: internals/protocol/feed.md.
 #pragma once
 
 #include <atomic>

@@ -1,5 +1,5 @@
 /// Passes timer events to the thread of a clock in batches. CAF's clocks wake their thread for each
-/// event (docs/decisions/0060-timers-in-batches.md).
+/// event (docs/internals/decisions/0060-timers-in-batches.md).
 #pragma once
 
 #include <algorithm>

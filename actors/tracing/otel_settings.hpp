@@ -1,4 +1,4 @@
-/// OpenTelemetry's environment variables. Docs: tracing.md.
+/// OpenTelemetry's environment variables. Docs: guide/tracing.md.
 #pragma once
 
 #include <chrono>

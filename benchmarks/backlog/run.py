@@ -2,7 +2,7 @@
 """Drains a small and a large backlog of durable messages on PostgreSQL, and the large one again with a kill.
 
 It starts its own servers on loopback, with their files in TMPDIR. It exits with 1 if delivery stops, or if a message
-has not taken effect once and in order. A missed goal is only printed. Docs: docs/benchmarks.md.
+has not taken effect once and in order. A missed goal is only printed. Docs: docs/reference/benchmarks.md.
 """
 
 import argparse

@@ -2,7 +2,7 @@
 """Measures the event feed on two hosts, a client and PostgreSQL, which it starts on loopback.
 
 It exits with 1 if an event is missing or misplaced, or if a program without events queries the feed. A missed goal
-for speed or memory is only printed. Docs: docs/benchmarks.md.
+for speed or memory is only printed. Docs: docs/reference/benchmarks.md.
 """
 
 import argparse

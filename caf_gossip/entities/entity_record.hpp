@@ -1,5 +1,6 @@
 /// What is stored and replicated of an entity: its state, the type of that state, its reminders and
-/// its subscriptions. They are one value, so they change atomically. Format: docs/stores.md.
+/// its subscriptions. They are one value, so they change atomically. Format:
+/// docs/internals/storage-format.md.
 #pragma once
 
 #include <cstddef>

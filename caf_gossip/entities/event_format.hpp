@@ -1,4 +1,4 @@
-/// How an event of the feed is stored. Docs: protocol/feed.md.
+/// How an event of the feed is stored. Docs: internals/protocol/feed.md.
 #pragma once
 
 #include <optional>

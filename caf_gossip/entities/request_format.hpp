@@ -1,5 +1,6 @@
 /// The payloads of durable requests and their responses. Contexts, values and responses are opaque
-/// bytes, so a receiver need not know the types of its caller. Docs: protocol/durable-requests.md.
+/// bytes, so a receiver need not know the types of its caller. Docs:
+/// internals/protocol/durable-requests.md.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-/// The stored forms of unfinished and interrupted work. Docs: protocol/exactly-once.md.
+/// The stored forms of unfinished and interrupted work. Docs: internals/protocol/exactly-once.md.
 #pragma once
 
 #include <cstddef>

@@ -43,7 +43,7 @@ probe_mode confirmation_mode(const config& cfg) {
 
 } // namespace
 
-/// docs/protocol.md names them; each is a class in the folder of its name.
+/// docs/internals/protocol.md names them; each is a class in the folder of its name.
 struct membership_coordinator::protocol_set {
   explicit protocol_set(node_context& shared) : node(shared) {}
 

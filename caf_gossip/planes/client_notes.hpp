@@ -1,5 +1,5 @@
 /// What a client and a member tell each other, beside the messages of their actors. These travel,
-/// so their fields never change (docs/wire-format.md).
+/// so their fields never change (docs/internals/wire-format.md).
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 /// Decides when the connection to a member needs pings, and when it closes for being idle.
-/// Docs: wire-format.md.
+/// Docs: internals/wire-format.md.
 ///
 /// After each use, a node sends numbered pings until the peer has acknowledged one. So a broken
 /// connection is noticed by the node that has written to it, and an unused one carries nothing.

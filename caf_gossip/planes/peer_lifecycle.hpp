@@ -1,5 +1,5 @@
 /// The life of the connection to one peer: when to connect, and what becomes of each remote
-/// message. Docs: architecture.md.
+/// message. Docs: internals/architecture.md.
 #pragma once
 
 #include <algorithm>

@@ -11,7 +11,7 @@
 /// - mirror: the store of a member to a client, which has no peers
 ///
 /// A value in, value out state machine: inputs take `now`, and their effects come out of
-/// `take_outcome`. See docs/sharing-state.md.
+/// `take_outcome`. See docs/guide/sharing-state.md.
 #pragma once
 
 #include <chrono>

@@ -1,8 +1,8 @@
 /// Frames to bytes and back. This folder is the only one that sees FlatBuffers.
 ///
 /// A frame is a fixed header of `header_bytes` (magic, version, flags, length, checksum) and a
-/// FlatBuffer of `schemas/frame.fbs`; docs/wire-format.md has the layout. The same header stands
-/// on streams and datagrams.
+/// FlatBuffer of `schemas/frame.fbs`; docs/internals/wire-format.md has the layout. The same header
+/// stands on streams and datagrams.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 /// Envelopes that send each address and list of types once for a connection, and an index
-/// afterwards (docs/wire-format.md).
+/// afterwards (docs/internals/wire-format.md).
 ///
 /// Invariant: the decoder has the encoder's tables if it reads all envelopes in the order in which
 /// they were encoded. Threads: one at a time for each object.

@@ -1,5 +1,5 @@
 /// A service to deploy: it hosts durable counters in PostgreSQL, counts its own start, and leaves
-/// the cluster on SIGTERM. DATABASE_URL holds the connection string. Docs: deployment.md.
+/// the cluster on SIGTERM. DATABASE_URL holds the connection string. Docs: operate/deployment.md.
 #include <chrono>
 #include <cstdlib>
 #include <iostream>

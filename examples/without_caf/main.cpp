@@ -1,7 +1,7 @@
 /// Two nodes without CAF: they form a cluster, and one reads what the other one publishes.
 ///
-/// Both run in this process, and a queue stands for the network. docs/architecture.md says what
-/// a program of your own does in its place.
+/// Both run in this process, and a queue stands for the network. docs/internals/architecture.md
+/// says what a program of your own does in its place.
 ///
 /// It needs the installation of the preset core-only, which has the headers of the cores.
 ///

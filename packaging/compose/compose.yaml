@@ -1,4 +1,4 @@
-# Three nodes of the example service, and PostgreSQL. Docs: docs/deployment.md.
+# Three nodes of the example service, and PostgreSQL. Docs: docs/operate/deployment.md.
 #
 #   packaging/make_secrets packaging/compose
 #   docker compose -f packaging/compose/compose.yaml up --wait

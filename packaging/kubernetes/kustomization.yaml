@@ -1,4 +1,4 @@
-# Three nodes of the example service. Docs: docs/deployment.md.
+# Three nodes of the example service. Docs: docs/operate/deployment.md.
 #
 #   packaging/make_secrets packaging/kubernetes
 #   kubectl apply -k packaging/kubernetes

@@ -1,5 +1,5 @@
 # With `Parallel`, the StatefulSet controller replaces a healthy pod although another pod is unready.
-# This policy refuses that deletion, and the controller retries. Docs: docs/deployment.md.
+# This policy refuses that deletion, and the controller retries. Docs: docs/operate/deployment.md.
 # It is not in kustomization.yaml, because it needs Kubernetes 1.30 and a cluster administrator:
 #
 #   kubectl apply -f packaging/kubernetes/rollout-guard.yaml

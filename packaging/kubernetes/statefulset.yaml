@@ -63,7 +63,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
-            # Empty unless the API server copies this label from the host; see docs/deployment.md.
+            # Empty unless the API server copies this label from the host; see docs/operate/deployment.md.
             - name: ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             - name: DATABASE_URL

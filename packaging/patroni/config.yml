@@ -1,4 +1,4 @@
-# /etc/patroni/config.yml. `configure` fills in the words between at signs. Docs: docs/high-availability.md.
+# /etc/patroni/config.yml. `configure` fills in the words between at signs. Docs: docs/operate/high-availability.md.
 scope: caf-gossip
 name: "@NAME@"
 

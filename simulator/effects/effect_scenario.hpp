@@ -1,5 +1,5 @@
 /// Keyed requests, durable messages and transactions under a schedule, and then one local fault.
-/// docs/simulator.md lists the checks.
+/// docs/internals/simulator.md lists the checks.
 #pragma once
 
 #include <cstdint>

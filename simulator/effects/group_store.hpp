@@ -1,5 +1,5 @@
 /// A transactional database for simulated entities. Its commits may be late, repeated, refused, or
-/// of unknown outcome. Its purges follow docs/decisions/0058-purges-advance-an-epoch.md.
+/// of unknown outcome. Its purges follow docs/internals/decisions/0058-purges-advance-an-epoch.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,5 @@
-/// Work of several steps under a short, dense series of faults. docs/simulator.md lists the checks.
+/// Work of several steps under a short, dense series of faults. docs/internals/simulator.md lists
+/// the checks.
 #pragma once
 
 #include <cstdint>

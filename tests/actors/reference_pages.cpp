@@ -44,7 +44,7 @@ void check(const std::string& words) {
   Event event;
   const auto printed = caf::deep_to_string(event);
   const auto name = printed.substr(0, printed.find('('));
-  const auto text = section("events.md", name);
+  const auto text = section("reference/events.md", name);
   BOOST_TEST(text.find(words) != std::string::npos, name << ": " << words);
   field_names names;
   inspect(names, event);
@@ -80,11 +80,11 @@ BOOST_AUTO_TEST_CASE(explain_every_event) {
 BOOST_AUTO_TEST_CASE(explain_every_error) {
   for (std::uint8_t code = 1; code < detail::protocol_errc_count; ++code) {
     const auto name = to_string(static_cast<errc>(code));
-    BOOST_TEST(!section("errors.md", name).empty(), name);
+    BOOST_TEST(!section("reference/errors.md", name).empty(), name);
   }
   for (const auto cause : {errc::write_conflict, errc::store_unavailable, errc::entity_failed,
                            errc::application_error})
-    BOOST_TEST(!section("errors.md", to_string(cause)).empty(), to_string(cause));
+    BOOST_TEST(!section("reference/errors.md", to_string(cause)).empty(), to_string(cause));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

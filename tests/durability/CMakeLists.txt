@@ -1,4 +1,4 @@
-# The fault test of entities: docs/fault-test.md.
+# The fault test of entities: docs/internals/fault-test.md.
 add_executable(durability_node durability_node.cpp)
 target_link_libraries(durability_node PRIVATE caf_gossip_test_seam SQLite::SQLite3)
 caf_gossip_options(durability_node)

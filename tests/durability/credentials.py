@@ -1,4 +1,4 @@
-"""The keys and certificates of the nodes, made as docs/security.md describes."""
+"""The keys and certificates of the nodes, made as docs/operate/security.md describes."""
 
 import secrets
 import subprocess

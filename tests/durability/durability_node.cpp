@@ -1,4 +1,5 @@
-/// A host or client of the fault test. Each entity is a list of numbers. Docs: fault-test.md.
+/// A host or client of the fault test. Each entity is a list of numbers. Docs:
+/// internals/fault-test.md.
 ///
 /// Reads requests from standard input, one per line: "ID TYPE KEY VALUE" appends VALUE to a list,
 /// or reads the list if VALUE is 0. -1 deletes the list. A lower VALUE is appended, and then the

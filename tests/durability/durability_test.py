@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Injects faults into clusters of real processes, and checks that entities lose nothing. Docs: fault-test.md.
+"""Injects faults into clusters of real processes, and checks that entities lose nothing. Docs: internals/fault-test.md.
 
 Without FAULT and --all it runs a short selection."""
 

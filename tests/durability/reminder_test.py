@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs many entities with a reminder each, while hosts come and go and in a quiet cluster. Docs: fault-test.md."""
+"""Runs many entities with a reminder each, while hosts come and go and in a quiet cluster. Docs: internals/fault-test.md."""
 
 import functools
 import math

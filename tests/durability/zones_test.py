@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Checks clusters of real processes that span zones. Docs: zones.md.
+"""Checks clusters of real processes that span zones. Docs: operate/zones.md.
 
 layouts:
   zones    three zones of three nodes, 2 ms apart, with profile=lan

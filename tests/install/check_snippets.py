@@ -44,7 +44,7 @@ def blocks(page, language, seam=""):
 
 
 def manual_pages(source, seam):
-    pages = sorted(set((source / "docs").rglob("*.md")) - {source / "docs/tutorial.md"})  # see check_tutorial.py
+    pages = sorted(set((source / "docs").rglob("*.md")) - {source / "docs/start/tutorial.md"})  # see check_tutorial.py
     return [source / "README.md", *pages, *sorted(source.glob(f"examples/{seam}/manual/*.cpp"))]
 
 

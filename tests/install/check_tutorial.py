@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Follows docs/tutorial.md in one shell, and compares the output with that of the page.
+"""Follows docs/start/tutorial.md in one shell, and compares the output with that of the page.
 
 usage: check_tutorial.py BUILD_DIR [CXX [CXX_FLAGS [CAF_DIR]]]
        check_tutorial.py --verbatim [RELEASE]
@@ -39,7 +39,7 @@ class Step:
 
 def read_steps(root):
     steps = []
-    for file, language, label, text in BLOCK.findall((root / "docs/tutorial.md").read_text("utf-8")):
+    for file, language, label, text in BLOCK.findall((root / "docs/start/tutorial.md").read_text("utf-8")):
         if language == "sh":
             steps.append(Step(text, label == "install"))
         elif language == "text":

@@ -292,7 +292,7 @@ BOOST_AUTO_TEST_CASE(is_what_the_documentation_lists) {
   for (const auto& one : admin_routes())
     all.insert(std::string{one.method}.append(" ").append(one.path));
   // Names that stand for others have capitals.
-  const auto listed = found_in("docs", std::regex{"\n\\| `([A-Z]+ /[^`A-Z]*)"});
+  const auto listed = found_in("docs/reference", std::regex{"\n\\| `([A-Z]+ /[^`A-Z]*)"});
   BOOST_CHECK_EQUAL_COLLECTIONS(listed.begin(), listed.end(), all.begin(), all.end());
 }
 

@@ -189,8 +189,8 @@ void check_stalled_inbox(const feed_probe& probe) {
   BOOST_TEST(delivered(probe, inbox_max) == 50U);
 }
 
-/// Follows docs/feed-sql.md in `session`, whose transaction is open, while a host keeps writing.
-/// The state of an account is the number of its events.
+/// Follows docs/reference/feed-sql.md in `session`, whose transaction is open, while a host keeps
+/// writing. The state of an account is the number of its events.
 void check_start_from_states(const feed_probe& probe, const decltype(feed_probe::sql)& session,
                              const std::string& feed_type) {
   static const detail::json_renderer render = [](const std::string& key, std::string_view state) {

@@ -87,7 +87,7 @@ BOOST_AUTO_TEST_CASE(a_missing_privilege_or_a_newer_format_fails_only_groups) {
   check_failure("cannot create the tables for groups: permission denied");
   BOOST_TEST(error_text(probe.transactional().prepare_groups()) == "");
   check_failure("permission denied for the tables");
-  // The grants in docs/atomic-groups.md.
+  // The grants in docs/operate/postgresql.md.
   server.sql("GRANT SELECT, INSERT, UPDATE, DELETE ON caf_gossip_receipts, caf_gossip_inbox, "
              "caf_gossip_items TO app; GRANT SELECT ON caf_gossip_group_meta TO app");
   server.sql("UPDATE caf_gossip_group_meta SET format = 2");

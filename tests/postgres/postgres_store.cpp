@@ -230,7 +230,7 @@ BOOST_AUTO_TEST_CASE(a_role_without_create_uses_existing_tables) {
   const auto target = server.connection_string("user=app password=hunter2");
   BOOST_TEST(mentions(error_text(try_open(target)), "permission denied"));
   (void)open();
-  // The grants in docs/stores.md.
+  // The grants in docs/operate/postgresql.md.
   server.sql("GRANT SELECT, INSERT, UPDATE ON caf_gossip_states, caf_gossip_leases, "
              "caf_gossip_key_types TO app;"
              "GRANT SELECT ON caf_gossip_meta TO app");

@@ -1,4 +1,4 @@
-/// How soon a process that has ended is found out (docs/protocol.md).
+/// How soon a process that has ended is found out (docs/internals/protocol.md).
 #include <optional>
 
 #include <boost/test/unit_test.hpp>

@@ -130,7 +130,8 @@ BOOST_AUTO_TEST_CASE(rolls_back_by_deleting_the_tags_and_upgrades_again) {
   in_each_encoding([](sqlite_client& old_node, const auto& open) {
     const std::vector<store_write> writes{{"live", "new", no_row, 10}, {"deleted", "", no_row, 11}};
     BOOST_TEST(initials(open()->write_rows("users", writes)) == "dd");
-    BOOST_TEST(old_node.run("DELETE FROM caf_gossip_tags") == ""); // The step in docs/stores.md.
+    BOOST_TEST(old_node.run("DELETE FROM caf_gossip_tags")
+               == ""); // The step in docs/operate/stores.md.
     BOOST_TEST(old_node.load("users", "live") == "new");
     BOOST_TEST(old_node.remove("users", "live") == "");
     BOOST_TEST(old_node.save("users", "deleted", "old") == "");

@@ -21,7 +21,8 @@ inline void put(wire::bytes& frame, std::size_t at, std::size_t size, std::uint6
     frame[at + i] = static_cast<std::uint8_t>(number >> (8 * i));
 }
 
-/// Writes the checksum that fits the rest of the frame, as docs/wire-format.md describes it.
+/// Writes the checksum that fits the rest of the frame, as docs/internals/wire-format.md describes
+/// it.
 inline void seal(wire::bytes& frame) {
   auto covered = frame;
   covered.erase(covered.begin() + 16, covered.begin() + wire::header_bytes);

@@ -1,4 +1,4 @@
-/// Simulates clusters and prints what they did. See docs/simulator.md.
+/// Simulates clusters and prints what they did. See docs/internals/simulator.md.
 #include <exception>
 #include <iostream>
 #include <string>

@@ -1,4 +1,4 @@
-/// Copies an SQLite store to PostgreSQL, in batches and resumably. Docs: stores.md.
+/// Copies an SQLite store to PostgreSQL, in batches and resumably. Docs: operate/stores.md.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-/// Renames an entity type in an SQLite or PostgreSQL store. Docs: stores.md.
+/// Renames an entity type in an SQLite or PostgreSQL store. Docs: operate/stores.md.
 #pragma once
 
 #include <functional>

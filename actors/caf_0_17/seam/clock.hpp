@@ -1,4 +1,5 @@
-/// The clock that makes request timeouts cheap (docs/decisions/0060-timers-in-batches.md).
+/// The clock that makes request timeouts cheap
+/// (docs/internals/decisions/0060-timers-in-batches.md).
 #pragma once
 
 #include <caf/fwd.hpp>

@@ -30,7 +30,7 @@ tl::unexpected<error> other_key_type(const conditional_store& store, const host_
               "this host gets no shards: its key type is " + printable(host.key_type) + ", but "
                   + printable(store.description()) + " has " + finding
                   + "; restart it with the earlier key type, or see \"Changing the key type\" in "
-                    "stores.md");
+                    "operate/stores.md");
 }
 
 expected<std::string> record_if_keys_parse(conditional_store& store, const host_key_type& host) {

@@ -1,5 +1,5 @@
 /// The state of an entity as JSON. Any thread may call these functions, and they do not throw. All
-/// errors are invalid_argument. Docs: readable-state.md.
+/// errors are invalid_argument. Docs: guide/readable-state.md.
 #pragma once
 
 #include <string>

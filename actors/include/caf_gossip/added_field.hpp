@@ -1,4 +1,4 @@
-/// Adds a field to a state type without an upgrade. Docs: serialization.md.
+/// Adds a field to a state type without an upgrade. Docs: guide/serialization.md.
 #pragma once
 
 #include <concepts>

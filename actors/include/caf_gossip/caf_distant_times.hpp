@@ -1,5 +1,6 @@
 /// Keeps distant time points right in the JSON of a state. CAF 1.x prints them through 64 bits of
-/// nanoseconds, which overflow in 2262. All other output stays as it is. Docs: readable-state.md.
+/// nanoseconds, which overflow in 2262. All other output stays as it is. Docs:
+/// guide/readable-state.md.
 #pragma once
 
 #include "caf_gossip/caf_version.hpp"

@@ -1,5 +1,5 @@
 /// Keeps the meaning of a `caf::exit_reason` or `caf::sec` in a message or a state, although the
-/// two versions of CAF number them differently. Docs: caf-versions.md.
+/// two versions of CAF number them differently. Docs: start/caf-versions.md.
 #pragma once
 
 #include "caf_gossip/caf_version.hpp"

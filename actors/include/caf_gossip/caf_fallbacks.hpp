@@ -1,5 +1,5 @@
 /// Stores the fields of a state that equal their `.fallback()`. CAF 1.x omits them, so a later
-/// program with another fallback would read another value. Docs: serialization.md.
+/// program with another fallback would read another value. Docs: guide/serialization.md.
 ///
 /// A serializer never sees an omitted value, and an `inspect` may rely on being called with exactly
 /// `caf::serializer`. So this specializes what `f.object(x)` returns for that class. The output of

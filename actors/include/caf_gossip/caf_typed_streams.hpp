@@ -1,5 +1,5 @@
 /// Sends the item type of a `caf::typed_stream` to the other node. CAF 1.x omits it, and its sink
-/// silently skips items of another type than it expects. Docs: streams.md.
+/// silently skips items of another type than it expects. Docs: guide/streams.md.
 ///
 /// The output of every other serializer stays as it is.
 #pragma once

@@ -1,4 +1,5 @@
-/// What the public headers need to work with both CAF 0.17 and CAF 1.x. Docs: caf-versions.md.
+/// What the public headers need to work with both CAF 0.17 and CAF 1.x. Docs:
+/// start/caf-versions.md.
 #pragma once
 
 #include <type_traits>

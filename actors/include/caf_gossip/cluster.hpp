@@ -122,8 +122,8 @@ public:
   [[nodiscard]] expected<void> join(const authority& who);
   /// Declares a member dead. Errors: unknown_authority, invalid_transition, invalid_state.
   [[nodiscard]] expected<void> down(const authority& who);
-  /// Stops counting a lost member for the majority (docs/protocol/voting.md). If that member still
-  /// runs, two sides of a partition can run. Errors: unknown_authority (no such seat),
+  /// Stops counting a lost member for the majority (docs/internals/protocol/voting.md). If that
+  /// member still runs, two sides of a partition can run. Errors: unknown_authority (no such seat),
   /// invalid_state (the member is active, or this node has an incomplete voter set).
   [[nodiscard]] expected<void> remove_voter(const authority& address);
   /// Keeps an authority out for `ttl`, 0 = for `quarantine-ttl-max`, whoever else lets it in.
@@ -137,8 +137,8 @@ public:
   [[nodiscard]] expected<void> reload_keys();
 
   /// Changes a setting until the process ends, for example "suspicion-timeout" to "10s".
-  /// docs/configuration.md tells which can change. Errors: invalid_config; invalid_state for those
-  /// that cannot.
+  /// docs/reference/configuration.md tells which can change. Errors: invalid_config; invalid_state
+  /// for those that cannot.
   [[nodiscard]] expected<void> change_setting(std::string name, std::string value);
 
   // -- waiting ------------------------------------------------------------------------------------
@@ -280,7 +280,8 @@ public:
   [[nodiscard]] expected<entity_info> describe_entity(caf_gossip::describe_entity request) const;
   [[nodiscard]] expected<void> delete_entity(caf_gossip::delete_entity request);
 
-  // -- stored messages (dead-letters.md) ----------------------------------------------------------
+  // -- stored messages (operate/dead-letters.md)
+  // ----------------------------------------------------------
 
   /// These work like the calls above, on one page at a time. Further errors: disabled (the store is
   /// not built in), wrong_protocol (all hosts of the type run 0.5.0 or earlier). After an error a

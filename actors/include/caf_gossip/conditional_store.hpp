@@ -1,4 +1,5 @@
-/// The interface of a database that fences writers by compare-and-set. Docs: stores.md.
+/// The interface of a database that fences writers by compare-and-set. Docs:
+/// reference/custom-stores.md.
 #pragma once
 
 #include <chrono>

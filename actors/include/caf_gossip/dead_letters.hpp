@@ -1,5 +1,5 @@
 /// The values with which `cluster` lists, retries and discards stored durable messages. Docs:
-/// dead-letters.md.
+/// operate/dead-letters.md.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,5 @@
-/// Messages between entities that are committed with the sender's state. Docs: exactly-once.md.
+/// Messages between entities that are committed with the sender's state. Docs:
+/// guide/durable-messages.md.
 #pragma once
 
 #include <caf/actor_cast.hpp>

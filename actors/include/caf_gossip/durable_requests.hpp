@@ -1,5 +1,5 @@
 /// Requests of entities, and responses by later turns, that survive every crash. Docs:
-/// durable-requests.md.
+/// guide/durable-requests.md.
 #pragma once
 
 #include <concepts>

@@ -1,5 +1,5 @@
 /// For programs whose nodes run actors that exist once in the cluster for each identity. Docs:
-/// entities.md.
+/// guide/entities.md.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-/// One entry to all that an entity's code can do with its turn. Docs: entities.md.
+/// One entry to all that an entity's code can do with its turn. Docs: guide/entities.md.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,6 @@
 /// Messages that list, describe and delete entities from any member or client, and their responses.
 /// Actors send them to `cluster.entity_inspector()`; threads call the functions of `cluster` with
-/// the same names, which also name the errors. Docs: entities.md.
+/// the same names, which also name the errors. Docs: guide/entities.md.
 #pragma once
 
 #include <chrono>

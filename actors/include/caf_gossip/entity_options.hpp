@@ -101,14 +101,15 @@ struct entity_options {
   /// `send_durable` from this type fails while about this many messages wait for the receiver.
   std::size_t inbox_max = 100'000;
   /// The store also keeps each id as text and each state as JSON, for SQL queries on the view
-  /// `caf_gossip_json`. Needs a `sqlite_store` or a `postgres_store`. Docs: readable-state.md.
+  /// `caf_gossip_json`. Needs a `sqlite_store` or a `postgres_store`. Docs:
+  /// guide/readable-state.md.
   bool store_json = false;
   /// A durable message to this type is parked when its handler has failed so often. A missing
   /// response, or a release that does not know the message, does not count.
   std::uint32_t message_attempts = 10;
   poison_policy on_poison = poison_policy::overtake;
   /// Its entities can call `add_event`, and each deletion adds `entity_deleted` to the feed. Needs
-  /// a `sqlite_store` or a `postgres_store`, and write-through. Docs: feed.md.
+  /// a `sqlite_store` or a `postgres_store`, and write-through. Docs: guide/feed.md.
   bool events = false;
 };
 

@@ -1,4 +1,4 @@
-/// An actor handle for one entity. Docs: entities.md.
+/// An actor handle for one entity. Docs: guide/entities.md.
 #pragma once
 
 #include <tuple>

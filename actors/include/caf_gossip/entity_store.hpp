@@ -1,4 +1,4 @@
-/// The interface of a store that writes without conditions. Docs: stores.md.
+/// The interface of a store that writes without conditions. Docs: reference/custom-stores.md.
 #pragma once
 
 #include <map>

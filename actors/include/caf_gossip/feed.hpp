@@ -1,5 +1,5 @@
 /// The event feed: events that commit with their entity's state, in one order for each database.
-/// Docs: feed.md.
+/// Docs: guide/feed.md.
 #pragma once
 
 #include <concepts>

@@ -1,4 +1,4 @@
-/// What followers, readers and watchers get from the event feed. Docs: feed.md.
+/// What followers, readers and watchers get from the event feed. Docs: guide/feed.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-/// The weight of an entity host, and the progress of its drain (docs/weights.md).
+/// The weight of an entity host, and the progress of its drain (docs/operate/weights.md).
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 /// How the library's own stores keep ids as text and states as JSON. It is no interface for
-/// programs. Docs: readable-state.md.
+/// programs. Docs: guide/readable-state.md.
 #pragma once
 
 #include <cstddef>

@@ -21,7 +21,7 @@ namespace caf_gossip {
 /// It also releases the program's factories, stores and callbacks, and so the actors they hold.
 ///
 /// With `shutdown-timeout`, a stuck handler or store call then ends the process with status 70.
-/// Docs: deployment.md.
+/// Docs: operate/deployment.md.
 class leave_on_return {
 public:
   explicit leave_on_return(caf::actor_system& sys) : node_(cluster::of(sys)) {}

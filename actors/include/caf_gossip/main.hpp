@@ -1,4 +1,4 @@
-/// The `main` of a node, for both versions of CAF. Docs: caf-versions.md.
+/// The `main` of a node, for both versions of CAF. Docs: start/caf-versions.md.
 #pragma once
 
 #include <exception>

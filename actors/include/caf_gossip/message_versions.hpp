@@ -1,5 +1,5 @@
 /// Versions for the types in durable messages, reminders, keyed requests and their responses. Docs:
-/// serialization.md.
+/// guide/serialization.md.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-/// Requests to entities that take effect exactly once. Docs: exactly-once.md.
+/// Requests to entities that take effect exactly once. Docs: guide/keyed-requests.md.
 #pragma once
 
 #include <chrono>

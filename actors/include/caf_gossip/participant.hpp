@@ -1,4 +1,4 @@
-/// An entity inside a transaction. Docs: exactly-once.md.
+/// An entity inside a transaction. Docs: guide/transactions.md.
 #pragma once
 
 #include <utility>

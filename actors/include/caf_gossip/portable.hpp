@@ -1,5 +1,5 @@
 /// The calls of CAF that differ between 0.17.6 and 1.x, for programs that build with both. Docs:
-/// caf-versions.md.
+/// start/caf-versions.md.
 #pragma once
 
 #include <cstdint>

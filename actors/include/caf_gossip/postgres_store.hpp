@@ -1,5 +1,5 @@
 /// A transactional store in PostgreSQL. Programs that use it link `caf_gossip::postgres`.
-/// Docs: stores.md.
+/// Docs: operate/postgresql.md.
 #pragma once
 
 #include <atomic>

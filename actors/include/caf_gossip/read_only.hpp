@@ -1,4 +1,4 @@
-/// Handlers of an entity after which its state is not serialized. Docs: large-states.md.
+/// Handlers of an entity after which its state is not serialized. Docs: guide/large-states.md.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-/// The negative outcome of a durable request. Docs: durable-requests.md.
+/// The negative outcome of a durable request. Docs: guide/durable-requests.md.
 #pragma once
 
 #include <concepts>

@@ -1,4 +1,4 @@
-/// Durable timers of entities. Docs: entities.md.
+/// Durable timers of entities. Docs: guide/entities.md.
 ///
 /// A reminder is a part of the entity's record, so it is set, replaced, cancelled and consumed
 /// atomically with the change of the state in the same handler. It activates the entity, and is

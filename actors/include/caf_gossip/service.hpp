@@ -1,4 +1,4 @@
-/// Calls to an outside system, which entities make with `request_durable`. Docs: services.md.
+/// Calls to an outside system, which entities make with `request_durable`. Docs: guide/services.md.
 #pragma once
 
 #include <chrono>

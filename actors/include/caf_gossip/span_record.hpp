@@ -1,4 +1,4 @@
-/// A finished span, as a sink receives it. Docs: tracing.md.
+/// A finished span, as a sink receives it. Docs: guide/tracing.md.
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
 /// A transactional store in an SQLite file, which the nodes of one host share. Only programs that
-/// use it need SQLite: they link `SQLite::SQLite3`, or `-lsqlite3`. Docs: stores.md.
+/// use it need SQLite: they link `SQLite::SQLite3`, or `-lsqlite3`. Docs: operate/stores.md.
 #pragma once
 
 #include <atomic>

@@ -1,4 +1,4 @@
-/// Which entity states are kept when an activation ends. Docs: serialization.md.
+/// Which entity states are kept when an activation ends. Docs: guide/serialization.md.
 #pragma once
 
 #include <concepts>

@@ -1,4 +1,4 @@
-/// Conversions between the versions of an entity's state. Docs: serialization.md.
+/// Conversions between the versions of an entity's state. Docs: guide/serialization.md.
 #pragma once
 
 #include <cstdint>

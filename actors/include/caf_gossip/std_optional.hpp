@@ -1,5 +1,5 @@
 /// Gives `std::optional` one format with both versions of CAF: that of `caf::optional` in CAF 0.17.
-/// Docs: serialization.md.
+/// Docs: guide/serialization.md.
 #pragma once
 
 #include "caf_gossip/caf_version.hpp"

@@ -1,5 +1,5 @@
 /// Checks a `conditional_store` or `transactional_store` against its contract. It needs no test
-/// framework. Docs: stores.md.
+/// framework. Docs: reference/custom-stores.md.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-/// A map of an entity whose commits write only the changed entries. Docs: large-states.md.
+/// A map of an entity whose commits write only the changed entries. Docs: guide/large-states.md.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 /// A whole cluster in one thread, with a manual clock, for unit tests in any framework. Link
-/// `caf_gossip::test_kit`. Docs: testing.md.
+/// `caf_gossip::test_kit`. Docs: guide/testing.md.
 #pragma once
 
 #include <chrono>

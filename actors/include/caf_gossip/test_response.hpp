@@ -1,4 +1,4 @@
-/// The response to a request of a `test_cluster`. Docs: testing.md.
+/// The response to a request of a `test_cluster`. Docs: guide/testing.md.
 #pragma once
 
 #include <cstddef>

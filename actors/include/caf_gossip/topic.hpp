@@ -1,4 +1,4 @@
-/// Publish/subscribe across the cluster. Docs: actors.md.
+/// Publish/subscribe across the cluster. Docs: guide/actors.md.
 #pragma once
 
 #include <memory>

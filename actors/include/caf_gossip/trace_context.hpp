@@ -1,4 +1,4 @@
-/// W3C trace context and baggage. Docs: tracing.md.
+/// W3C trace context and baggage. Docs: guide/tracing.md.
 #pragma once
 
 #include <memory>

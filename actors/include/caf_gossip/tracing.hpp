@@ -1,4 +1,4 @@
-/// Distributed tracing of entity requests. Docs: tracing.md.
+/// Distributed tracing of entity requests. Docs: guide/tracing.md.
 #pragma once
 
 #include <concepts>

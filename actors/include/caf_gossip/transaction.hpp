@@ -1,4 +1,4 @@
-/// Serializable transactions over the states of several entities. Docs: exactly-once.md.
+/// Serializable transactions over the states of several entities. Docs: guide/transactions.md.
 #pragma once
 
 #include <functional>

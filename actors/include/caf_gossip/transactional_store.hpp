@@ -1,5 +1,5 @@
 /// The interface of a database that commits changes of several entities atomically. Docs:
-/// atomic-groups.md.
+/// reference/custom-stores.md.
 #pragma once
 
 #include <chrono>
@@ -62,7 +62,7 @@ public:
 
   /// Deletes up to `limit` expired receipts, and returns their number. It uses the clock of
   /// `commit`, so a late duplicate cannot add a deleted receipt again. The built-in stores also
-  /// count the held receipts that they have checked (atomic-groups.md).
+  /// count the held receipts that they have checked (reference/custom-stores.md).
   virtual expected<std::size_t> delete_expired_receipts(std::size_t limit) = 0;
 
   /// Returns the first messages of each inbox that are not parked, by position.
@@ -83,7 +83,7 @@ public:
   /// Like `load_rows`, with the items.
   virtual expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) = 0;
 
-  // For operators; see erasure.md. The defaults fail.
+  // For operators; see operate/erasure.md. The defaults fail.
 
   /// From now on, deleting an entity of this type erases its id. It cannot be undone, and hosts of
   /// 0.4.0 and earlier can no longer use the database.

@@ -1,5 +1,5 @@
 /// A typed actor that exchanges FlatBuffers frames over Boost.Asio. Its messages stay within one
-/// process. Docs: transport-actor.md.
+/// process. Docs: reference/transport-actor.md.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-/// The frames of relayed connections (docs/wire-format.md, "Relayed connections").
+/// The frames of relayed connections (docs/internals/wire-format.md, "Relayed connections").
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 /// The tombstones of a type with erasure in an SQLite file. Internal to `sqlite_store`. Docs:
-/// decisions/0058-purges-advance-an-epoch.md.
+/// internals/decisions/0058-purges-advance-an-epoch.md.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,5 @@
-/// The settings of a node and their defaults. docs/configuration.md lists their names and ranges.
+/// The settings of a node and their defaults. docs/reference/configuration.md lists their names and
+/// ranges.
 #pragma once
 
 #include <array>

@@ -1,4 +1,5 @@
-/// Finds the wakeups that crash their host, and parks them. Rules: docs/protocol/entities.md.
+/// Finds the wakeups that crash their host, and parks them. Rules:
+/// docs/internals/protocol/entities.md.
 ///
 /// A guarded wakeup runs only after a `crash_mark` in its entity's record is durable, and the mark
 /// is removed afterwards. An entity that is found with a mark has run during a crash. Its next

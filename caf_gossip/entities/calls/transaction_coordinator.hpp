@@ -1,4 +1,4 @@
-/// Runs the transactions of one store. Rules: docs/protocol/exactly-once.md.
+/// Runs the transactions of one store. Rules: docs/internals/protocol/exactly-once.md.
 ///
 ///     waiting -> round (borrowing -> loading) -> open batch -> commit
 ///

@@ -2,7 +2,7 @@
 ///
 /// The shards of a message mostly agree in their fields, and so do the messages of types with the
 /// same hosts. So each field is a run-length encoded column, and a column that equals the one of
-/// the previous message of its kind is left out. docs/wire-format.md has the format.
+/// the previous message of its kind is left out. docs/internals/wire-format.md has the format.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 /// One page of an inbox while it runs: which of its messages may run, their crash marks, and what
-/// follows from their failures. Rules: docs/protocol/exactly-once.md.
+/// follows from their failures. Rules: docs/internals/protocol/exactly-once.md.
 ///
 /// Invariants:
 /// * A round has only suspects or none, and a suspect that runs alone has a round of its own.

@@ -1,5 +1,5 @@
 /// Lets the receivers of durable messages take turns, in bounded memory. Rules:
-/// docs/protocol/exactly-once.md.
+/// docs/internals/protocol/exactly-once.md.
 ///
 /// A *round* handles one page of an inbox:
 ///

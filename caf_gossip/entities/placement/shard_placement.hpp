@@ -4,7 +4,8 @@
 /// new owner starts only when every living member that it or they know has granted its claim. An
 /// owner hands a shard over only when its own view names the claimant. So two members with a living
 /// member in common never run the same shard. With write-through, the owner's one *deputy* asks
-/// only the members that could run the shard without asking it. Rules: docs/protocol/entities.md.
+/// only the members that could run the shard without asking it. Rules:
+/// docs/internals/protocol/entities.md.
 ///
 /// A shard goes through these phases on its owner:
 ///

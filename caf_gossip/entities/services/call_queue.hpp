@@ -1,5 +1,5 @@
 /// The open calls of one service or transaction, at the owner of their inbox. Rules:
-/// docs/protocol/call-queues.md.
+/// docs/internals/protocol/call-queues.md.
 ///
 /// A call stays in the store until its response commits, so memory has no arguments, and losing
 /// this object loses nothing. Invariants:

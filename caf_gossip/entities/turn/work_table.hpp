@@ -1,5 +1,5 @@
 /// Follows the work of one activation across its turns, and decides when it commits, whether it
-/// runs again, and what is reported. Docs: protocol/exactly-once.md.
+/// runs again, and what is reported. Docs: internals/protocol/exactly-once.md.
 ///
 /// Invariants:
 /// * Work commits with its first change: that turn consumes its message or stores its receipt.

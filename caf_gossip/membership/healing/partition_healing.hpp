@@ -1,5 +1,5 @@
 /// Brings the sides of a partition together again, after they have declared each other dead
-/// (docs/decisions/0020-partition-healing.md).
+/// (docs/internals/decisions/0020-partition-healing.md).
 ///
 /// Who declares a member dead, or learns of it, tells the member, which then joins again. If the
 /// message does not arrive, all members together ping each dead member about once per

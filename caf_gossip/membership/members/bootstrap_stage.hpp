@@ -1,4 +1,4 @@
-/// What a member of a new cluster publishes until it votes. Docs: protocol/voting.md.
+/// What a member of a new cluster publishes until it votes. Docs: internals/protocol/voting.md.
 #pragma once
 
 #include <string_view>

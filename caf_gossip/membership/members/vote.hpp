@@ -1,4 +1,4 @@
-/// What a member publishes in its record about the majority. Docs: protocol/voting.md.
+/// What a member publishes in its record about the majority. Docs: internals/protocol/voting.md.
 #pragma once
 
 #include <cstdint>

@@ -1,9 +1,9 @@
 /// What members have to prove to each other, and what one of them may do alone.
 ///
-/// Members can sign what they say of themselves (docs/security.md). Then one that has the keys of
-/// the cluster must not be able to end, replace or mislead another one. In the membership only this
-/// class knows whether they sign. If they do not, its answers are those of members that believe
-/// each other, so no protocol has to ask.
+/// Members can sign what they say of themselves (docs/operate/security.md). Then one that has the
+/// keys of the cluster must not be able to end, replace or mislead another one. In the membership
+/// only this class knows whether they sign. If they do not, its answers are those of members that
+/// believe each other, so no protocol has to ask.
 #pragma once
 
 #include <chrono>

@@ -2,7 +2,7 @@
 ///
 /// A seed that restarts without a state directory cannot tell a cold start from a cluster that it
 /// does not reach yet. So it waits for `bootstrap-expect` members, and for the beacons that voters
-/// send to absent seeds. Docs: protocol/voting.md.
+/// send to absent seeds. Docs: internals/protocol/voting.md.
 ///
 /// Invariant: a cluster that has had enough members never waits for members again.
 #pragma once

@@ -2,7 +2,7 @@
 /// Until there is a voter set, it publishes the stage of the `bootstrap` instead.
 ///
 /// It does not vote until `in-partition=majority`, `enable` or the vote of another member turns it
-/// on. Docs: protocol/voting.md.
+/// on. Docs: internals/protocol/voting.md.
 #pragma once
 
 #include <cstddef>

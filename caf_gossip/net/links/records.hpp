@@ -1,5 +1,5 @@
 /// The records of a stream for letters, as they go into a socket and come out of it
-/// (docs/wire-format.md). No call waits.
+/// (docs/internals/wire-format.md). No call waits.
 #pragma once
 
 #include <array>

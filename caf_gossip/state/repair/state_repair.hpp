@@ -2,7 +2,7 @@
 ///
 /// Deltas bring what is new. What was acknowledged and lost since shows by hashes that stay
 /// different. This node then compares its store with that peer's in ranges, with one peer at a time
-/// (docs/decisions/0023-repair-of-state-by-ranges.md).
+/// (docs/internals/decisions/0023-repair-of-state-by-ranges.md).
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-/// A program of docs/configuration.md, for CAF 0.17.6.
+/// A program of docs/reference/configuration.md, for CAF 0.17.6.
 #include <iostream>
 
 #include <caf/actor_system.hpp>

@@ -1,4 +1,4 @@
-/// A program of docs/entities.md, for CAF 0.17.6.
+/// A program of docs/guide/entities.md, for CAF 0.17.6.
 #include <chrono>
 #include <iostream>
 #include <string>

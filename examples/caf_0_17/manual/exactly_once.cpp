@@ -1,4 +1,4 @@
-// The program of docs/exactly-once.md for CAF 0.17.
+// The program of docs/guide/keyed-requests.md for CAF 0.17.
 #include <chrono>
 #include <iostream>
 

@@ -1,4 +1,4 @@
-/// A program of docs/serialization.md, for CAF 0.17.6.
+/// A program of docs/guide/serialization.md, for CAF 0.17.6.
 #include <chrono>
 #include <map>
 #include <optional>

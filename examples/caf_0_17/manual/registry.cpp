@@ -1,4 +1,4 @@
-/// A program of docs/actors.md, for CAF 0.17.6.
+/// A program of docs/guide/actors.md, for CAF 0.17.6.
 #include <iostream>
 
 #include <caf/actor_system.hpp>

@@ -1,4 +1,4 @@
-/// A program of docs/sharing-state.md, for CAF 0.17.6.
+/// A program of docs/guide/sharing-state.md, for CAF 0.17.6.
 #include <algorithm>
 #include <iostream>
 

@@ -1,4 +1,4 @@
-/// A program of docs/testing.md, for CAF 0.17.6.
+/// A program of docs/guide/testing.md, for CAF 0.17.6.
 #define BOOST_TEST_MODULE carts
 #include <boost/test/included/unit_test.hpp>
 #include <caf_gossip/reminders.hpp>

@@ -1,4 +1,4 @@
-// The program of docs/transport-actor.md for CAF 0.17.6.
+// The program of docs/reference/transport-actor.md for CAF 0.17.6.
 #include <chrono>
 #include <iostream>
 

@@ -46,7 +46,7 @@ std::string text_of(const std::string& file) {
 BOOST_AUTO_TEST_SUITE(diagnosis)
 
 BOOST_AUTO_TEST_CASE(says_nothing_that_the_troubleshooting_page_does_not_explain) {
-  const auto page = text_of("docs/troubleshooting.md");
+  const auto page = text_of("docs/operate/troubleshooting.md");
   int found = 0;
   for (const auto* source : {"actors/admin/diagnosis.cpp", "caf_gossip/membership/readiness.cpp"}) {
     const auto joined = std::regex_replace(text_of(source), std::regex{"\"\\s*\n\\s*\""}, "");

@@ -198,7 +198,7 @@ void check(config& cfg, const setting& what, std::vector<std::string>& field) {
 
 const std::string table_begin = "<!-- settings: begin -->\n";
 const std::string table_end = "<!-- settings: end -->\n";
-const std::string page_path = CAF_GOSSIP_SOURCE_DIR "/docs/configuration.md";
+const std::string page_path = CAF_GOSSIP_SOURCE_DIR "/docs/reference/configuration.md";
 
 /// The timing settings have a column for each profile.
 std::string printed_section(setting_section section) {
@@ -403,8 +403,9 @@ BOOST_AUTO_TEST_CASE(stand_in_the_documentation) {
   if (const char* write = std::getenv("CAF_GOSSIP_WRITE_DOCS"); write && *write == '1')
     std::ofstream{page_path} << page.replace(offset, size, wanted);
   else
-    BOOST_TEST(page.substr(offset, size) == wanted,
-               "docs/configuration.md is not up to date; run this with CAF_GOSSIP_WRITE_DOCS=1");
+    BOOST_TEST(
+        page.substr(offset, size) == wanted,
+        "docs/reference/configuration.md is not up to date; run this with CAF_GOSSIP_WRITE_DOCS=1");
 }
 
 BOOST_AUTO_TEST_SUITE(written_value)

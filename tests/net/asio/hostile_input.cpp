@@ -18,7 +18,7 @@ namespace {
 
 using wire::decode_error;
 
-// Where the fields of the header stand; docs/wire-format.md.
+// Where the fields of the header stand; docs/internals/wire-format.md.
 constexpr std::size_t major_at = 4;
 constexpr std::size_t length_at = 8;
 

@@ -1,4 +1,4 @@
-/// Certificates for tests, made with the commands that docs/security.md tells.
+/// Certificates for tests, made with the commands that docs/operate/security.md tells.
 #pragma once
 
 #include <cstdlib>

@@ -39,7 +39,7 @@ std::filesystem::path find_program(const std::string& name) {
     if (const auto program = std::filesystem::path{directory} / name;
         ::access(program.c_str(), X_OK) == 0)
       return std::filesystem::canonical(program);
-  throw std::runtime_error{name + " is not in PATH; docs/installing.md names its package"};
+  throw std::runtime_error{name + " is not in PATH; docs/start/installing.md names its package"};
 }
 
 std::string postgres_program(const std::string& name) {

@@ -1,5 +1,5 @@
 /// Deprecated: include <caf_gossip/cluster.hpp>. For programs that were written for dfeead9; see
-/// docs/deprecated.md.
+/// docs/reference/deprecated.md.
 #pragma once
 
 #include <caf/actor_cast.hpp>

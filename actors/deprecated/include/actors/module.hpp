@@ -1,4 +1,4 @@
-/// Deprecated: `load` is in <caf_gossip/cluster.hpp>. See docs/deprecated.md.
+/// Deprecated: `load` is in <caf_gossip/cluster.hpp>. See docs/reference/deprecated.md.
 #pragma once
 
 #include <caf/actor_system.hpp>
