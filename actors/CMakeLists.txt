@@ -18,17 +18,17 @@ target_compile_definitions(caf_gossip_actors PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
 caf_gossip_unity_groups(
   caf_gossip_actors
   "entities/(admission|inspection|json|shares)/"
-  "admin/|lines/"
+  "admin/(lines/|[^/]+$)"
   "entities/(activation|calls|feed|spans|services)/"
   "(caf_[0-9_]+/)?entities/|stores/"
-  "log/|saved_state/|security/|seeds/|singleton/|node/|tracing/"
-  "(caf_[0-9_]+/)?(links/|routing/|topics/|serialization/|directory/|clients/)|caf_[0-9_]+/[^/]+$"
-  "(caf_[0-9_]+/)?module/")
+  "admin/|membership/.+/|remoting/singleton/|module/node/|common/tracing/"
+  "remoting/|common/serialization/|caf_[0-9_]+/(links/|topics/|serialization/|[^/]+$)"
+  "(caf_[0-9_]+/)?module/[^/]+$")
 caf_gossip_precompile(caf_gossip_actors actors)
 caf_gossip_shared_precompiled(programs caf_gossip_actors)
 
 # Only a program that calls wait_for_signal may link its handler for process 1.
-set_source_files_properties(leaving.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(module/facade/leaving.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # The live page of the admin endpoint.
 set(page "${CMAKE_CURRENT_BINARY_DIR}/page.cpp")

@@ -9,9 +9,9 @@
 #include <caf/actor.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/entities/entity_types.hpp"
-#include "actors/state/actor_counter.hpp"
-#include "actors/state/shared_gossiper.hpp"
+#include "actors/common/state/actor_counter.hpp"
+#include "actors/common/state/shared_gossiper.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/net/http_server.hpp"
 

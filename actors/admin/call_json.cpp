@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/admin/report_json.hpp"
-#include "actors/entities/services/call_status.hpp"
+#include "actors/entities/region/call_status.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 
 namespace caf_gossip {

@@ -5,8 +5,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "actors/common/messages/inbox_messages.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
-#include "actors/messages/inbox_messages.hpp"
 #include "caf_gossip/entities/census.hpp"
 
 namespace caf_gossip {

@@ -9,11 +9,11 @@
 #include <utility>
 
 #include "actors/admin/delivery_summary.hpp"
-#include "actors/clocks.hpp"
+#include "actors/admin/lines/event_lines.hpp"
+#include "actors/common/clocks.hpp"
 #include "actors/entities/inspection/feed_commands.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/published_stats.hpp"
-#include "actors/lines/event_lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"

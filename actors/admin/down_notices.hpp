@@ -13,8 +13,8 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/admin/event_log.hpp"
-#include "actors/clocks.hpp"
-#include "actors/lines/readable_value.hpp"
+#include "actors/admin/lines/readable_value.hpp"
+#include "actors/common/clocks.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/state/event.hpp"

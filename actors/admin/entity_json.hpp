@@ -5,7 +5,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "actors/messages/entity_messages.hpp"
+#include "actors/common/messages/entity_messages.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 

@@ -11,13 +11,13 @@
 
 #include "caf_gossip/base/text/decimal_text.hpp"
 
-#include "actors/entities/entity_types.hpp"
 #include "actors/entities/inspection/feed_commands.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
+#include "actors/entities/region/call_status.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/services/call_status.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/cluster.hpp"

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/common/messages/inbox_messages.hpp"
 #include "actors/entities/region/request_counters.hpp"
-#include "actors/messages/inbox_messages.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/store_monitor.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"

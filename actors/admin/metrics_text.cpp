@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/links/remoting_counters.hpp"
+#include "actors/remoting/links/remoting_counters.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/inspect.hpp"
 #include "caf_gossip/net/transport.hpp"

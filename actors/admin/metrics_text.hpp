@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/duration_histogram.hpp"
+#include "actors/common/duration_histogram.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/membership/event.hpp"

@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "actors/lines/readable_value.hpp"
+#include "actors/admin/lines/readable_value.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::route_support {

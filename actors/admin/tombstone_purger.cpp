@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
-#include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

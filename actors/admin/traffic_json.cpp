@@ -6,8 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "actors/links/peer_connection.hpp"
-#include "actors/links/remoting.hpp"
+#include "actors/remoting/links/peer_connection.hpp"
+#include "actors/remoting/links/remoting.hpp"
 
 namespace caf_gossip {
 

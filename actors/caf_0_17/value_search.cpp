@@ -1,4 +1,4 @@
-#include "actors/value_search.hpp"
+#include "actors/common/value_search.hpp"
 
 #include <cstddef>
 #include <cstdint>

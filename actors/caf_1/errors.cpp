@@ -11,7 +11,7 @@
 #include <caf/pec.hpp>
 
 #include "actors/caf_1/stream_messages.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/common/type_ids.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/cluster.hpp"

@@ -9,7 +9,7 @@
 #include <caf/error.hpp>
 #include <caf/type_id.hpp>
 
-#include "actors/stream_window.hpp"
+#include "actors/common/stream_window.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/type_ids.hpp"
 

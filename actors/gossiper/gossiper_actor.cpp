@@ -7,7 +7,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/notify.hpp"
+#include "actors/common/notify.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/net/driver.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"

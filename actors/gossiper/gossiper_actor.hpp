@@ -22,15 +22,15 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/actor_thread.hpp"
-#include "actors/error.hpp"
-#include "actors/events/event_stream_actor.hpp"
+#include "actors/common/actor_thread.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/events/event_stream_actor.hpp"
+#include "actors/common/state/actor_counter.hpp"
+#include "actors/common/state/in_turn.hpp"
+#include "actors/common/state/shared_gossiper.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/membership/membership_coordinator_actor.hpp"
-#include "actors/state/actor_counter.hpp"
-#include "actors/state/in_turn.hpp"
-#include "actors/state/shared_gossiper.hpp"
 #include "actors/transport/transport_actor.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/planes/node_core.hpp"

@@ -3,9 +3,9 @@
 #include <utility>
 #include <variant>
 
-#include "actors/clocks.hpp"
-#include "actors/error.hpp"
-#include "actors/notify.hpp"
+#include "actors/common/clocks.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/notify.hpp"
 #include "actors/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/membership/node/member_registry.hpp"

@@ -13,11 +13,11 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/actor_thread.hpp"
-#include "actors/events/event_stream_actor.hpp"
+#include "actors/common/actor_thread.hpp"
+#include "actors/common/events/event_stream_actor.hpp"
+#include "actors/common/state/shared_gossiper.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/membership/shared_view.hpp"
-#include "actors/state/shared_gossiper.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/net/driver.hpp"

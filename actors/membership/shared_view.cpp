@@ -3,7 +3,7 @@
 #include <utility>
 #include <variant>
 
-#include "actors/clocks.hpp"
+#include "actors/common/clocks.hpp"
 
 namespace caf_gossip {
 

@@ -12,9 +12,9 @@
 #include <caf/message_id.hpp>
 #include <caf/scheduled_actor.hpp>
 
-#include "actors/log/event_writer.hpp"
-#include "actors/log/line_output.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/admin/log/event_writer.hpp"
+#include "actors/admin/log/line_output.hpp"
+#include "actors/common/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"

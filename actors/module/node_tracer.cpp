@@ -4,10 +4,10 @@
 #include <iostream>
 #include <utility>
 
-#include "actors/log/loss_output.hpp"
-#include "actors/spawn_blocking.hpp"
-#include "actors/tracing/tracer_setup.hpp"
-#include "actors/virtual_time.hpp"
+#include "actors/admin/log/loss_output.hpp"
+#include "actors/common/spawn_blocking.hpp"
+#include "actors/common/tracing/tracer_setup.hpp"
+#include "actors/common/virtual_time.hpp"
 
 namespace caf_gossip::detail {
 

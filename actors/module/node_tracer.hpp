@@ -5,7 +5,7 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/tracing/tracer.hpp"
+#include "actors/common/tracing/tracer.hpp"
 #include "caf_gossip/base/config/config.hpp"
 
 namespace caf_gossip::detail {

@@ -5,15 +5,15 @@
 #include <optional>
 #include <string_view>
 
-#include "actors/directory/actor_directory.hpp"
+#include "actors/common/messages/entity_messages.hpp"
 #include "actors/entities/admission/host_admission.hpp"
-#include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/messages/entity_messages.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "actors/module/module.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/topics/topic_registry.hpp"
 #include "actors/stores/store_backend.hpp"
-#include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"

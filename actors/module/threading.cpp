@@ -8,7 +8,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/settings.hpp>
 
-#include "actors/actor_thread.hpp"
+#include "actors/common/actor_thread.hpp"
 #include "seam/runtime.hpp"
 
 namespace caf_gossip {

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "actors/serialization/json_builder.hpp"
+#include "actors/common/serialization/json_builder.hpp"
 #include "actors/stores/store_backend.hpp"
 
 namespace caf_gossip::detail {

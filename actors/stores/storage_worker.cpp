@@ -3,9 +3,9 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/messages.hpp"
-#include "actors/spawn_blocking.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/common/messages.hpp"
+#include "actors/common/spawn_blocking.hpp"
+#include "actors/common/type_ids.hpp"
 
 namespace caf_gossip {
 

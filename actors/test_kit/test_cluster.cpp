@@ -7,9 +7,9 @@
 
 #include <caf/deep_to_string.hpp>
 
-#include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/entity_types.hpp"
+#include "actors/entities/service_actor.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "actors/test_kit/test_deployment.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"

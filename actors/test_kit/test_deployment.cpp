@@ -5,9 +5,9 @@
 #include <map>
 #include <utility>
 
+#include "actors/common/serialization/node_identity.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
-#include "actors/entities/shares/published_share.hpp"
-#include "actors/serialization/node_identity.hpp"
+#include "actors/entities/published_share.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 

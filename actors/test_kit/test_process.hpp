@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "actors/common/virtual_time.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/test_kit/virtual_world.hpp"
-#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"

@@ -5,8 +5,8 @@
 #include <utility>
 #include <variant>
 
-#include "actors/ending.hpp"
-#include "actors/notify.hpp"
+#include "actors/common/ending.hpp"
+#include "actors/common/notify.hpp"
 #include "caf_gossip/wire/codec.hpp"
 #include "seam/sending.hpp"
 

@@ -14,9 +14,9 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/actor_thread.hpp"
-#include "actors/error.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/common/actor_thread.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/type_ids.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/transport.hpp"
 #include "caf_gossip/transport_actor.hpp"

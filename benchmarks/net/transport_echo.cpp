@@ -8,7 +8,7 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
-#include "actors/notify.hpp"
+#include "actors/common/notify.hpp"
 #include "actors/transport/transport_actor.hpp"
 #include "benchmarks/net/asking_actor.hpp"
 #include "caf_gossip/caf_version.hpp"

@@ -9,13 +9,13 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/directory/actor_directory.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/messages.hpp"
+#include "actors/common/state/shared_gossiper.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/error.hpp"
-#include "actors/links/remoting.hpp"
-#include "actors/messages.hpp"
-#include "actors/state/shared_gossiper.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/actors.hpp"
 #include "seam/mailbox.hpp"

@@ -7,8 +7,8 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/admin/diagnosis.hpp"
-#include "actors/topics/relay_quota.hpp"
-#include "actors/topics/topic_relay.hpp"
+#include "actors/remoting/topics/relay_quota.hpp"
+#include "actors/remoting/topics/topic_relay.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
 #include "tests/actors/started_nodes.hpp"

@@ -1,4 +1,4 @@
-#include "actors/stream_window.hpp"
+#include "actors/common/stream_window.hpp"
 
 #include <vector>
 

@@ -18,8 +18,8 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/admin/event_log.hpp"
+#include "actors/admin/lines/readable_value.hpp"
 #include "actors/admin/page.hpp"
-#include "actors/lines/readable_value.hpp"
 #include "actors/module/module.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
 #include "seam/runtime.hpp"

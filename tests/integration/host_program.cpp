@@ -20,9 +20,9 @@
 
 #include "actors/admin/entity_json.hpp"
 #include "actors/admin/entity_metrics.hpp"
-#include "actors/duration_histogram.hpp"
-#include "actors/lines/readable_value.hpp"
-#include "actors/serialization/long_double_text.hpp"
+#include "actors/admin/lines/readable_value.hpp"
+#include "actors/common/duration_histogram.hpp"
+#include "actors/common/serialization/long_double_text.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "seam/sending.hpp"
 #include "tests/integration/host.hpp"

@@ -17,7 +17,7 @@
 #include <caf/io/middleman.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/error.hpp"
+#include "actors/common/error.hpp"
 #include "actors/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/remote.hpp"

@@ -10,9 +10,9 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/directory/published_actor.hpp"
-#include "actors/error.hpp"
+#include "actors/common/error.hpp"
 #include "actors/module/module.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
 #include "caf_gossip/state/store/key.hpp"

@@ -21,7 +21,7 @@
 #include <caf/event_based_actor.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/lines/event_lines.hpp"
+#include "actors/admin/lines/event_lines.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/module/options.hpp"
 #include "seam/runtime.hpp"

@@ -4,7 +4,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/recycled.hpp"
+#include "actors/common/recycled.hpp"
 
 namespace caf_gossip::test {
 

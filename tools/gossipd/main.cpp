@@ -26,9 +26,9 @@
 #include <caf/event_based_actor.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/lines/event_lines.hpp"
-#include "actors/lines/readable_value.hpp"
-#include "actors/log/line_output.hpp"
+#include "actors/admin/lines/event_lines.hpp"
+#include "actors/admin/lines/readable_value.hpp"
+#include "actors/admin/log/line_output.hpp"
 #include "actors/module/config_file.hpp"
 #include "actors/module/exit_watchdog.hpp"
 #include "actors/module/module.hpp"

@@ -3,7 +3,7 @@
 import { at, cell, compare_names, draw_rows, folded, group_by, make, name_of, set_text } from "./elements.js";
 import { get_json } from "./requests.js";
 
-// The library publishes its own actors under these prefixes (actors/directory/published_actor.hpp).
+// The library publishes its own actors under these prefixes (actors/remoting/directory/published_actor.hpp).
 const singleton_prefix = "caf.singleton/";
 const topic_prefix = "caf.topic/";
 const entity_prefix = "caf.entities/";

@@ -24,9 +24,9 @@
 #include "actors/caf_0_17/links/handle_spy.hpp"
 #include "actors/caf_0_17/links/received_values.hpp"
 #include "actors/caf_0_17/links/type_summary.hpp"
-#include "actors/links/exposed_actors.hpp"
-#include "actors/serialization/content.hpp"
-#include "actors/serialization/node_identity.hpp"
+#include "actors/common/serialization/content.hpp"
+#include "actors/common/serialization/node_identity.hpp"
+#include "actors/remoting/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/for_each_value.hpp"
 

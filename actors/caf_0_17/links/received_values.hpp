@@ -16,7 +16,7 @@
 #include <caf/type_erased_value.hpp>
 #include <caf/type_nr.hpp>
 
-#include "actors/recycled.hpp"
+#include "actors/common/recycled.hpp"
 
 namespace caf_gossip {
 

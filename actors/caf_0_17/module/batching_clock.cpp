@@ -17,9 +17,9 @@
 #include <caf/scheduler/coordinator.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/entities/activation/observed_clock.hpp"
-#include "actors/timers/request_timeouts.hpp"
-#include "actors/timers/timer_loop.hpp"
+#include "actors/common/timers/request_timeouts.hpp"
+#include "actors/common/timers/timer_loop.hpp"
+#include "actors/entities/observed_clock.hpp"
 #include "seam/clock.hpp"
 #include "seam/runtime.hpp"
 

@@ -11,11 +11,11 @@
 #include "actors/caf_0_17/module/batching_clock.hpp"
 #include "actors/caf_0_17/module/spawn_counting.hpp"
 #include "actors/caf_0_17/topics/topic_group.hpp"
-#include "actors/error.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
 #include "actors/module/syntax_hint.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip {

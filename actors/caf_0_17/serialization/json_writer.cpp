@@ -1,4 +1,4 @@
-#include "actors/serialization/json_writer.hpp"
+#include "actors/common/serialization/json_writer.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -12,9 +12,9 @@
 #include <caf/serializer.hpp>
 
 #include "actors/caf_0_17/serialization/bit_vector_finder.hpp"
-#include "actors/serialization/json_builder.hpp"
-#include "actors/serialization/state_codec.hpp"
-#include "actors/serialization/unordered_hash.hpp"
+#include "actors/common/serialization/json_builder.hpp"
+#include "actors/common/serialization/state_codec.hpp"
+#include "actors/common/serialization/unordered_hash.hpp"
 #include "caf_gossip/for_each_value.hpp"
 #include "caf_gossip/std_optional.hpp"
 #include "seam/errors.hpp"

@@ -6,8 +6,8 @@
 #include <caf/make_counted.hpp>
 #include <caf/serializer.hpp>
 
-#include "actors/topics/topic_channel.hpp"
-#include "actors/topics/topic_registry.hpp"
+#include "actors/remoting/topics/topic_channel.hpp"
+#include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/caf_error.hpp"
 
 namespace caf_gossip {

@@ -4,8 +4,8 @@
 
 #include "actors/caf_1/links/content_reader.hpp"
 #include "actors/caf_1/links/content_writer.hpp"
-#include "actors/serialization/content.hpp"
-#include "actors/value_search.hpp"
+#include "actors/common/serialization/content.hpp"
+#include "actors/common/value_search.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {

@@ -10,8 +10,8 @@
 #include <caf/node_id.hpp>
 
 #include "actors/caf_1/stream_messages.hpp"
-#include "actors/links/exposed_actors.hpp"
-#include "actors/serialization/content.hpp"
+#include "actors/common/serialization/content.hpp"
+#include "actors/remoting/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_typed_streams.hpp"
 

@@ -12,8 +12,8 @@
 
 #include "actors/caf_1/links/content_writer.hpp"
 #include "actors/caf_1/message_layout.hpp"
-#include "actors/serialization/content_bytes.hpp"
-#include "actors/serialization/message_types.hpp"
+#include "actors/common/serialization/content_bytes.hpp"
+#include "actors/common/serialization/message_types.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {

@@ -6,8 +6,8 @@
 
 #include "actors/caf_1/serialization/named_writer.hpp"
 #include "actors/caf_1/stream_messages.hpp"
-#include "actors/links/exposed_actors.hpp"
-#include "actors/serialization/content.hpp"
+#include "actors/common/serialization/content.hpp"
+#include "actors/remoting/links/exposed_actors.hpp"
 #include "caf_gossip/caf_fallbacks.hpp"
 #include "caf_gossip/caf_typed_streams.hpp"
 

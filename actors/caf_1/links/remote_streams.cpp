@@ -10,8 +10,8 @@
 
 #include "actors/caf_1/links/stream_receiver.hpp"
 #include "actors/caf_1/links/stream_sender.hpp"
-#include "actors/error.hpp"
-#include "actors/links/remoting.hpp"
+#include "actors/common/error.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip::compat {

@@ -9,7 +9,7 @@
 #include <caf/actor_addr.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/links/remoting.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"
 #include "seam/sending.hpp"

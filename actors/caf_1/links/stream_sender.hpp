@@ -10,7 +10,7 @@
 
 #include "actors/caf_1/links/stream_endpoint.hpp"
 #include "actors/caf_1/stream_messages.hpp"
-#include "actors/stream_window.hpp"
+#include "actors/common/stream_window.hpp"
 
 namespace caf_gossip {
 

@@ -14,8 +14,8 @@
 #include <caf/thread_owner.hpp>
 
 #include "actors/caf_1/entities/action_clock.hpp"
-#include "actors/timers/action_schedule.hpp"
-#include "actors/timers/timer_loop.hpp"
+#include "actors/common/timers/action_schedule.hpp"
+#include "actors/common/timers/timer_loop.hpp"
 #include "seam/clock.hpp"
 
 namespace caf_gossip {

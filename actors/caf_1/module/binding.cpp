@@ -12,11 +12,11 @@
 
 #include "actors/caf_1/module/batching_clock.hpp"
 #include "actors/caf_1/module/metrics_export.hpp"
+#include "actors/common/spawn_blocking.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
 #include "actors/module/syntax_hint.hpp"
-#include "actors/spawn_blocking.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/actors.hpp"
 #include "seam/errors.hpp"

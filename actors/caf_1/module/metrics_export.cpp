@@ -15,8 +15,8 @@
 
 #include "actors/admin/entity_metrics.hpp"
 #include "actors/admin/metrics_text.hpp"
+#include "actors/common/spawn_blocking.hpp"
 #include "actors/module/module.hpp"
-#include "actors/spawn_blocking.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/sending.hpp"

@@ -1,7 +1,7 @@
-#include "actors/serialization/json_writer.hpp"
+#include "actors/common/serialization/json_writer.hpp"
 
 #include "actors/caf_1/serialization/named_writer.hpp"
-#include "actors/serialization/json_builder.hpp"
+#include "actors/common/serialization/json_builder.hpp"
 #include "seam/errors.hpp"
 #include "seam/messages.hpp"
 

@@ -10,7 +10,7 @@
 #include <caf/serializer.hpp>
 #include <caf/type_id.hpp>
 
-#include "actors/serialization/json_builder.hpp"
+#include "actors/common/serialization/json_builder.hpp"
 
 namespace caf_gossip::detail {
 

@@ -5,17 +5,17 @@
 
 #include <caf/sec.hpp>
 
-#include "actors/ending.hpp"
+#include "actors/common/ending.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/tracing/trace_scope.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/entity_commands.hpp"
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/traced_envelope.hpp"
-#include "actors/error.hpp"
-#include "actors/tracing/trace_scope.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"

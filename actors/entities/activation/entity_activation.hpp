@@ -23,12 +23,12 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
+#include "actors/common/messages/activation_signals.hpp"
+#include "actors/entities/activation/activation_trace.hpp"
 #include "actors/entities/activation/actor_control.hpp"
 #include "actors/entities/activation/actor_renewal.hpp"
 #include "actors/entities/activation/mailbox_meter.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
-#include "actors/entities/spans/activation_trace.hpp"
-#include "actors/messages/activation_signals.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities.hpp"

@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "actors/common/messages/entity_messages.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/json/state_json.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/messages/entity_messages.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/entity_info.hpp"
 #include "seam/mailbox.hpp"
 

@@ -8,10 +8,10 @@
 
 #include <caf/actor_system.hpp>
 
+#include "actors/common/messages/activation_signals.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/actor_control.hpp"
-#include "actors/messages/activation_signals.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "seam/entities/entity_envelope.hpp"

@@ -7,15 +7,15 @@
 #include <string>
 #include <utility>
 
+#include "actors/common/error.hpp"
+#include "actors/common/serialization/stored_messages.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/error.hpp"
-#include "actors/serialization/stored_messages.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/entities/request_format.hpp"

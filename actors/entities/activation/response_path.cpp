@@ -4,13 +4,13 @@
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/common/error.hpp"
+#include "actors/common/passed_message.hpp"
+#include "actors/common/response_origin.hpp"
+#include "actors/common/serialization/stored_messages.hpp"
+#include "actors/common/tracing/trace_scope.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
-#include "actors/error.hpp"
-#include "actors/passed_message.hpp"
-#include "actors/response_origin.hpp"
-#include "actors/serialization/stored_messages.hpp"
-#include "actors/tracing/trace_scope.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/actors.hpp"
 #include "seam/errors.hpp"

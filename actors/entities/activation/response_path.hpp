@@ -13,8 +13,8 @@
 #include <caf/error.hpp>
 #include <caf/mailbox_element.hpp>
 
+#include "actors/common/recycled.hpp"
 #include "actors/entities/spans/entity_span.hpp"
-#include "actors/recycled.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/turn/message_work.hpp"
 #include "caf_gossip/entities/turn/turn_result.hpp"

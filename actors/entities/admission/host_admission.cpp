@@ -4,10 +4,10 @@
 #include <map>
 #include <vector>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
-#include "actors/messages/entity_messages.hpp"
-#include "actors/state/shared_gossiper.hpp"
+#include "actors/common/messages/entity_messages.hpp"
+#include "actors/common/state/shared_gossiper.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/typed_state.hpp"
 

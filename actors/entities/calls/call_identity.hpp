@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/messages/call_messages.hpp"
+#include "actors/common/serialization/request_hashes.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/messages/call_messages.hpp"
-#include "actors/serialization/request_hashes.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 
 namespace caf_gossip {
 

@@ -5,14 +5,14 @@
 
 #include <caf/sec.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/serialization/stored_messages.hpp"
+#include "actors/common/tracing/trace_data.hpp"
+#include "actors/common/virtual_time.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/links/peer_connection.hpp"
-#include "actors/links/remoting.hpp"
-#include "actors/serialization/stored_messages.hpp"
-#include "actors/tracing/trace_data.hpp"
-#include "actors/virtual_time.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
+#include "actors/remoting/links/peer_connection.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/messages.hpp"

@@ -11,10 +11,10 @@
 #include <string>
 #include <utility>
 
+#include "actors/common/messages/call_messages.hpp"
 #include "actors/entities/calls/open_request.hpp"
-#include "actors/entities/calls/service_actor.hpp"
+#include "actors/entities/service_actor.hpp"
 #include "actors/entities/spans/entity_span.hpp"
-#include "actors/messages/call_messages.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/entities/calls/coordinator_choice.hpp"
 #include "caf_gossip/entities/calls/retry_schedule.hpp"

@@ -2,13 +2,13 @@
 
 #include <utility>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
 #include "actors/entities/calls/call_retrier.hpp"
 #include "actors/entities/calls/coordinator_actor.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/types/entity_types.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {

@@ -5,9 +5,9 @@
 #include <random>
 #include <utility>
 
+#include "actors/common/tracing/trace_data.hpp"
+#include "actors/common/virtual_time.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/tracing/trace_data.hpp"
-#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/calls/transaction_request.hpp"
+#include "actors/entities/service_actor.hpp"
 #include "actors/stores/store_executor.hpp"
 #include "caf_gossip/entities/calls/transaction_coordinator.hpp"
 

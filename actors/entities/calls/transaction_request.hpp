@@ -12,9 +12,9 @@
 
 #include <caf/message.hpp>
 
+#include "actors/common/messages/call_messages.hpp"
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/spans/entity_span.hpp"
-#include "actors/messages/call_messages.hpp"
 #include "caf_gossip/entities/calls/transaction_batch.hpp"
 #include "caf_gossip/transaction_support.hpp"
 

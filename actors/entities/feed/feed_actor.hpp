@@ -7,13 +7,13 @@
 #include <string>
 #include <utility>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/entities/calls/service_actor.hpp"
+#include "actors/common/messages/feed_notice.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/messages/feed_notice.hpp"
+#include "actors/entities/service_actor.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/topics/topic_channel.hpp"
+#include "actors/remoting/topics/topic_registry.hpp"
 #include "actors/stores/feed_store.hpp"
-#include "actors/topics/topic_channel.hpp"
-#include "actors/topics/topic_registry.hpp"
 
 namespace caf_gossip::detail {
 

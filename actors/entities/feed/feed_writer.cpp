@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/common/virtual_time.hpp"
 #include "actors/entities/calls/outbox.hpp"
-#include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/virtual_time.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 

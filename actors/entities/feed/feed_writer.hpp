@@ -6,9 +6,9 @@
 #include <set>
 #include <string>
 
+#include "actors/common/spawn_blocking.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
 #include "actors/entities/feed/feed_schedule.hpp"
-#include "actors/spawn_blocking.hpp"
 
 namespace caf_gossip {
 class shard_region;

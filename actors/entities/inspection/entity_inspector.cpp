@@ -17,16 +17,16 @@
 #include <caf/response_promise.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/messages.hpp"
+#include "actors/common/messages/inspection_messages.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/entity_types.hpp"
 #include "actors/entities/inspection/page_builder.hpp"
 #include "actors/entities/region/published_stats.hpp"
-#include "actors/error.hpp"
-#include "actors/messages.hpp"
-#include "actors/messages/inspection_messages.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/entities/types/entity_types.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"

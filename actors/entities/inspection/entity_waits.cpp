@@ -1,6 +1,6 @@
 #include "actors/entities/inspection/entity_waits.hpp"
 
-#include "actors/entities/services/call_status.hpp"
+#include "actors/entities/region/call_status.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 
 namespace caf_gossip::detail {

@@ -10,11 +10,11 @@
 
 #include <caf/event_based_actor.hpp>
 
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/feed/event_pages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/stores/feed_store.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/event_format.hpp"

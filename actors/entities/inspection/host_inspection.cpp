@@ -8,11 +8,11 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/entities/inspection/id_text.hpp"
-#include "actors/error.hpp"
-#include "actors/messages.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/messages.hpp"
+#include "actors/common/type_ids.hpp"
+#include "actors/entities/id_text.hpp"
 #include "actors/stores/store_adapter.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"

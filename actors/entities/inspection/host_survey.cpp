@@ -11,14 +11,14 @@
 #include <caf/actor_system.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_reports.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/shares/share_commands.hpp"
-#include "actors/error.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/sending.hpp"

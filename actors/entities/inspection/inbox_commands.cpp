@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/entities/inspection/id_text.hpp"
+#include "actors/entities/id_text.hpp"
 #include "actors/entities/inspection/message_pages.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"

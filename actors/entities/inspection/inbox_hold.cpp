@@ -6,13 +6,13 @@
 #include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/messages.hpp"
+#include "actors/common/messages/inbox_messages.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/messages.hpp"
-#include "actors/messages/inbox_messages.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "seam/sending.hpp"

@@ -8,9 +8,9 @@
 #include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include "actors/common/messages.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/messages.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"
 

@@ -8,15 +8,15 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/actor_thread.hpp"
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/actor_thread.hpp"
+#include "actors/common/error.hpp"
+#include "actors/common/spawn_blocking.hpp"
+#include "actors/common/type_ids.hpp"
+#include "actors/common/virtual_time.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/published_stats.hpp"
-#include "actors/error.hpp"
-#include "actors/spawn_blocking.hpp"
-#include "actors/type_ids.hpp"
-#include "actors/virtual_time.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/runtime.hpp"

@@ -14,8 +14,8 @@
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/directory/name_index.hpp"
-#include "actors/messages/inspection_messages.hpp"
+#include "actors/common/messages/inspection_messages.hpp"
+#include "actors/remoting/directory/name_index.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/stats_schedule.hpp"

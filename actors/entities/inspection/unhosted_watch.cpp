@@ -10,14 +10,14 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "actors/stores/inbox_admin.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/typed_state.hpp"

@@ -9,16 +9,16 @@
 #include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/entities/inspection/id_text.hpp"
+#include "actors/common/messages.hpp"
+#include "actors/common/serialization/added_fields.hpp"
+#include "actors/common/serialization/json_builder.hpp"
+#include "actors/common/serialization/json_writer.hpp"
+#include "actors/common/type_ids.hpp"
+#include "actors/entities/id_text.hpp"
 #include "actors/entities/json/state_json.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/messages.hpp"
-#include "actors/serialization/added_fields.hpp"
-#include "actors/serialization/json_builder.hpp"
-#include "actors/serialization/json_writer.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "actors/stores/store_backend.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "seam/sending.hpp"
 

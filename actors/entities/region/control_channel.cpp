@@ -4,9 +4,9 @@
 
 #include <caf/message.hpp>
 
-#include "actors/directory/published_actor.hpp"
-#include "actors/messages/entity_messages.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/common/messages/entity_messages.hpp"
+#include "actors/common/type_ids.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip::detail {

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/directory/name_index.hpp"
+#include "actors/remoting/directory/name_index.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities/control/control_outbox.hpp"
 #include "caf_gossip/entities/entity_action.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "actors/entities/services/call_status.hpp"
+#include "actors/entities/region/call_status.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"

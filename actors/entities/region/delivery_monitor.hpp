@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "actors/common/messages/inbox_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/sliding_window.hpp"
-#include "actors/messages/inbox_messages.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
 #include "caf_gossip/entities/census.hpp"

@@ -12,10 +12,10 @@
 #include <caf/actor_clock.hpp>
 #include <caf/actor_system.hpp>
 
+#include "actors/common/tracing/trace_scope.hpp"
+#include "actors/common/virtual_time.hpp"
+#include "actors/common/worker_canary.hpp"
 #include "actors/entities/region/published_stats.hpp"
-#include "actors/tracing/trace_scope.hpp"
-#include "actors/virtual_time.hpp"
-#include "actors/worker_canary.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
-#include "actors/entities/shares/published_share.hpp"
+#include "actors/entities/published_share.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/directory/name_index.hpp"
+#include "actors/remoting/directory/name_index.hpp"
 
 namespace caf_gossip::detail {
 

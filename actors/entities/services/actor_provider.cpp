@@ -2,9 +2,9 @@
 
 #include <variant>
 
-#include "actors/entities/calls/service_actor.hpp"
+#include "actors/common/error.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/error.hpp"
+#include "actors/entities/service_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/tracing.hpp"

@@ -4,12 +4,12 @@
 #include <string>
 #include <utility>
 
-#include "actors/directory/actor_directory.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/entity_types.hpp"
+#include "actors/entities/published_share.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/shares/published_share.hpp"
+#include "actors/entities/types/entity_types.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/entity_core.hpp"

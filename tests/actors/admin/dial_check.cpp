@@ -8,7 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/actor_directory.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {

@@ -8,8 +8,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/published_actor.hpp"
-#include "actors/topics/topic_registry.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
+#include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/topic.hpp"
 #include "caf_gossip/typed_state.hpp"

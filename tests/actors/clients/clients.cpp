@@ -7,10 +7,10 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/clients/client_guide.hpp"
-#include "actors/clients/notes.hpp"
-#include "actors/ending.hpp"
-#include "actors/serialization/node_identity.hpp"
+#include "actors/common/ending.hpp"
+#include "actors/common/serialization/node_identity.hpp"
+#include "actors/remoting/clients/client_guide.hpp"
+#include "actors/remoting/clients/notes.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
 #include "caf_gossip/tracing.hpp"

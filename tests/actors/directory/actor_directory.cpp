@@ -7,7 +7,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/directory/published_actor.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "seam/sending.hpp"

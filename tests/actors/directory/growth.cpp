@@ -8,8 +8,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/name_index.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/remoting/directory/name_index.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 

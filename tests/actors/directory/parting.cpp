@@ -8,8 +8,8 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/common/type_ids.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"

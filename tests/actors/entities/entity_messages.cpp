@@ -1,4 +1,4 @@
-#include "actors/messages/entity_messages.hpp"
+#include "actors/common/messages/entity_messages.hpp"
 
 #include <cstdint>
 #include <string>

@@ -5,10 +5,10 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/state/shared_gossiper.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/links/remoting.hpp"
-#include "actors/state/shared_gossiper.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/test_kit.hpp"
 

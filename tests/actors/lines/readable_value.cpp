@@ -1,4 +1,4 @@
-#include "actors/lines/readable_value.hpp"
+#include "actors/admin/lines/readable_value.hpp"
 
 #include <cstdint>
 #include <string>
@@ -7,7 +7,7 @@
 #include <boost/test/unit_test.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/directory/published_actor.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
 

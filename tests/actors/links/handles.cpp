@@ -7,9 +7,9 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/ending.hpp"
-#include "actors/node/directory_actor.hpp"
+#include "actors/common/ending.hpp"
+#include "actors/module/node/directory_actor.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"

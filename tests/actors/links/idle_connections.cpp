@@ -7,7 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/actor_directory.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/entities/entity_fixture.hpp"
 #include "tests/actors/started_nodes.hpp"

@@ -1,4 +1,4 @@
-#include "actors/links/inflight_requests.hpp"
+#include "actors/remoting/links/inflight_requests.hpp"
 
 #include <cstdint>
 #include <vector>

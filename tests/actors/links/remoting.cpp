@@ -1,11 +1,11 @@
-#include "actors/links/remoting.hpp"
+#include "actors/remoting/links/remoting.hpp"
 
 #include <array>
 
 #include <boost/test/unit_test.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/ending.hpp"
+#include "actors/common/ending.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"
 #include "tests/actors/started_nodes.hpp"

@@ -8,8 +8,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/links/connection_watchdog.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/links/connection_watchdog.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/entities/entity_fixture.hpp"

@@ -11,10 +11,10 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_system_config.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/links/remoting.hpp"
-#include "actors/serialization/content_bytes.hpp"
-#include "actors/serialization/node_identity.hpp"
+#include "actors/common/serialization/content_bytes.hpp"
+#include "actors/common/serialization/node_identity.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "seam/errors.hpp"
 #include "seam/messages.hpp"

@@ -1,4 +1,4 @@
-#include "actors/routing/chooser.hpp"
+#include "actors/remoting/routing/chooser.hpp"
 
 #include <map>
 #include <vector>

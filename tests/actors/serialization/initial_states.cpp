@@ -1,5 +1,5 @@
 /// A state that a constructor or an upgrade has filled is saved, and a constant default is not.
-#include "actors/serialization/initial_states.hpp"
+#include "actors/common/serialization/initial_states.hpp"
 
 #include <cstdint>
 #include <map>

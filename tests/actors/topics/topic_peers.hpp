@@ -8,7 +8,7 @@
 
 #include <caf/message.hpp>
 
-#include "actors/topics/topic_relay.hpp"
+#include "actors/remoting/topics/topic_relay.hpp"
 #include "seam/mailbox.hpp"
 #include "tests/actors/started_nodes.hpp"
 

@@ -8,7 +8,7 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/topics/topic_registry.hpp"
+#include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"

@@ -8,9 +8,9 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/tracing/span_queue.hpp"
-#include "actors/tracing/tracer.hpp"
-#include "actors/tracing/tracer_setup.hpp"
+#include "actors/common/tracing/span_queue.hpp"
+#include "actors/common/tracing/tracer.hpp"
+#include "actors/common/tracing/tracer_setup.hpp"
 #include "tests/support/net/eventually.hpp"
 
 namespace caf_gossip::test {

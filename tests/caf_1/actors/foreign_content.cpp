@@ -8,10 +8,10 @@
 #include <caf/sec.hpp>
 
 #include "actors/caf_1/message_layout.hpp"
-#include "actors/error_number.hpp"
-#include "actors/serialization/content_bytes.hpp"
-#include "actors/serialization/reminder_codec.hpp"
-#include "actors/serialization/state_codec.hpp"
+#include "actors/common/error_number.hpp"
+#include "actors/common/serialization/content_bytes.hpp"
+#include "actors/common/serialization/reminder_codec.hpp"
+#include "actors/common/serialization/state_codec.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/links/two_programs.hpp"

@@ -12,8 +12,8 @@
 #include <caf/stateful_actor.hpp>
 
 #include "actors/caf_1/stream_messages.hpp"
-#include "actors/directory/actor_directory.hpp"
-#include "actors/links/remoting.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/entities.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"

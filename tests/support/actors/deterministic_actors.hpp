@@ -20,7 +20,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/message.hpp>
 
-#include "actors/error.hpp"
+#include "actors/common/error.hpp"
 #include "actors/module/module.hpp"
 #include "actors/test_kit/virtual_world.hpp"
 #include "caf_gossip/cluster.hpp"

@@ -5,8 +5,8 @@
 #include <memory>
 #include <utility>
 
-#include "actors/links/byte_count.hpp"
-#include "actors/recycled.hpp"
+#include "actors/common/recycled.hpp"
+#include "actors/remoting/links/byte_count.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip::compat {

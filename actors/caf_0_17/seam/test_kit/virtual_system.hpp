@@ -9,7 +9,7 @@
 #include <caf/scheduled_actor.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
 
-#include "actors/entities/activation/observed_clock.hpp"
+#include "actors/entities/observed_clock.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "seam/runtime.hpp"
 

@@ -13,11 +13,11 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
-#include "actors/messages.hpp"
-#include "actors/messages/activation_signals.hpp"
-#include "actors/messages/entity_messages.hpp"
-#include "actors/recycled.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/common/messages.hpp"
+#include "actors/common/messages/activation_signals.hpp"
+#include "actors/common/messages/entity_messages.hpp"
+#include "actors/common/recycled.hpp"
+#include "actors/common/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"

@@ -8,11 +8,11 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/messages/call_messages.hpp"
-#include "actors/serialization/message_schemas.hpp"
-#include "actors/serialization/reminder_codec.hpp"
-#include "actors/serialization/request_hashes.hpp"
-#include "actors/serialization/stored_messages.hpp"
+#include "actors/common/messages/call_messages.hpp"
+#include "actors/common/serialization/message_schemas.hpp"
+#include "actors/common/serialization/reminder_codec.hpp"
+#include "actors/common/serialization/request_hashes.hpp"
+#include "actors/common/serialization/stored_messages.hpp"
 #include "caf_gossip/portable.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"

@@ -7,10 +7,10 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
-#include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/service_actor.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
 namespace caf_gossip::test {

@@ -14,10 +14,10 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/messages/entity_messages.hpp"
+#include "actors/common/messages/inspection_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
-#include "actors/messages/entity_messages.hpp"
-#include "actors/messages/inspection_messages.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/state/store/key.hpp"

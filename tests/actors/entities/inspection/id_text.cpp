@@ -1,4 +1,4 @@
-#include "actors/entities/inspection/id_text.hpp"
+#include "actors/entities/id_text.hpp"
 
 #include <cstdint>
 #include <limits>

@@ -9,12 +9,12 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/admin/entity_metrics.hpp"
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
-#include "actors/entities/entity_types.hpp"
+#include "actors/common/messages/entity_messages.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/region/published_stats.hpp"
-#include "actors/messages/entity_messages.hpp"
+#include "actors/entities/types/entity_types.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "tests/actors/entities/entity_fixture.hpp"
 

@@ -6,10 +6,10 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
+#include "actors/common/type_ids.hpp"
 #include "actors/entities/region/control_channel.hpp"
-#include "actors/type_ids.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "tests/actors/entities/entity_fixture.hpp"
 
 namespace caf_gossip::test {

@@ -10,8 +10,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/error.hpp"
-#include "actors/topics/topic_registry.hpp"
+#include "actors/common/error.hpp"
+#include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/sending.hpp"

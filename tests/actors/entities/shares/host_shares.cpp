@@ -5,10 +5,10 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/directory/published_actor.hpp"
-#include "actors/entities/shares/published_share.hpp"
+#include "actors/entities/published_share.hpp"
 #include "actors/entities/shares/share_commands.hpp"
-#include "actors/links/remoting.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "tests/actors/entities/entity_fixture.hpp"
 

@@ -1,4 +1,4 @@
-#include "actors/links/relay/relay_circuits.hpp"
+#include "actors/remoting/links/relay/relay_circuits.hpp"
 
 #include <memory>
 #include <string>

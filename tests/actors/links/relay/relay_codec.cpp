@@ -1,4 +1,4 @@
-#include "actors/links/relay/relay_codec.hpp"
+#include "actors/remoting/links/relay/relay_codec.hpp"
 
 #include <array>
 #include <string>

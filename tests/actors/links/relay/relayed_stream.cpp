@@ -1,4 +1,4 @@
-#include "actors/links/relay/relayed_stream.hpp"
+#include "actors/remoting/links/relay/relayed_stream.hpp"
 
 #include <cstdint>
 #include <deque>

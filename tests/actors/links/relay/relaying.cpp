@@ -10,9 +10,9 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/links/relay/relay_frame.hpp"
-#include "actors/links/relay/relay_router.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/links/relay/relay_frame.hpp"
+#include "actors/remoting/links/relay/relay_router.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/temporary_folder.hpp"

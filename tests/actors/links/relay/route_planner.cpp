@@ -1,4 +1,4 @@
-#include "actors/links/relay/route_planner.hpp"
+#include "actors/remoting/links/relay/route_planner.hpp"
 
 #include <set>
 #include <vector>

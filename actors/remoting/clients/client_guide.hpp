@@ -1,0 +1,53 @@
+/// What a member does for clients: it keeps the question of each until there is something new.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+
+#include "actors/common/state/shared_gossiper.hpp"
+#include "actors/membership/shared_view.hpp"
+#include "actors/remoting/clients/notes.hpp"
+#include "actors/remoting/links/peer_connection.hpp"
+#include "actors/remoting/links/remoting.hpp"
+#include "caf_gossip/base/time.hpp"
+
+namespace caf_gossip {
+
+/// For one thread at a time.
+class client_guide {
+public:
+  /// So that short-lived older clients do not move shards back and forth.
+  static constexpr std::chrono::minutes older_client_memory{5};
+
+  /// `wake` lets somebody call `look` soon. Any thread may call it.
+  client_guide(std::shared_ptr<remoting> wire, std::shared_ptr<const shared_view> view,
+               std::shared_ptr<shared_gossiper> state, std::function<void()> wake);
+
+  /// Takes a note. `look` follows.
+  void receive(const std::shared_ptr<peer_connection>& from, const byte_buffer& note);
+  /// Answers the questions for which there is something new.
+  void look();
+  /// Tells all clients, also those that follow another member.
+  void tell_death(const node_id& who) const;
+  /// Until when a client before 0.5.0 counts as present; `never` while it is connected.
+  [[nodiscard]] time_point older_clients_until() const { return older_clients_until_; }
+
+private:
+  std::shared_ptr<remoting> wire_;
+  std::shared_ptr<const shared_view> view_;
+  std::shared_ptr<shared_gossiper> state_;
+  /// The hash of the state that all who wait have; 0 = nobody waits.
+  std::shared_ptr<std::atomic<std::uint64_t>> told_;
+  std::shared_ptr<wake_up> wake_;
+  /// At most `clients-max`.
+  std::map<std::shared_ptr<peer_connection>, client_question> waiting_;
+  std::set<std::shared_ptr<peer_connection>> older_clients_;
+  time_point older_clients_until_{};
+};
+
+} // namespace caf_gossip

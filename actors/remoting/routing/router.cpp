@@ -1,0 +1,115 @@
+#include "actors/remoting/routing/router.hpp"
+
+#include <utility>
+
+#include "actors/common/error.hpp"
+#include "actors/common/passed_message.hpp"
+#include "actors/common/virtual_time.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/state/store/key.hpp"
+#include "seam/actors.hpp"
+#include "seam/mailbox.hpp"
+
+namespace caf_gossip {
+
+router::router(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory,
+               std::shared_ptr<shared_gossiper> state, std::string name, routing_policy how,
+               const routing_limits& limits, zone_preference preference, actor_interface interface)
+    : compat::mailboxless_actor(cfg),
+      directory_(std::move(directory)),
+      state_(state),
+      name_(std::move(name)),
+      limits_(limits),
+      chooser_(std::move(how), std::move(state), detail::timing_seed(home_system())),
+      filter_(std::move(preference), std::move(interface)) {}
+
+void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) {
+  // Whoever ends the router does not mean the actors behind it.
+  if (handle_system_message(*what, ctx, false))
+    return;
+  const auto all = directory_->index().find(name_);
+  // Later messages must not overtake those that wait.
+  if (all->empty() || has_waiting_)
+    keep(std::move(what));
+  else
+    forward(all, std::move(what), ctx);
+}
+
+void router::forward(const zone_filter::listing_ptr& all, caf::mailbox_element_ptr what,
+                     compat::execution_unit* ctx) {
+  const auto candidates = filter_.apply(all);
+  const auto& to = *candidates;
+  if (to.empty())
+    return directory_->wire()->give_up(
+        *what,
+        to_caf(
+            check_interface(name_, all->front()->interface, filter_.required_interface()).error()));
+  if (!chooser_.is_broadcast()) {
+    const auto chosen = chooser_.choose(to, what->content());
+    if (!chosen)
+      return directory_->wire()->give_up(*what, to_caf(chosen.error()));
+    return (*chosen)->send(std::move(what), ctx, ctrl());
+  }
+  const auto content = compat::copy_content(*what);
+  // Where one of them refuses it, the others have it all the same.
+  const bool is_shared = to.size() > 1 || may_be_seen(*what);
+  for (const auto& one : to) {
+    auto copy = compat::make_passed(what->sender, what->mid, content, is_shared);
+    compat::set_stages(*copy, compat::stages_of(*what));
+    one->handle()->enqueue(std::move(copy), ctx);
+  }
+}
+
+void router::keep(caf::mailbox_element_ptr what) {
+  {
+    const std::lock_guard guard{mutex_};
+    if (waiting_.size() >= limits_.waiting_max)
+      return directory_->wire()->give_up(
+          *what, to_caf({errc::limit_reached,
+                         "too many messages are buffered for the actor name " + in_quotes(name_)}));
+    waiting_.push_back({state_->now() + clamp_limit(limits_.wait), std::move(what)});
+    if (has_waiting_.exchange(true))
+      return;
+  }
+  wait();
+}
+
+void router::wait() {
+  duration left{};
+  {
+    const std::lock_guard guard{mutex_};
+    left = waiting_.front().deadline - state_->now();
+  }
+  // The messages wait even if nobody has a handle of the router any more.
+  directory_->await(name_, left, [self = caf::strong_actor_ptr{ctrl()}](bool) {
+    static_cast<router*>(self->get())->wake();
+  });
+}
+
+void router::wake() {
+  std::unique_lock guard{mutex_};
+  if (std::exchange(is_flushing_, true))
+    return; // the other call goes on with what has changed
+  while (!waiting_.empty()) {
+    const auto all = directory_->index().find(name_);
+    if (all->empty() && !directory_->is_closed() && waiting_.front().deadline > state_->now())
+      break;
+    auto next = std::move(waiting_.front().what);
+    waiting_.pop_front();
+    guard.unlock(); // the policy may call code of the application
+    if (all->empty())
+      directory_->wire()->give_up(
+          *next, to_caf(directory_->not_published(errc::actor_not_found, name_, limits_.wait)));
+    else
+      forward(all, std::move(next), nullptr);
+    guard.lock();
+  }
+  is_flushing_ = false;
+  has_waiting_ = !waiting_.empty();
+  if (!has_waiting_)
+    return;
+  guard.unlock();
+  wait();
+}
+
+} // namespace caf_gossip
