@@ -17,7 +17,7 @@ set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME
     "libcaf-gossip${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libs)
 # Earlier libraries stay installed for their programs, and share only the license file. Versions 0.1 to 0.3 have one name.
-set(CPACK_DEBIAN_LIBRARY_PACKAGE_REPLACES "libcaf-gossip0.1, libcaf-gossip0.4")
+set(CPACK_DEBIAN_LIBRARY_PACKAGE_REPLACES "libcaf-gossip0.1, libcaf-gossip0.4, libcaf-gossip0.5")
 set(CPACK_COMPONENT_LIBRARY_DESCRIPTION "The libraries that programs load.")
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libcaf-gossip-dev)

@@ -42,7 +42,7 @@ def kill_new_host(run, new):
 
 
 def delete_tags(run):
-    """The step of docs/operate/stores.md."""
+    """The step of docs/operate/upgrading.md."""
     with contextlib.closing(sqlite3.connect(run.cluster.directory / "entities.db", timeout=PATIENCE)) as file, file:
         file.execute("DELETE FROM caf_gossip_tags")
 
@@ -61,7 +61,7 @@ def kill_only_new_host(run, new):
 
 
 def roll_back_offline(run, old):
-    """The steps of docs/operate/stores.md, after a crash of all new hosts."""
+    """The steps of docs/operate/upgrading.md, after a crash of all new hosts."""
     run.cluster.kill(*HOSTS)
     delete_tags(run)
     run.cluster.programs[:len(HOSTS)] = [old] * len(HOSTS)

@@ -131,7 +131,7 @@ BOOST_AUTO_TEST_CASE(rolls_back_by_deleting_the_tags_and_upgrades_again) {
     const std::vector<store_write> writes{{"live", "new", no_row, 10}, {"deleted", "", no_row, 11}};
     BOOST_TEST(initials(open()->write_rows("users", writes)) == "dd");
     BOOST_TEST(old_node.run("DELETE FROM caf_gossip_tags")
-               == ""); // The step in docs/operate/stores.md.
+               == ""); // The step in docs/operate/upgrading.md.
     BOOST_TEST(old_node.load("users", "live") == "new");
     BOOST_TEST(old_node.remove("users", "live") == "");
     BOOST_TEST(old_node.save("users", "deleted", "old") == "");
