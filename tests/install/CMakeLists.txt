@@ -110,7 +110,7 @@ else()
                    "${CMAKE_CURRENT_BINARY_DIR}/snippets" "${CMAKE_CXX_COMPILER}" "${flags}"
                    "${CAF_GOSSIP_SEAM}" "${caf_dir}")
   set_tests_properties(install.snippets PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
-  # The commands of docs/start/tutorial.md, with this build in place of its installation step.
+  # The commands of the manual's tutorials, with this build in place of the installation step.
   if(CAF_GOSSIP_TOOLS)
     add_test(NAME install.tutorial
              COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_tutorial.py"

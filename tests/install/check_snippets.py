@@ -1,14 +1,13 @@
 #!/usr/bin/env python3
 """Builds and runs every C++ snippet of the documentation, literally, against the installed package.
 
-usage: check_snippets.py SOURCE_DIR BUILD_DIR WORK_DIR CXX CXX_FLAGS SEAM CAF_DIR
+usage: check_snippets.py SOURCE_DIR BUILD_DIR WORK_DIR CXX CXX_FLAGS SEAM CAF_DIR [PAGE...]
 
-Each snippet is the main.cpp of a project whose CMakeLists.txt is that of the README. The program must end
-by itself with 0. That of the README also runs with the settings of the README. A snippet without `main`
-continues the program before it on its page, and is only compiled.
+Each program is the main.cpp of a project whose CMakeLists.txt is that of the README. The program must end
+by itself with 0. The README's program also runs with the README's settings. A server is only linked, and
+code without `main` is only compiled.
 
-SEAM is caf_1 or caf_0_17. A block that opens with "```cpp caf_1" is for that version only, and the programs in
-examples/caf_0_17/manual/ stand for such blocks with CAF 0.17.
+SEAM is caf_1 or caf_0_17. With PAGE, such as docs/guide/actors.md, only these pages are checked.
 """
 
 import os
@@ -19,7 +18,8 @@ import socket
 import subprocess
 import sys
 
-BLOCK = re.compile(r"^```(\w+)(?: (\w+))?\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+from snippets import MAIN, first_block, manual_pages, programs
+
 SECONDS_MAX = 60
 # For each version: the configuration file, the language of its block in the README, and a further setting.
 SETTINGS = {
@@ -33,33 +33,6 @@ STORES = {
     "postgres_store.hpp": "target_link_libraries(my_program PRIVATE caf_gossip::postgres)\n",
     "test_kit.hpp": "target_link_libraries(my_program PRIVATE caf_gossip::test_kit)\n",
 }
-
-
-def blocks(page, language, seam=""):
-    found = BLOCK.findall(page.read_text("utf-8"))
-    for _, version, _ in found:
-        if version not in ("", *SETTINGS):
-            sys.exit(f"{page.name}: a block is for '{version}'; expected one of {', '.join(SETTINGS)}")
-    return [text for name, version, text in found if name == language and version in ("", seam)]
-
-
-def manual_pages(source, seam):
-    pages = sorted(set((source / "docs").rglob("*.md")) - {source / "docs/start/tutorial.md"})  # see check_tutorial.py
-    return [source / "README.md", *pages, *sorted(source.glob(f"examples/{seam}/manual/*.cpp"))]
-
-
-def programs(page, seam):
-    if page.suffix == ".cpp":
-        return [page.read_text("utf-8")]
-    found = []
-    for text in blocks(page, "cpp", seam):
-        if any(marker in text for marker in ("int main(", "CAF_MAIN(", "CAF_GOSSIP_MAIN(", "BOOST_TEST_MODULE")):
-            found.append(text)
-        elif found:
-            found[-1] += text
-        else:
-            sys.exit(f"{page.name}: a snippet without main needs a program before it")
-    return found
 
 
 def run(*command, cwd=None):
@@ -92,7 +65,7 @@ def free_port():
 
 def write_project(folder, listing, program):
     """Writes what a reader of the documentation would write."""
-    (folder / "src" / "actors").mkdir(parents=True)
+    (folder / "src" / "actors").mkdir(parents=True, exist_ok=True)
     stores = "".join(lines for header, lines in STORES.items() if header in program)
     (folder / "CMakeLists.txt").write_text(listing + stores)
     (folder / "main.cpp").write_text(program)
@@ -100,17 +73,26 @@ def write_project(folder, listing, program):
     (folder / "src" / "actors" / "messages.hpp").write_text('#error "this is not yours"\n')
 
 
-def build(folder, prefix, cxx, flags, caf_dir):
+def configure(folder, prefix, cxx, flags, caf_dir):
     run("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={cxx}",
-        f"-DCMAKE_CXX_FLAGS={flags} -Werror=deprecated-declarations -I{folder}/src", f"-DCMAKE_PREFIX_PATH={prefix}", f"-DCAF_DIR={caf_dir}")
-    run("cmake", "--build", folder / "build")
-    return folder / "build" / "my_program"
+        f"-DCMAKE_CXX_FLAGS={flags} -Werror=deprecated-declarations -I{folder}/src",
+        f"-DCMAKE_PREFIX_PATH={prefix}", f"-DCAF_DIR={caf_dir}")
+
+
+def build(folder, text, destination):
+    """Returns the program, alone in the directory `destination`, if it can end by itself."""
+    target = "my_program" if MAIN.search(text) else "CMakeFiles/my_program.dir/main.cpp.o"
+    run("cmake", "--build", folder / "build", "--clean-first", "--target", target)
+    if target != "my_program" or "wait_for_signal(" in text:
+        return None
+    destination.mkdir()
+    return (folder / "build" / target).rename(destination / target)
 
 
 def check_readme(program, readme, seam):
     """The balance grows with each run, and the README's settings work, here on loopback."""
     file, language, autostart = SETTINGS[seam]
-    settings = blocks(readme, language)[0].replace("10.0.0.", "127.0.0.").replace("4711", free_port())
+    settings = first_block(readme, language).replace("10.0.0.", "127.0.0.").replace("4711", free_port())
     outputs = [run_program(program)]
     program.with_name(file).write_text(settings)
     without_key = subprocess.run([program], cwd=program.parent, text=True, capture_output=True,
@@ -125,19 +107,23 @@ def check_readme(program, readme, seam):
         sys.exit(f"the README's program did not keep the balance: {outputs}")
 
 
-def main(source, build_dir, work, cxx, flags, seam, caf_dir):
+def main(source, build_dir, work, cxx, flags, seam, caf_dir, *pages):
     source, work = pathlib.Path(source), pathlib.Path(work)
     shutil.rmtree(work, ignore_errors=True)
     prefix = work / "prefix"
     run("cmake", "--install", build_dir, "--prefix", prefix)
     readme = source / "README.md"
-    listing = blocks(readme, "cmake")[0]
+    listing = first_block(readme, "cmake")
     if STORES["sqlite_store.hpp"] not in listing:
         sys.exit("the README's CMakeLists.txt does not link SQLite")
     listing = listing.replace(STORES["sqlite_store.hpp"], "")  # Only the snippets that use it get it.
+    project = work / "project"  # Shared, so that CMake examines the compiler only once.
+    write_project(project, listing, "")
+    configure(project, prefix, cxx, flags, caf_dir)
     count = 0
+    failures = []
     has_checked_readme = False
-    for page in manual_pages(source, seam):
+    for page in [source / name for name in pages] or manual_pages(source, seam):
         for text in programs(page, seam):
             if "<caf/net/" in text:
                 continue  # A server does not end by itself. The target manual_programs compiles it.
@@ -145,15 +131,19 @@ def main(source, build_dir, work, cxx, flags, seam, caf_dir):
                 print(f"{page.name}: a snippet needs caf_gossip::postgres, which was not built")
                 continue
             count += 1
-            folder = work / f"{page.stem}_{count}"
-            write_project(folder, listing, text)
-            program = build(folder, prefix, cxx, flags, caf_dir)
-            if page.stem.lower() == "readme":
-                check_readme(program, readme, seam)
-                has_checked_readme = True
-            else:
-                run_program(program)
-    if count < 15 or not has_checked_readme:
+            write_project(project, listing, text)
+            try:
+                program = build(project, text, work / f"{page.stem}_{count}")
+                if page == readme:
+                    check_readme(program, readme, seam)
+                    has_checked_readme = True
+                elif program:
+                    run_program(program)
+            except SystemExit as failure:
+                failures.append(f"{page.relative_to(source)}: {failure}")
+    if failures:
+        sys.exit("\n".join(failures))
+    if not pages and (count < 15 or not has_checked_readme):
         sys.exit(f"only {count} snippets were found, or none for the README")
     shutil.rmtree(work)
     print(f"{count} snippets do what they say")

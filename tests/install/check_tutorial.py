@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
-"""Follows docs/start/tutorial.md in one shell, and compares the output with that of the page.
+"""Follows each tutorial of the manual in one shell, and compares the output with that of the page.
 
-usage: check_tutorial.py BUILD_DIR [CXX [CXX_FLAGS [CAF_DIR]]]
+usage: check_tutorial.py BUILD_DIR [CXX [CXX_FLAGS [CAF_DIR [PAGE...]]]]
        check_tutorial.py --verbatim [RELEASE]
 
-The first form installs BUILD_DIR into a temporary prefix instead of running the block `sh install`.
-The second form needs root. It runs all blocks of the last commit in a fresh Debian (default: bookworm).
+The first form installs BUILD_DIR into a temporary prefix instead of running the block with the title "Install".
+The second form needs root. It runs the first tutorial of the last commit in a fresh Debian (default: bookworm).
 
 A block `sh` is run. A block `text` is the end of the output of the block before it; there `…` matches
 any text within a line. Any other block is saved under the file name that ends the sentence before it.
+check_snippets.py compiles the C++ blocks that have no file name.
 All steps after the installation run in their own network, mount and process namespaces.
 """
 
@@ -21,8 +22,9 @@ import subprocess
 import sys
 import tempfile
 
+from snippets import TUTORIALS, read_blocks
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-BLOCK = re.compile(r"(?:`([\w.-]+)`:\n\n)?^```(\w+)(?: (\w+))?\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 MARKER = "@@ next step"
 SKIPPED = 77
 NAMESPACES = ["--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
@@ -37,19 +39,17 @@ class Step:
     expected: str = ""
 
 
-def read_steps(root):
+def read_steps(page):
     steps = []
-    for file, language, label, text in BLOCK.findall((root / "docs/start/tutorial.md").read_text("utf-8")):
-        if language == "sh":
-            steps.append(Step(text, label == "install"))
-        elif language == "text":
-            steps[-1].expected = text
-        elif file:
-            steps.append(Step(f"cat > {file} <<'END_OF_FILE'\n{text}END_OF_FILE\n"))
-        else:
-            sys.exit(f"the sentence before this block must end with a file name:\n{text}")
+    for block in read_blocks(page):
+        if block.language == "sh":
+            steps.append(Step(block.text, block.title == "Install"))
+        elif block.language == "text":
+            steps[-1].expected = block.text
+        elif block.file:
+            steps.append(Step(f"cat > {block.file} <<'END_OF_FILE'\n{block.text}END_OF_FILE\n"))
     if not any(step.expected for step in steps):
-        sys.exit("the tutorial shows no output")
+        sys.exit(f"{page.name} shows no output")
     return steps
 
 
@@ -90,7 +90,7 @@ def follow(command, steps, seconds, environment=None):
     print(f"all {len(steps)} steps of the tutorial work")
 
 
-def check_build(work, build_dir, cxx="c++", flags="", caf_dir=""):
+def check_build(work, build_dir, cxx="c++", flags="", caf_dir="", *pages):
     prefix = work / "prefix"
     environment = {**os.environ, "HOME": str(work), "CXX": cxx, "CAF_DIR": caf_dir,
                    "CXXFLAGS": f"{flags} -Werror=deprecated-declarations", "CMAKE_PREFIX_PATH": str(prefix),
@@ -99,14 +99,16 @@ def check_build(work, build_dir, cxx="c++", flags="", caf_dir=""):
         print("skipped: the tutorial needs iproute2 and the permission to create namespaces")
         sys.exit(SKIPPED)
     subprocess.run(["cmake", "--install", build_dir, "--prefix", prefix], check=True, stdout=subprocess.DEVNULL)
-    steps = [step for step in read_steps(ROOT) if not step.is_installation]
-    follow(isolated(steps), steps, 540, environment)
+    for page in pages or TUTORIALS:
+        print(page, flush=True)
+        steps = [step for step in read_steps(ROOT / page) if not step.is_installation]
+        follow(isolated(steps), steps, 540, environment)
 
 
 def check_verbatim(work, release="bookworm"):
     clone = work / "caf_gossip"  # A new clone has no Debian root from an earlier run.
     subprocess.run(["git", "clone", "--quiet", ROOT, clone], check=True)
-    steps = read_steps(clone)
+    steps = read_steps(clone / TUTORIALS[0])
     installation = [step for step in steps if step.is_installation]
     rest = [step for step in steps if not step.is_installation]
     commands = script(installation) + shlex.join(isolated(rest, hide_run=False))

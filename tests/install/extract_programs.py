@@ -7,12 +7,12 @@ usage: extract_programs.py SOURCE_DIR OUTPUT_DIR
 import pathlib
 import sys
 
-from check_snippets import manual_pages, programs
+from snippets import manual_pages, programs
 
 
 def extract(source, output):
     for page in manual_pages(source, "caf_1"):
-        for number, text in enumerate(programs(page, "caf_1"), 1):
+        for number, text in enumerate(programs(page, "caf_1", line_markers=False), 1):
             path = output / f"{page.parent.name}_{page.stem}_{number}.cpp"
             if not path.exists() or path.read_text("utf-8") != text:  # Only changed programs are recompiled.
                 path.write_text(text, "utf-8")
