@@ -226,7 +226,7 @@ void entity_faults::add_notices(const host_notices& notices, std::vector<finding
     result.push_back({"a second cluster uses the same database: " + printable(notices.rival_cluster)
                           + "; " + (notices.has_claim ? "this" : "that")
                           + " cluster fires the reminders",
-                      "give each cluster its own database or table; if the hosts should form one "
+                      "give each cluster its own database or schema; if the hosts should form one "
                       "cluster, check gossip.seeds and the network"});
 }
 
