@@ -1,7 +1,7 @@
 # The steps of .ci/run. Each stops at its first error, and builds what it needs.
 # shellcheck shell=bash disable=SC2034,SC2154  # .ci/run reads the lists, and sets root, logs and full
 
-quick_steps=(bootstrap lint decoders test format scripts layers seam links recipes declarations api-docs)
+quick_steps=(bootstrap lint decoders test format scripts layers seam links site recipes declarations api-docs)
 slow_steps=(sanitize release chaos entities effects sagas install deployment soak includes core-only purity
             tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing rollout durability patroni
             reminders opentelemetry)
@@ -40,6 +40,7 @@ step_scripts() { with_self_test lint_scripts; }
 step_layers() { with_self_test check_layers; }
 step_seam() { with_self_test check_seam; }
 step_links() { with_self_test check_links; }
+step_site() { with_self_test check_site; }
 step_recipes() { with_self_test check_recipes; }
 step_declarations() { with_self_test check_declarations; }
 

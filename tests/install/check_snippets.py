@@ -21,10 +21,11 @@ import sys
 from snippets import MAIN, first_block, manual_pages, programs
 
 SECONDS_MAX = 60
-# For each version: the configuration file, the language of its block in the README, and a further setting.
+# For the README's program and its form for CAF 1.x: the configuration file, the page and the language of
+# the block with its content, and a further setting.
 SETTINGS = {
-    "caf_1": ("caf-application.conf", "hocon", "gossip.autostart = true\n"),
-    "caf_0_17": ("caf-application.ini", "ini", "autostart=true\n"),
+    "README.md": ("caf-application.ini", "README.md", "ini", "autostart=true\n"),
+    "readme.cpp": ("caf-application.conf", "docs/start/caf-versions.md", "hocon", "gossip.autostart = true\n"),
 }
 # What the manual tells readers to link when they include these headers.
 STORES = {
@@ -89,10 +90,9 @@ def build(folder, text, destination):
     return (folder / "build" / target).rename(destination / target)
 
 
-def check_readme(program, readme, seam):
+def check_readme(program, readme, file, page, language, autostart):
     """The balance grows with each run, and the README's settings work, here on loopback."""
-    file, language, autostart = SETTINGS[seam]
-    settings = first_block(readme, language).replace("10.0.0.", "127.0.0.").replace("4711", free_port())
+    settings = first_block(readme.parent / page, language).replace("10.0.0.", "127.0.0.").replace("4711", free_port())
     outputs = [run_program(program)]
     program.with_name(file).write_text(settings)
     without_key = subprocess.run([program], cwd=program.parent, text=True, capture_output=True,
@@ -134,8 +134,8 @@ def main(source, build_dir, work, cxx, flags, seam, caf_dir, *pages):
             write_project(project, listing, text)
             try:
                 program = build(project, text, work / f"{page.stem}_{count}")
-                if page == readme:
-                    check_readme(program, readme, seam)
+                if page.name in SETTINGS:
+                    check_readme(program, readme, *SETTINGS[page.name])
                     has_checked_readme = True
                 elif program:
                     run_program(program)
