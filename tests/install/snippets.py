@@ -63,12 +63,15 @@ def manual_pages(source, seam):
 
 
 def snippet_blocks(page):
-    """Omits the files that a tutorial builds itself, and excerpts from them."""
+    """Omits the files that a tutorial builds itself, unless further blocks continue them, and excerpts from them."""
     blocks = list(read_blocks(page))
     if not page.as_posix().endswith(TUTORIALS):
         return blocks
     saved = {line.strip() for block in blocks if block.file for line in block.text.splitlines()}
-    return [block for block in blocks if not saved.issuperset(map(str.strip, block.text.splitlines()))]
+    further = [block for block in blocks if not saved.issuperset(map(str.strip, block.text.splitlines()))]
+    code = [block.text for block in further if block.language == "cpp"]
+    continues_file = code and not code[0].startswith("#include")
+    return [block for block in blocks if block in further or (continues_file and block.file)]
 
 
 def programs(page, seam, line_markers=True):
