@@ -1,9 +1,10 @@
 /// Durable entities on PostgreSQL, beside plain statements to the same server. Run it through
 /// benchmarks/entities/durable_writes, which starts and stops the server.
 ///
-/// usage: bench_durable_writes ROUNDS CONNECTION_STRING [SQLITE_FILE]
+/// usage: bench_durable_writes ROUNDS CONNECTION_STRING [--outage | SQLITE_FILE]
 ///
-/// With a file, it measures only the cost of `store_json`, in both databases.
+/// `--outage` adds requests while the database is down. With a file, it measures only the cost of
+/// `store_json`, in both databases.
 ///
 /// Returns 1 if a request fails while the database is up, or succeeds while it is down.
 #include <unistd.h>
@@ -310,10 +311,12 @@ void outage(member& sender) {
 
 int main(int argc, char** argv) try {
   if (argc < 3 || argc > 4 || std::atoi(argv[1]) < 1)
-    throw std::runtime_error{"usage: bench_durable_writes ROUNDS CONNECTION_STRING [SQLITE_FILE]"};
+    throw std::runtime_error{
+        "usage: bench_durable_writes ROUNDS CONNECTION_STRING [--outage | SQLITE_FILE]"};
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   const int rounds = std::atoi(argv[1]);
-  if (argc == 4) {
+  const bool has_outage = argc == 4 && argv[3] == std::string{"--outage"};
+  if (argc == 4 && !has_outage) {
     compare_json(checked(caf_gossip::postgres_store::open(argv[2])), "PostgreSQL", rounds);
     compare_json(checked(caf_gossip::sqlite_store::open(argv[3])), "SQLite", rounds);
     return 0;
@@ -325,7 +328,8 @@ int main(int argc, char** argv) try {
   compare(peer, baseline, rounds);
   std::printf("Requests from the host itself:\n");
   compare(host, baseline, rounds);
-  outage(peer);
+  if (has_outage)
+    outage(peer);
   return 0;
 } catch (const std::exception& failure) {
   std::cerr << "bench_durable_writes: " << failure.what() << '\n';

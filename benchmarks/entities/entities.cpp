@@ -3,8 +3,8 @@
 /// usage: bench_entities churn [RUNS]   three nodes join at once, two leave at once, one is killed
 ///        bench_entities restart        four nodes restart one after the other
 ///        bench_entities latency        first and later requests, beside those to a found handle
-///        bench_entities move           100 000 entities move to a new node
-///        bench_entities memory         a million entities in one process
+///        bench_entities move [N]       half of N thousand entities (210) move to a new node
+///        bench_entities memory [N]     N thousand entities (1 000) in one process
 ///
 /// Returns 1 if an entity ran twice, a total is wrong, or a request failed that should not.
 #include <fcntl.h>
@@ -403,8 +403,7 @@ bool latency(std::size_t copies) {
 }
 
 /// The time includes that of the census, which is up to half a second old.
-bool move(std::size_t copies) {
-  constexpr std::size_t count = 210'000;
+bool migrate(std::size_t copies, std::size_t count) {
   stage at{copies};
   at.add(1);
   traffic load{at, count};
@@ -423,8 +422,7 @@ bool move(std::size_t copies) {
   return report(load.finish());
 }
 
-void memory(std::size_t running_max) {
-  const auto count = shared->runs.size();
+void memory(std::size_t count, std::size_t running_max) {
   settings cfg;
   caf::actor_system sys{cfg};
   auto node = cluster::of(sys);
@@ -444,17 +442,27 @@ bool measure(const std::vector<std::string>& words) {
   const auto part = words.empty() ? "" : words[0];
   if (part == "churn")
     return churn(words.size() > 1 ? std::stoi(words[1]) : 100);
+  const auto entity_count = [&](std::size_t fallback) {
+    const auto thousands = words.size() > 1 ? std::stoul(words[1]) : fallback;
+    if (thousands < 2 || thousands > shared->runs.size() / 1000)
+      throw std::runtime_error{"N must be between 2 and 1000"};
+    return thousands * 1000;
+  };
   if (part == "memory") {
-    memory(1000);
-    memory(shared->runs.size());
+    const auto count = entity_count(1000);
+    memory(count, 1000);
+    memory(count, count);
     return true;
   }
-  const auto run = part == "restart"   ? restart
-                   : part == "latency" ? latency
-                   : part == "move"    ? move
-                                       : nullptr;
-  if (run == nullptr)
-    throw std::runtime_error{"allowed are churn [RUNS], restart, latency, move and memory"};
+  std::function<bool(std::size_t)> run;
+  if (part == "restart")
+    run = restart;
+  else if (part == "latency")
+    run = latency;
+  else if (part == "move")
+    run = [count = entity_count(210)](std::size_t copies) { return migrate(copies, count); };
+  else
+    throw std::runtime_error{"expected churn [RUNS], restart, latency, move [N] or memory [N]"};
   bool is_right = true;
   for (const std::size_t copies : {0U, 1U}) {
     std::printf("copies=%zu: ", copies);

@@ -118,6 +118,10 @@ private:
       call(plan_.transfers, 0, half, 1);
     else if (name == "messages")
       call(plan_.keyed_accounts, pick(half), half + pick(half), 1);
+    else if (name == "deposits")
+      call(plan_.accounts, pick(half), 1);
+    else if (name == "keyed-deposits")
+      call(plan_.keyed_accounts, pick(half), 1);
     else if (name == "payees")
       call(plan_.accounts, half + index, 0);
     else if (name == "total")

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Measures how the cost of entities grows with the hosts and types, on real processes. Docs: docs/reference/benchmarks.md.
+"""Measures how the cost of entities grows with the hosts and types, on real processes.
 
   starts    cold starts with no, one and ten types
   double    a cold start of twice the hosts, and first requests

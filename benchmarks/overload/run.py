@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Overloads one host of durable entities, and measures what still succeeds. Docs: docs/reference/benchmarks.md.
+"""Overloads one host of durable entities, and measures what still succeeds.
 
 Callers send at a fixed rate, time out and retry. For each bottleneck the run measures the capacity, and then offers
 a normal load, 2 and 10 times the capacity, and the normal load again. Then it floods, blocks or locks one entity.

@@ -98,10 +98,11 @@ def freeze(cluster, name):
     """The process goes on after all others have declared it dead."""
     others = [each for each in cluster.survivors() if each != name]
     cluster.seen.pop(("failed", name), None)
-    cluster.pause(name, True)
+    since = cluster.pause(name, True)
     cluster.wait(lambda: len(cluster.seen.get(("failed", name), ())) >= len(others), KILL_SECONDS)
+    detected = milliseconds(since, list(cluster.seen.get(("failed", name), {}).values()), len(others))
     cluster.rest(2)
-    return {"unfreeze": back(cluster, name, lambda: cluster.pause(name, False))}
+    return {"freeze": [detected], "unfreeze": back(cluster, name, lambda: cluster.pause(name, False))}
 
 
 def one_round(side, options, number):

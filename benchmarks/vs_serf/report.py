@@ -14,6 +14,7 @@ ROWS = [
     ("kill_first", "kill -9 -> first knows, ms", None),
     ("kill_all", "kill -9 -> all know, ms", 1 / 4),
     ("restart", "restart 2 s later -> all see it, ms", 1),
+    ("freeze", "frozen -> all know, ms", None),
     ("unfreeze", "frozen, goes on -> all see it, ms", 1),
     ("false_deaths", "living nodes declared dead", None),
     ("idle_bytes", "idle: bytes/s per node", 1),
