@@ -22,6 +22,7 @@ markdown_extensions:
   - pymdownx.superfences
   - pymdownx.tabbed:
       alternate_style: true
+  - sane_lists # Keeps the numbers of the protocols' rules.
   - toc:
       permalink: true
       # The same anchors as on GitHub.
@@ -98,21 +99,6 @@ nav:
       - repository/CHANGELOG.md
   - Internals:
       - internals/architecture.md
-      - internals/remoting.md
-      - internals/transactions.md
-      - internals/serialization.md
-      - internals/configuration.md
-      - internals/deployment-tests.md
-      - internals/diagnostics.md
-      - internals/glossary.md
-      - internals/limits.md
-      - internals/mixed-versions.md
-      - internals/parking.md
-      - internals/resources.md
-      - internals/security-analysis.md
-      - internals/shutdown.md
-      - internals/store-calls.md
-      - internals/threads.md
       - Protocols:
           - internals/protocol.md
           - internals/protocol/members.md
@@ -135,12 +121,28 @@ nav:
           - internals/protocol/call-queues.md
           - internals/protocol/feed.md
           - internals/protocol/tracing.md
+      - Mechanisms:
+          - internals/configuration.md
+          - internals/diagnostics.md
+          - internals/glossary.md
+          - internals/limits.md
+          - internals/mixed-versions.md
+          - internals/parking.md
+          - internals/remoting.md
+          - internals/resources.md
+          - internals/security-analysis.md
+          - internals/serialization.md
+          - internals/shutdown.md
+          - internals/store-calls.md
+          - internals/threads.md
+          - internals/transactions.md
       - Formats:
           - internals/wire-format.md
           - internals/storage-format.md
       - Evidence:
           - internals/simulator.md
           - internals/fault-test.md
+          - internals/deployment-tests.md
           - internals/measurements.md
       - Development:
           - internals/decisions/README.md

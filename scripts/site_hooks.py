@@ -79,8 +79,11 @@ def on_post_page(output: str, **_: Any) -> str:
 
 
 def on_post_build(config: Any) -> None:
-    """Keeps the repository's files out of the search results, except the changelog."""
+    """Names the part in each search result, and omits the repository's files except the changelog."""
     path = pathlib.Path(config.site_dir, "search/search_index.json")
     index = json.loads(path.read_text("utf-8"))
     index["docs"] = [entry for entry in index["docs"] if not re.match("repository/(?!CHANGELOG)", entry["location"])]
+    for entry in index["docs"]:
+        if part := re.fullmatch("(guide|operate|reference|internals)/[^#]+", entry["location"]):
+            entry["title"] += f" ({part[1].title()})"
     path.write_text(json.dumps(index), "utf-8")
