@@ -48,6 +48,8 @@ if(CAF_GOSSIP_TESTS)
       caf_gossip_test(examples.${example}_on_postgres integration "${PROJECT_SOURCE_DIR}/tests/support/postgres_server.py"
                       "${driver}" $<TARGET_FILE:${example}> --postgres={})
     endforeach()
+    caf_gossip_test(examples.shop_operations integration "${CMAKE_CURRENT_SOURCE_DIR}/shop_operations_test.py"
+                    $<TARGET_FILE:shop>)
     if(CAF_GOSSIP_TOOLS)
       caf_gossip_test(examples.shop_report integration "${CMAKE_CURRENT_SOURCE_DIR}/shop_report_test.py"
                       $<TARGET_FILE:shop> $<TARGET_FILE:gossipctl>)
