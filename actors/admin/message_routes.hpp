@@ -1,4 +1,4 @@
-/// The HTTP routes for stored durable messages. Docs: operate/dead-letters.md.
+/// The HTTP routes for stored durable messages. Docs: reference/routes.md.
 #pragma once
 
 #include <string>

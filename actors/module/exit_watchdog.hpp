@@ -1,5 +1,5 @@
 /// Ends a process whose shutdown is stuck, so that `shutdown-timeout` holds. Docs:
-/// operate/deployment.md.
+/// internals/shutdown.md.
 ///
 /// A thread cannot be cancelled, and `~actor_system` waits for all of them.
 ///

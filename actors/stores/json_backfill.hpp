@@ -1,4 +1,4 @@
-/// Gives JSON to the stored rows that lack it. Docs: guide/readable-state.md.
+/// Gives JSON to the stored rows that lack it. Docs: internals/serialization.md.
 #pragma once
 
 #include <chrono>

@@ -32,7 +32,7 @@ struct call_settings {
 
 } // namespace detail
 
-/// docs/guide/entities.md explains the settings that users choose.
+/// docs/reference/entities.md explains the settings that users choose.
 struct entity_config {
   duration idle = std::chrono::minutes{2};
   duration wait = std::chrono::seconds{5};

@@ -1,6 +1,6 @@
 /// The fingerprint of a serialized value: a hash of the types of its parts, in their order. It is
 /// stored with entity states, so the result for a value must never change. Docs:
-/// guide/serialization.md.
+/// internals/serialization.md.
 #pragma once
 
 #include <cstddef>

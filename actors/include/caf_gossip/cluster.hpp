@@ -280,8 +280,7 @@ public:
   [[nodiscard]] expected<entity_info> describe_entity(caf_gossip::describe_entity request) const;
   [[nodiscard]] expected<void> delete_entity(caf_gossip::delete_entity request);
 
-  // -- stored messages (operate/dead-letters.md)
-  // ----------------------------------------------------------
+  // -- stored messages (operate/dead-letters.md) --------------------------------------------------
 
   /// These work like the calls above, on one page at a time. Further errors: disabled (the store is
   /// not built in), wrong_protocol (all hosts of the type run 0.5.0 or earlier). After an error a

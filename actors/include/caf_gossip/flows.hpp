@@ -1,4 +1,4 @@
-/// Events, state changes and topics as observables. Only with CAF 1.x. Docs: start/caf-versions.md.
+/// Events, state changes and topics as observables. Only with CAF 1.x. Docs: reference/events.md.
 ///
 /// Each function subscribes at once, and returns an observable for one observer in the flows of
 /// `self`, an event-based actor. Disposing of the flow ends the subscription. The source cannot

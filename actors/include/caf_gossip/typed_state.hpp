@@ -47,7 +47,7 @@ template <class T>
 }
 
 /// Errors: invalid_argument, when `bytes` are not exactly one T, or CAF would change an empty
-/// `std::vector<bool>` in it (guide/serialization.md).
+/// `std::vector<bool>` in it (internals/serialization.md).
 template <class T>
 [[nodiscard]] expected<T> from_bytes(const byte_buffer& bytes) {
   T result{};

@@ -1,4 +1,4 @@
-/// How long each wait of a graceful shutdown may take. Docs: operate/deployment.md.
+/// How long each wait of a graceful shutdown may take. Docs: internals/shutdown.md.
 #pragma once
 
 #include <algorithm>
