@@ -89,6 +89,9 @@ public:
   std::function<std::chrono::system_clock::time_point()> time_of_day = [] {
     return std::chrono::system_clock::now();
   };
+  [[nodiscard]] std::int64_t now_ms() const {
+    return time_of_day().time_since_epoch() / std::chrono::milliseconds{1};
+  }
 
   /// Sleeps before the next attempt to get a lock, or returns false after the deadline. SQLite's
   /// own handler sleeps up to 100 ms, in which other processes commit hundreds of times.

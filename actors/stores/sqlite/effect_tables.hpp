@@ -1,7 +1,6 @@
 /// The receipts, inboxes and items in an SQLite file. Internal to `sqlite_store`.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -63,7 +62,8 @@ public:
       auto is_new = database_.has_row(
           "SELECT 1 WHERE ?4 > ?5 AND NOT EXISTS (SELECT 1 FROM caf_gossip_receipts WHERE type = "
           "?1 AND key_hash = ?2 AND id = ?3)",
-          {change.type, detail::key_hash(change.row.key), id, receipt.expires_at, now_ms()});
+          {change.type, detail::key_hash(change.row.key), id, receipt.expires_at,
+           database_.now_ms()});
       if (!is_new || !*is_new)
         return is_new;
     }
@@ -108,7 +108,7 @@ public:
                  "sender_tag, mark, payload, sent_at, context) "
                  "VALUES (?3, ?4, ?5, ?1, ?2, ?6, 0, ?7, ?8, nullif(?9, x''))",
                  message.receiver.type, message.receiver.key, std::int64_t{message.shard},
-                 static_cast<std::int64_t>(change.row.tag), message.payload, now_ms(),
+                 static_cast<std::int64_t>(change.row.tag), message.payload, database_.now_ms(),
                  message.context);
     if (detail::clears_items(change))
       run("DELETE FROM caf_gossip_items WHERE type = ?1 AND key = ?2");
@@ -142,7 +142,7 @@ public:
       return database_.has_row(
           "SELECT 1 FROM caf_gossip_receipts WHERE expires_at <= ? UNION ALL SELECT 1 FROM "
           "caf_gossip_receipts WHERE expires_at >= ? AND expires_at < ? LIMIT 1",
-          {now_ms(), hold::first, hold::due_at(now_ms())});
+          {database_.now_ms(), hold::first, hold::due_at(database_.now_ms())});
     });
   }
 
@@ -150,10 +150,10 @@ public:
     return database_
         .execute("DELETE FROM caf_gossip_receipts WHERE rowid IN (SELECT rowid FROM "
                  "caf_gossip_receipts WHERE expires_at <= ? ORDER BY expires_at LIMIT ?)",
-                 {now_ms(), to_limit(limit)})
+                 {database_.now_ms(), to_limit(limit)})
         .and_then([&] {
           deleted = static_cast<std::size_t>(database_.changes());
-          const auto now = now_ms();
+          const auto now = database_.now_ms();
           return database_.execute(check_holds_sql,
                                    {hold::first, hold::due_at(now), to_limit(limit - deleted),
                                     hold::position_mask, hold::due_at(now + hold::recheck_ms),
@@ -234,7 +234,8 @@ ALTER TABLE caf_gossip_inbox ADD COLUMN last_error BLOB NOT NULL DEFAULT x'';
   result<void> add_details() {
     return database_.has_row("SELECT 1 FROM caf_gossip_inbox").and_then([&](bool has_messages) {
       const auto sql = "ALTER TABLE caf_gossip_inbox ADD COLUMN sent_at INTEGER NOT NULL DEFAULT "
-                       + std::to_string(has_messages ? now_ms() : 0) + ";" + add_details_sql;
+                       + std::to_string(has_messages ? database_.now_ms() : 0) + ";"
+                       + add_details_sql;
       return database_.execute_script(sql.c_str());
     });
   }
@@ -262,11 +263,6 @@ ALTER TABLE caf_gossip_inbox ADD COLUMN last_error BLOB NOT NULL DEFAULT x'';
                                {detail::key_hash((*next)[1].bytes), last});
     }
     return done;
-  }
-
-  [[nodiscard]] std::int64_t now_ms() const {
-    const auto now = database_.time_of_day().time_since_epoch();
-    return std::chrono::floor<std::chrono::milliseconds>(now).count();
   }
 
   connection& database_;

@@ -1,5 +1,4 @@
 // The `feed_tables` of `sqlite_store`.
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -87,8 +86,9 @@ public:
       return database_.query(next_batch_sql, {type})
           .and_then([&](const row& batch) {
             count = batch[0].integer;
-            return database_.execute(number_events_sql,
-                                     {type, batch[2].integer, batch[1].integer + count, now_ms()});
+            return database_.execute(
+                number_events_sql,
+                {type, batch[2].integer, batch[1].integer + count, database_.now_ms()});
           })
           .and_then([&] {
             return database_.changes() != count
@@ -126,7 +126,7 @@ private:
 
   result<void> run(const std::string& sql, std::vector<parameter> arguments,
                    std::vector<detail::feed_values>& rows) {
-    arguments.emplace_back(now_ms());
+    arguments.emplace_back(database_.now_ms());
     // SQLite accepts no argument behind the last one that the statement names.
     const auto* translated = detail::intern_sql(
         detail::replace_in_sql("WITH unused AS (SELECT {now}) " + sql,
@@ -150,10 +150,6 @@ private:
         values.push_back({value.is_null, value.integer, std::move(value.bytes)});
       return true;
     });
-  }
-
-  [[nodiscard]] std::int64_t now_ms() const {
-    return database_.time_of_day().time_since_epoch() / std::chrono::milliseconds{1};
   }
 
   session& session_;

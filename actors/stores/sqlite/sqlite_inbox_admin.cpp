@@ -1,5 +1,4 @@
 // The `inbox_admin` of `sqlite_store`.
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -89,7 +88,7 @@ public:
     const auto after = range.after.value_or(detail::inbox_position{});
     return query<detail::inbox_rows>([&](detail::inbox_rows& page) {
       std::size_t examined = 0;
-      const auto add = [&, now = now_ms()](row&& found) {
+      const auto add = [&, now = database_.now_ms()](row&& found) {
         const auto take = [&](std::size_t column) { return std::move(found[column].bytes); };
         page.add(range, ++examined,
                  {take(0),
@@ -137,7 +136,7 @@ public:
       return database_.execute(
           add_marker_sql,
           {entity.type, entity.key, detail::key_hash(entity.key), deletion_marker::receipt_id,
-           deletion_marker::first_version + now_ms(), deletion_marker::examined_max});
+           deletion_marker::first_version + database_.now_ms(), deletion_marker::examined_max});
     });
   }
 
@@ -183,12 +182,8 @@ private:
                   std::int64_t{shard_of(message.sender.key, shard_count)}, type, message.key,
                   static_cast<std::int64_t>(message.id.sender_tag), message.payload,
                   std::int64_t{edit.change == inbox_edit::action::park_at_sender},
-                  edit.error_at_sender(), now_ms()})
+                  edit.error_at_sender(), database_.now_ms()})
         .and_then([&] { return database_.changes() == 1 ? result<void>{} : ignored_write(); });
-  }
-
-  [[nodiscard]] std::int64_t now_ms() const {
-    return database_.time_of_day().time_since_epoch() / std::chrono::milliseconds{1};
   }
 
   session& session_;
