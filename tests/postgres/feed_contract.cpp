@@ -12,6 +12,7 @@
 
 #include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/inbox_admin.hpp"
+#include "actors/stores/postgres/inbox_floors.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/feed_probe.hpp"
@@ -189,16 +190,20 @@ void check_stalled_inbox(const feed_probe& probe) {
   BOOST_TEST(delivered(probe, inbox_max) == 50U);
 }
 
-/// Follows docs/reference/feed-sql.md in `session`, whose transaction is open, while a host keeps
-/// writing. The state of an account is the number of its events.
-void check_start_from_states(const feed_probe& probe, const decltype(feed_probe::sql)& session,
-                             const std::string& feed_type) {
+void keep_json_of_accounts(const feed_probe& probe) {
   static const detail::json_renderer render = [](const std::string& key, std::string_view state) {
     return detail::json_row{key, std::string{state}, "", 1};
   };
   auto& json = dynamic_cast<detail::json_store&>(*probe.store);
   BOOST_REQUIRE(json.prepare_json());
   json.renderers().add("account", render);
+}
+
+/// Follows docs/reference/feed-sql.md in `session`, whose transaction is open, while a host keeps
+/// writing. The state of an account is the number of its events.
+void check_start_from_states(const feed_probe& probe, const decltype(feed_probe::sql)& session,
+                             const std::string& feed_type) {
+  keep_json_of_accounts(probe);
   int count = 100; // From before the feed.
   const auto book = [&] {
     auto change = probe.change(anna, "a");
@@ -368,9 +373,13 @@ BOOST_FIXTURE_TEST_CASE(an_open_transaction_delays_no_other_event, feed_server) 
   probe.add(anna, "a");
   const auto writer = begin_late_event();
   const auto reader = begin("SELECT * FROM caf_gossip_read_feed(0, 0, 9)");
+  // The floor rises at most once in this interval. A longer pause has the same effect.
+  const auto pass_interval = [] {
+    std::this_thread::sleep_for(postgres::inbox_floors::settle_interval);
+  };
   for (int batch = 0; batch < 4; ++batch) {
     probe.add(anna, std::string(300, 'a'));
-    std::this_thread::sleep_for(110ms); // The floor may rise after this time.
+    pass_interval();
   }
   const auto before = probe.status().head;
   BOOST_TEST(before.position == 1201);
@@ -384,7 +393,7 @@ BOOST_FIXTURE_TEST_CASE(an_open_transaction_delays_no_other_event, feed_server) 
 
   // Once the floor has risen, a row below it is not found until a restore resets the floor.
   for (int batch = 0; batch < 2; ++batch) {
-    std::this_thread::sleep_for(110ms);
+    pass_interval();
     probe.add(anna, "a");
   }
   server.sql(R"(INSERT INTO caf_gossip_inbox OVERRIDING SYSTEM VALUE
@@ -435,6 +444,27 @@ BOOST_FIXTURE_TEST_CASE(events_are_neither_reordered_nor_ignored, feed_server) {
   BOOST_TEST(mentions(commit_once(*probe.store, {probe.change(anna, "g")}).reason, "ignored"));
   BOOST_CHECK(probe.feed.number());
   BOOST_TEST(probe.pages() == "abcdef");
+}
+
+BOOST_FIXTURE_TEST_CASE(a_batch_with_only_events_stores_the_json_of_its_states, feed_server) {
+  const auto probe = open(server.connection_string());
+  keep_json_of_accounts(probe);
+  const auto commit = [&](const std::string& state, bool has_conflict) {
+    std::vector<commit_group> batch{{probe.change(bob, "b")},
+                                    {probe.change(anna, "a"), probe.change(order, "o")}};
+    batch[0][0].row.state = '-' + state;
+    batch[1][0].row.state = state;
+    if (has_conflict)
+      batch[0][0].row.expected_tag = first_write_tag;
+    const auto results = initials(probe.transactional().commit(batch));
+    return results
+           + server.sql("SELECT string_agg(' ' || id || state::text, '' ORDER BY id) "
+                        "FROM caf_gossip_json WHERE type = 'account'");
+  };
+  BOOST_TEST(commit("1", false) == "dd anna1 bob-1");
+  BOOST_TEST(commit("2", true) == "cd anna2 bob-1");
+  BOOST_CHECK(probe.feed.number());
+  BOOST_TEST(probe.pages() == "baoao");
 }
 
 BOOST_FIXTURE_TEST_CASE(only_one_of_two_simultaneous_names_follows, feed_server) {
