@@ -739,7 +739,8 @@ BOOST_AUTO_TEST_CASE(have_their_feed_managed_through_gossipd) {
   BOOST_TEST(eventually([&] {
     log.append(std::istreambuf_iterator<char>{file}, {});
     return mentions(log, "moved the follower 'sum' at position 5 to 4")
-           && mentions(log, "dropped the follower 'sum' at position 5");
+           && mentions(log, "dropped the follower 'sum' at position 5")
+           && mentions(log, "operator_action");
   }));
   console.run("entities delete till 8");
   BOOST_TEST(eventually([&] { return mentions(console.run("feed tail"), "till 8  (deleted)"); }));

@@ -9,6 +9,7 @@
 
 #include "actors/admin/lines/readable_value.hpp"
 #include "actors/common/events/event_stream_actor.hpp"
+#include "actors/common/events/operator_action.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/state/liveness/member_heartbeat.hpp"
@@ -199,7 +200,7 @@ struct json_writer {
             {"reason", to_string(error{what.code, what.reason})}};
   }
   json operator()(const gossip_input_refused& what) const {
-    return {{"event", "input_refused"},
+    return {{"event", what.what == detail::operator_action ? "operator_action" : "input_refused"},
             {"member", what.member_id},
             {"what", what.what},
             {"reason", what.reason}};
@@ -352,6 +353,8 @@ struct sentence_writer {
     return "entity " + event.kind + " " + event.id + ": " + event.reason;
   }
   std::string operator()(const gossip_input_refused& what) const {
+    if (what.what == detail::operator_action)
+      return what.reason;
     return (what.member_id.empty() ? "this program" : what.member_id) + ": " + what.what + ": "
            + what.reason;
   }

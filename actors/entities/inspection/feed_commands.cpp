@@ -147,7 +147,7 @@ void feed_commands::execute(const feed_request& request,
       },
       [this, request, response, finish](const expected<void>& result) {
         if (result && !request.follower.empty())
-          region_.reports().warn(follower_change_text(request, response->report));
+          region_.reports().note_operator_action(follower_change_text(request, response->report));
         finish(result.map([&] { return std::move(*response); }));
       });
 }

@@ -162,8 +162,8 @@ void inbox_commands::respond(message_pages& pages, const std::set<std::string>& 
   if (type == region_.name())
     release(released);
   if (const auto count = pages.response().changes.discarded; count > 0)
-    region_.reports().warn("an operator has discarded " + std::to_string(count)
-                           + " durable messages to the type " + in_quotes(type));
+    region_.reports().note_operator_action("an operator has discarded " + std::to_string(count)
+                                           + " durable messages to the type " + in_quotes(type));
   finish(result.map([&] { return std::move(pages.response()); }));
 }
 

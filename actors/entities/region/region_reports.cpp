@@ -6,6 +6,7 @@
 
 #include <caf/actor_system.hpp>
 
+#include "actors/common/events/operator_action.hpp"
 #include "actors/common/serialization/stored_messages.hpp"
 #include "actors/common/tracing/trace_data.hpp"
 #include "actors/common/type_ids.hpp"
@@ -40,6 +41,10 @@ void region_reports::warn(const std::string& text) const {
 
 void region_reports::warn(const std::string& key, const std::string& text) const {
   warn(detail::with_trace_id(label(key) + text, current_context()));
+}
+
+void region_reports::note_operator_action(const std::string& text) const {
+  publish(gossip_input_refused{{}, {}, detail::operator_action, text});
 }
 
 void region_reports::warn_of_loss(const std::string& key, const std::string& text) const {

@@ -48,6 +48,7 @@ public:
   void warn(const std::string& text) const;
   /// The line has the trace id of this thread's `trace_scope`.
   void warn(const std::string& key, const std::string& text) const;
+  void note_operator_action(const std::string& text) const;
   /// Returns "entity TYPE ID: ", for messages.
   [[nodiscard]] std::string label(const std::string& key) const;
   [[nodiscard]] std::string printed_id(const std::string& key) const;

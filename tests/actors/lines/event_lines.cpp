@@ -4,6 +4,7 @@
 #include <string>
 
 #include <boost/test/unit_test.hpp>
+#include <nlohmann/json.hpp>
 
 #include "caf_gossip/state/store/map_codec.hpp"
 
@@ -44,6 +45,14 @@ BOOST_AUTO_TEST_CASE(name_some_of_many_members) {
 BOOST_AUTO_TEST_CASE(say_what_was_refused) {
   BOOST_TEST(lines::to_sentence(gossip_input_refused{{}, "b", "heartbeat", "undecodable"})
              == "b: heartbeat: undecodable");
+}
+
+BOOST_AUTO_TEST_CASE(do_not_call_an_operators_change_a_refusal) {
+  gossip_input_refused event{{}, {}, "operator action", "dropped"};
+  BOOST_TEST(lines::to_sentence(event) == "dropped");
+  BOOST_CHECK(lines::to_json(event).at("event") == "operator_action");
+  event.what = "account";
+  BOOST_CHECK(lines::to_json(event).at("event") == "input_refused");
 }
 
 BOOST_AUTO_TEST_CASE(make_a_sentence_of_any_bytes) {
