@@ -114,8 +114,9 @@ void watch_blocking_call(caf::actor_system& sys, entity_activation& entity, retr
     return false;
   };
   // The store cannot take a report of these failures.
-  auto log_loss = [watched, reports_rollback,
+  auto log_loss = [watched, reports_rollback, trace = detail::trace_scope::current(),
                    caller = entity.shared_from_this()](const caf::error& failure) {
+    const detail::trace_scope scope{trace};
     if (failure && watched->may_have_effect()
         && (!reports_rollback || failure_of(failure).effect != detail::call_outcome::rolled_back))
       caller->reports().report_missed(

@@ -55,6 +55,10 @@ public:
   void note_durable_request() { serves_request_ = true; }
   /// The receiver has failed, but the call of an earlier run may arrive later and succeed.
   [[nodiscard]] bool has_failed_in_doubt() const { return has_failed_in_doubt_; }
+  /// The same without a durable request: the continuation gets the receiver's failure unchanged.
+  [[nodiscard]] bool may_still_succeed() const {
+    return is_repeatable_ && outcome_ == call_end::rolled_back;
+  }
 
   /// Call it once, before the requester gets the response.
   [[nodiscard]] consequence end(call_end outcome);

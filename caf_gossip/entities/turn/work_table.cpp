@@ -30,6 +30,19 @@ std::string passed_on_text(const handler_result& result) {
   return "its handler has passed on an unknown outcome (" + result.text + ")";
 }
 
+/// A chosen or derived key is looked up from its first attempt, so its lookup proves nothing.
+bool has_earlier_run(const message_work& work) {
+  if (work.delivery.message)
+    return work.delivery.message->attempts > 0 || work.delivery.is_suspect;
+  return work.key && work.key->needs_lookup && work.key->id.starts_with(generated_key_prefix);
+}
+
+/// A rollback leaves no receipt, so the same call of an earlier run can still commit.
+bool is_failure_in_doubt(const message_work& work, const call_ref& call) {
+  return call && call->may_still_succeed() && work.status == work_status::tentative
+         && work.is_repeatable() && has_earlier_run(work);
+}
+
 } // namespace
 
 const message_work* work_table::of_request(request_number request) const {
@@ -137,7 +150,8 @@ bool work_table::begin_continuation(request_number request, const response_facts
   draft_.has_siblings = !work.requests.empty();
   work.last_turn = turn_.number();
   work.has_unknown_outcome |= response.outcome == response_outcome::unknown;
-  if (response.outcome == response_outcome::refused && work.effects > 0)
+  if (response.outcome == response_outcome::refused && work.effects > 0
+      && !is_failure_in_doubt(work, call))
     --work.effects;
   work.has_failed_call |= call && call->has_failed_in_doubt();
   if (response.excuse)
@@ -320,8 +334,10 @@ void work_table::report_blocking_calls(const std::string& failure) {
   const auto first = std::ranges::find_if(calls, &blocking_call::may_have_effect);
   if (first == calls.end())
     return;
-  turn_.work().report(work_mark::of(std::string_view{(*first)->origin()}),
-                      "it was rolled back after the call had left: " + failure);
+  auto mark = work_mark::of(std::string_view{(*first)->origin()});
+  if (draft_.work)
+    mark.origin += draft_.work->trace_suffix;
+  turn_.work().report(std::move(mark), "it was rolled back after the call had left: " + failure);
 }
 
 void work_table::add_requests(const work_ref& work, const actor_port& actor) {
@@ -360,6 +376,10 @@ void work_table::close_cancelled(const work_ref& work, const actor_port& actor) 
 void work_table::prepare(const turn_facts& facts, const actor_port& actor) {
   static_cast<turn_facts&>(draft_) = facts;
   draft_.exit_reason = actor.exit_reason();
+  // The continuation may have refused or compensated, so it must not commit.
+  if (draft_.work && is_failure_in_doubt(*draft_.work, draft_.continued) && !has_crashed())
+    turn_.fail({errc::entity_failed, "the receiver of a keyed call has thrown or aborted, but the "
+                                     "same call of an earlier run may still take effect"});
   if (draft_.work)
     add_requests(draft_.work, actor);
   if (draft_.work && draft_.work->first_turn == turn_.number())

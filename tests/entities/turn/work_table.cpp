@@ -30,7 +30,7 @@ struct working_entity : scripted_activation {
     return summary();
   }
   std::string keyed(const script& handler) {
-    key = std::make_shared<detail::keyed_call>(detail::keyed_call{"key", 1, 1000});
+    key = std::make_shared<detail::keyed_call>(sent_key);
     return turn([&] {
       work = machine.begin_keyed(key, "", [this] { return typed_bytes{{}, state}; });
       handler();
@@ -73,6 +73,10 @@ struct working_entity : scripted_activation {
     return text.erase(0, 1);
   }
 
+  [[nodiscard]] std::string trace_suffix() const override { return trace; }
+
+  std::string trace;
+  detail::keyed_call sent_key{"key", 1, 1000};
   detail::work_ref work;
   std::shared_ptr<const detail::keyed_call> key;
   detail::call_ref held;
@@ -320,6 +324,37 @@ BOOST_AUTO_TEST_CASE(a_call_that_has_not_run_may_have_run_in_an_earlier_attempt)
   BOOST_TEST(is_in_doubt(nothing, errc::limit_reached));
   BOOST_TEST(!is_in_doubt(nothing, errc::entity_failed));
   BOOST_TEST(!is_in_doubt(change, errc::limit_reached));
+}
+
+BOOST_AUTO_TEST_CASE(a_repeated_handler_does_not_commit_on_the_rollback_of_its_call) {
+  const auto after = [&](call_end ending, const script& reaction) {
+    (void)held->end(ending);
+    return continuation(reaction, outcome::refused);
+  };
+  durable(call);
+  BOOST_TEST(after(call_end::rolled_back, refuse) == "consumed sent");
+  message->attempts = 1;
+  for (const auto& reaction : {refuse, change & respond, call}) {
+    durable(call);
+    BOOST_TEST(after(call_end::rolled_back, reaction) == "failed");
+  }
+  durable(call);
+  BOOST_TEST(after(call_end::responded, refuse) == "consumed sent");
+
+  sent_key.id = detail::generated_key_prefix;
+  keyed(call);
+  BOOST_TEST(after(call_end::rolled_back, refuse) == "receipt");
+  sent_key.needs_lookup = true;
+  keyed(call);
+  BOOST_TEST(after(call_end::rolled_back, refuse) == "failed receipt report");
+}
+
+BOOST_AUTO_TEST_CASE(the_report_of_a_blocking_call_names_its_trace) {
+  trace = " trace_id=1";
+  const auto blocking = std::make_shared<detail::blocking_call>("origin", "");
+  const script block = [&] { BOOST_TEST(machine.note_blocking_call(blocking)); };
+  turn(block & aborts);
+  BOOST_TEST(result.effects->interrupted.at(0).work.origin == "origin trace_id=1");
 }
 
 BOOST_AUTO_TEST_CASE(a_one_way_call_that_has_failed_before_the_commit_is_queued) {
