@@ -24,7 +24,7 @@ CAF_GOSSIP_FIELDS(transport_stats, frames_sent, bytes_sent, frames_received, byt
                   connections_accepted, rejects_sent, discarded_at_stop, connections_open,
                   probes_refused, lookups, lookups_refused)
 CAF_GOSSIP_FIELDS(tracing_metrics, spans_exported, spans_dropped, spans_truncated,
-                  traces_rate_limited, headers_malformed)
+                  traces_rate_limited, headers_malformed, contexts_dropped)
 
 namespace {
 

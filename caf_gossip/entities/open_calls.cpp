@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "caf_gossip/entities/byte_codec.hpp"
+#include "caf_gossip/entities/trace_suffix.hpp"
 
 namespace caf_gossip::detail {
 
@@ -57,7 +58,7 @@ call_number open_calls::add_token(waiting_caller caller, std::uint64_t seed) {
     for (const auto& [token, waiting] : tokens)
       trace_bytes += waiting.trace.size();
     if (trace_bytes > trace_bytes_max)
-      std::string{}.swap(caller.trace);
+      std::string{dropped_context}.swap(caller.trace);
   }
   tokens.emplace(number, std::move(caller));
   return number;

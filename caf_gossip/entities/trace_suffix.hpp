@@ -1,4 +1,4 @@
-/// The end of a log line about a traced message.
+/// What the core knows of stored trace contexts: their id for a log line, and their loss.
 #pragma once
 
 #include <string>
@@ -8,7 +8,11 @@ namespace caf_gossip::detail {
 
 inline constexpr std::string_view trace_id_label = " trace_id=";
 
-/// `context` is an `outbox_message::context`, which is empty or starts with its W3C `traceparent`.
+/// Replaces a context that exceeds a limit, so that the message's receiver can count the loss.
+inline constexpr std::string_view dropped_context = "-";
+
+/// `context` is an `outbox_message::context`, which is empty, is `dropped_context`, or starts with
+/// its W3C `traceparent`.
 [[nodiscard]] inline std::string trace_suffix_of(std::string_view context) {
   return context.starts_with("00-") ? std::string{trace_id_label}.append(context.substr(3, 32))
                                     : "";

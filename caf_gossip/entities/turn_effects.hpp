@@ -13,6 +13,7 @@
 
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/keyed_call.hpp"
+#include "caf_gossip/entities/trace_suffix.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::detail {
@@ -89,8 +90,9 @@ struct turn_effects {
 private:
   void add_sent(outbox_message&& message) {
     if (context_bytes + message.context.size() > context_bytes_max)
-      std::string{}.swap(message.context);
-    context_bytes += message.context.size();
+      std::string{dropped_context}.swap(message.context);
+    else
+      context_bytes += message.context.size();
     change.sent.push_back(std::move(message));
   }
 

@@ -55,12 +55,15 @@ detail::call_end call_end_of(const retried_call& call, const caf::error& failure
 caf::message transaction_message(actor_directory& directory, const retried_call& call) {
   auto message =
       call.origin ? caf::make_message(call.request, *call.origin) : caf::make_message(call.request);
-  if (!call.trace
-      || std::ranges::none_of(*directory.index().find(gate_name), [&](const auto& gate) {
-           return gate->member.id == call.coordinator.chosen()
-                  && (gate->local || gate->revision >= trace_revision);
-         }))
+  if (!call.trace)
     return message;
+  if (std::ranges::none_of(*directory.index().find(gate_name), [&](const auto& gate) {
+        return gate->member.id == call.coordinator.chosen()
+               && (gate->local || gate->revision >= trace_revision);
+      })) {
+    ++directory.wire()->counters().contexts_dropped;
+    return message;
+  }
   return compat::concat_copies(message,
                                caf::make_message(detail::encode_context(call.span.context())));
 }

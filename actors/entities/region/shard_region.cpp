@@ -616,6 +616,8 @@ void shard_region::run(entity_action::forward& action, const action_context& con
   const auto address = gate != nullptr && ((*gate)->local || (*gate)->revision >= trace_revision)
                            ? address_with_context
                            : for_region;
+  if (envelope.trace && address == for_region && region != nullptr)
+    ++wire().counters().contexts_dropped;
   if (region == nullptr)
     decide([&](entity_core& core, time_point at) { core.receive(std::move(action.message), at); });
   else if ((*region)->local)

@@ -19,6 +19,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/services/service_provider.hpp"
 #include "actors/entities/spans/entity_span.hpp"
+#include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -117,7 +118,7 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
 
 void call_provider(shard_region& region, running_attempt attempt) {
   const auto& request = *attempt.call.request;
-  const entity_span span{region.system(), detail::decode_context(request.context)};
+  const entity_span span{region.system(), load_context(region, request.context)};
   span.describe("service",
                 std::string_view{region.name()}.substr(detail::service_type_prefix.size()),
                 span_kind::consumer);
@@ -175,7 +176,7 @@ void call_transaction(shard_region& region, const running_attempt& attempt,
   call->target = detail::transaction_of_queue(attempt.call.queue);
   call->request = {'q' + detail::key_of_call(request.id, request.sender), 0, request.attempts > 1,
                    std::move(*values)};
-  call->trace = detail::decode_context(request.context);
+  call->trace = load_context(region, request.context);
   call->origin = {
       region.store().identity(), region.name(),
       request.sender.key,        request.id.position,

@@ -5,6 +5,7 @@
 #include "actors/common/tracing/trace_data.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/entity_span.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"
@@ -34,6 +35,13 @@ caf::mailbox_element_ptr address_with_context(entity_message message) {
       header.may_be_seen);
   compat::set_stages(*element, compat::take_stages(*plain));
   return element;
+}
+
+trace_context load_context(shard_region& region, std::string_view stored) {
+  auto context = detail::decode_context(stored);
+  if (!context && !stored.empty())
+    ++region.wire().counters().contexts_dropped;
+  return context;
 }
 
 void trace_rejection(shard_region& region, const entity_message& message, const error& reason) {

@@ -1,10 +1,13 @@
 /// The trace context of a message on its way between regions.
 #pragma once
 
+#include <string_view>
+
 #include <caf/mailbox_element.hpp>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/trace_context.hpp"
 
 namespace caf_gossip {
 
@@ -13,6 +16,9 @@ class shard_region;
 /// Addresses a message to a region that has `trace_revision`. Only a message with a context gets a
 /// `traced_header`.
 [[nodiscard]] caf::mailbox_element_ptr address_with_context(entity_message message);
+
+/// Decodes the context of an inbox row, and counts a context that was dropped.
+[[nodiscard]] trace_context load_context(shard_region& region, std::string_view stored);
 
 /// Record a span for a message that reaches no handler.
 void trace_rejection(shard_region& region, const entity_message& message, const error& reason);

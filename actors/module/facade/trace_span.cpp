@@ -6,6 +6,8 @@
 #include "actors/common/tracing/tracer.hpp"
 #include "actors/common/tracing/tracer_setup.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/tracing.hpp"
 
@@ -91,7 +93,11 @@ void trace_entity_ids(const cluster& node, bool is_wanted) {
 }
 
 tracing_metrics tracing_metrics_of(const cluster& node) {
-  return detail::tracing_access::tracer_of(node)->metrics();
+  auto metrics = detail::tracing_access::tracer_of(node)->metrics();
+  if (const auto* module = entity_services::of(detail::tracing_access::system_of(node));
+      module != nullptr && module->directory() && module->directory()->wire())
+    metrics.contexts_dropped = module->directory()->wire()->counters().contexts_dropped;
+  return metrics;
 }
 
 } // namespace caf_gossip

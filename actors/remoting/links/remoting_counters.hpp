@@ -24,6 +24,8 @@ struct link_counters {
   std::atomic<std::uint64_t> messages_received{0};
   std::atomic<std::uint64_t> dials_deferred{0};
   std::atomic<std::uint64_t> relay_searches_deferred{0};
+  /// See `tracing_metrics`.
+  std::atomic<std::uint64_t> contexts_dropped{0};
 };
 
 /// The share of one peer, for as long as that peer is a member or a connected client. Messages are

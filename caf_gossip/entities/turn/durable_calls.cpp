@@ -72,9 +72,12 @@ void consume_without_handler(entity_turn& turn, const inbox_message& message) {
   const auto dismissed = decode_dismissal(message.payload);
   if (turn.failure() != nullptr)
     return;
-  if (!dismissed)
-    return turn.work().report(work_mark::of(message),
+  if (!dismissed) {
+    auto mark = work_mark::of(message);
+    mark.origin += trace_suffix_of(message.context);
+    return turn.work().report(std::move(mark),
                               "it is the response to a request of a deleted entity");
+  }
   if (*dismissed == 0 && turn.work().has_open())
     return turn.fail({errc::entity_failed, "a dismissal waits for the entity's open promises"});
   refuse_tokens(turn, dismissal_error(), 0, [&](const waiting_caller& caller) {

@@ -171,19 +171,31 @@ BOOST_AUTO_TEST_CASE(trace_contexts_are_stored_up_to_their_limits_and_fail_nothi
   open_calls calls;
   const auto kept = calls.add_token({.trace = std::string(open_calls::trace_bytes_max, 't')}, 0);
   const auto dropped = calls.add_token({.trace = "t"}, 0);
-  BOOST_CHECK(!calls.tokens.at(kept).trace.empty() && calls.tokens.at(dropped).trace.empty());
+  BOOST_CHECK(calls.tokens.at(kept).trace.starts_with('t')
+              && calls.tokens.at(dropped).trace == "-");
   BOOST_CHECK(open_calls::decode(calls.encode()) == calls);
   const detail::stored_call call{"", "", "", 0, "", "t"};
   BOOST_TEST(encode_stored_call(call) == detail::encode_stored_call({}) + "\1\0\0\0t"s);
   BOOST_CHECK(detail::decode_stored_call(encode_stored_call(call)) == call);
   detail::turn_effects later;
   later.send({{}, 0, "", "t"});
+  later.send({});
   BOOST_CHECK(turn.send({{}, 0, "", std::string(detail::turn_effects::context_bytes_max, 't')}));
   BOOST_CHECK(turn.send({{}, 0, "", "t"}));
   turn.effects().append(later);
   const auto& sent = turn.effects().change.sent;
-  BOOST_CHECK(!sent.at(0).context.empty() && sent.at(1).context.empty()
-              && sent.at(2).context.empty());
+  BOOST_CHECK(sent.at(0).context.starts_with('t') && sent.at(1).context == "-"
+              && sent.at(2).context == "-" && sent.at(3).context.empty());
+}
+
+BOOST_AUTO_TEST_CASE(the_report_of_a_response_for_a_deleted_entity_names_its_trace) {
+  settings.has_groups = true;
+  const std::string trace_id(32, 'a');
+  auto response = message(detail::encode_reply({7, "\1C", "v\2RS"}));
+  response.context = "00-" + trace_id;
+  detail::consume_without_handler(turn, response);
+  prepare();
+  BOOST_TEST(finish().effects->interrupted.at(0).work.origin.ends_with(" trace_id=" + trace_id));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -12,6 +12,9 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/common/type_ids.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/links/peer_connection.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/entity_ref.hpp"
 #include "caf_gossip/reminders.hpp"
@@ -464,6 +467,44 @@ BOOST_AUTO_TEST_CASE(an_older_host_gets_the_messages_of_its_release) {
   nodes.call(traced(nodes.transaction("refund"), root), 1, untraced);
   BOOST_TEST(strays == "");
   BOOST_TEST(tree_of(nodes.spans(), root) == "(call call)");
+  BOOST_TEST(tracing_metrics_of(nodes.node()).contexts_dropped == 3U);
+}
+
+// expected_bytes.txt has the bytes of an `entity_header` in all releases.
+BOOST_AUTO_TEST_CASE(an_untraced_request_has_only_its_entity_header_and_its_values) {
+  test_cluster nodes{setup(), {.hosts = 1}};
+  const auto type = items(nodes);
+  nodes.call(type, 1, "step"s, 2);
+  const auto wire = entity_services::of(nodes.system())->directory()->wire();
+  const auto peer = wire->find_peer(nodes.system("host-1").node());
+  BOOST_REQUIRE(peer);
+  const auto sent_bytes = [&](const caf::actor& handle) {
+    const std::uint64_t before = peer->counters().bytes_sent;
+    nodes.call(handle, 1, "step"s, 2);
+    return peer->counters().bytes_sent - before;
+  };
+  std::vector<char> plain;
+  const entity_header header{std::string(sizeof(int), '\0'), 0, 0, 0, false};
+  BOOST_REQUIRE(!wire->encode(caf::make_message(header, "step"s, 2), plain));
+  BOOST_TEST(sent_bytes(traced(type, begin(nodes, 2))) > plain.size());
+  BOOST_TEST(sent_bytes(type) == plain.size());
+  BOOST_TEST(sent_bytes(traced(type, {})) == plain.size());
+}
+
+BOOST_AUTO_TEST_CASE(the_contexts_beyond_the_limit_of_a_turn_are_counted) {
+  constexpr int messages = 1100;
+  std::uint64_t untraced = 0;
+  steps["send"] = [](step_actor* self, int order) {
+    for (int count = 0; count < messages; ++count)
+      (void)send_durable(self, items_of(self), 2, "receive"s, order);
+  };
+  steps["receive"] = [&](step_actor*, int) { untraced += current_context() ? 0U : 1U; };
+  test_cluster nodes{setup(), {.hosts = 1}};
+  const auto context = begin(nodes, 1, "00").with_baggage("large", std::string(8000, 'x')).value();
+  nodes.call(traced(items(nodes), context), 1, "send"s, 1);
+  BOOST_REQUIRE(nodes.advance_until([&] { return runs["receive"] == messages; }));
+  BOOST_TEST(untraced > 0U);
+  BOOST_TEST(tracing_metrics_of(nodes.node("host-1")).contexts_dropped == untraced);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
