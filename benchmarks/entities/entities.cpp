@@ -103,6 +103,7 @@ struct settings : caf::actor_system_config {
 /// Leaves when it reads a line.
 int serve(const std::string& seed, std::size_t copies) {
   settings cfg{{seed}};
+  cfg.set("gossip.leave-timeout", caf::timespan{20s}); // A busy machine must not abort the handoff.
   caf::actor_system sys{cfg};
   auto node = cluster::of(sys);
   if (!node.entities<std::size_t>("user", make_session,
@@ -110,6 +111,8 @@ int serve(const std::string& seed, std::size_t copies) {
       || !node.start())
     return 1;
   std::cin.get();
+  if (const auto stopped = node.stop(); !stopped)
+    throw std::runtime_error{stopped.error().text};
   return 0;
 }
 
