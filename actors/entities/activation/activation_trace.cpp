@@ -10,7 +10,6 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/spans/traced_envelope.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
 
@@ -80,7 +79,7 @@ void activation_trace::open_turn(caf::scheduled_actor& self, const char* operati
 }
 
 void activation_trace::begin_durable(caf::scheduled_actor& self, const inbox_message& message) {
-  const auto sender = load_context(activation_.region(), message.context);
+  const auto sender = detail::decode_context(message.context);
   if (!sender)
     return;
   auto next_hop = detail::trace_data::of(sender);

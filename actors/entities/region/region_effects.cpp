@@ -4,7 +4,6 @@
 #include "actors/common/error.hpp"
 #include "actors/common/passed_message.hpp"
 #include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/tracing/trace_data.hpp"
 #include "actors/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/entity_services.hpp"
@@ -50,8 +49,10 @@ void shard_region::run(entity_action::replay& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::deliver_durable& action, const action_context& context) {
+  const auto cause =
+      action.message ? load_context(*this, action.message->context) : trace_context{};
   if (auto& unstarted = entities_[action.index]; !unstarted.is_started && action.message) {
-    unstarted.activation->trace().set_cause(detail::decode_context(action.message->context));
+    unstarted.activation->trace().set_cause(cause);
     unstarted.is_started =
         unstarted.activation->consume_without_actor(*action.message, context.unit);
   }

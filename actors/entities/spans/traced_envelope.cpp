@@ -38,8 +38,10 @@ caf::mailbox_element_ptr address_with_context(entity_message message) {
 }
 
 trace_context load_context(shard_region& region, std::string_view stored) {
+  if (stored.empty())
+    return {};
   auto context = detail::decode_context(stored);
-  if (!context && !stored.empty())
+  if (!context)
     ++region.wire().counters().contexts_dropped;
   return context;
 }
