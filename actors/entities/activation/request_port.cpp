@@ -9,6 +9,7 @@
 
 #include "actors/common/error.hpp"
 #include "actors/common/serialization/stored_messages.hpp"
+#include "actors/common/tracing/trace_data.hpp"
 #include "actors/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
@@ -196,8 +197,8 @@ private:
 void conclude_tokens(entity_activation& activation) {
   if (activation.turn().is_deleting())
     request_port{activation}.refuse_all();
-  else
-    detail::report_dropped_tokens(activation.turn());
+  else if (!activation.turn().header().calls.tokens.empty())
+    detail::report_dropped_tokens(activation.turn(), detail::with_trace_id({}, current_context()));
 }
 
 void refuse_dismissed_token(entity_activation& activation, std::string_view payload) {

@@ -86,14 +86,17 @@ caf::message without_trace_context(const caf::mailbox_element& message) {
   return {};
 }
 
-/// A message that is too long with its trace context travels without it.
-caf::error encode_to_fit(remoting& wire, const caf::mailbox_element& message,
-                         std::vector<char>& bytes, std::uint64_t& fingerprint) {
-  auto failure = wire.codec().encode_checked(message.content(), bytes, fingerprint);
+/// A message that is too long with its trace context travels without it. `counters` is null if the
+/// message is only measured.
+caf::error encode_to_fit(const message_codec& codec, const caf::mailbox_element& message,
+                         std::vector<char>& bytes, std::uint64_t& fingerprint,
+                         link_counters* counters) {
+  auto failure = codec.encode_checked(message.content(), bytes, fingerprint);
   if (failure && from_caf(failure).code == errc::limit_reached)
     if (const auto untraced = without_trace_context(message); !untraced.empty()) {
-      failure = wire.codec().encode_checked(untraced, bytes, fingerprint);
-      wire.counters().contexts_dropped += failure ? 0U : 1U;
+      failure = codec.encode_checked(untraced, bytes, fingerprint);
+      if (!failure && counters != nullptr)
+        ++counters->contexts_dropped;
     }
   return failure;
 }
@@ -136,7 +139,7 @@ void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_el
                                      caf::actor_control_block* router) {
   std::vector<char> content;
   std::uint64_t fingerprint = 0;
-  if (const auto failure = encode_to_fit(*wire_, *message, content, fingerprint))
+  if (const auto failure = encode_to_fit(wire_->codec(), *message, content, fingerprint, nullptr))
     return reject(target.id(), *message, failure);
   const auto outgoing = describe(target, *message, router);
   std::unique_lock guard{mutex_};
@@ -190,7 +193,8 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
   thread_local std::vector<char> kept;
   auto content = std::exchange(kept, {});
   wire::letter envelope{wire::letter_kind::message, target};
-  if (const auto failure = encode_to_fit(*wire_, message, content, envelope.category))
+  if (const auto failure =
+          encode_to_fit(wire_->codec(), message, content, envelope.category, &wire_->counters()))
     return reject(target, message, failure);
   const auto number = track_request(target, message);
   if (!number)

@@ -132,7 +132,7 @@ void reply_to_token(entity_turn& turn, call_number token, const std::string& res
     turn.fail(fits.error());
 }
 
-void report_dropped_tokens(entity_turn& turn) {
+void report_dropped_tokens(entity_turn& turn, const std::string& turn_trace_suffix) {
   for (const auto token : turn.dropped_tokens()) {
     const auto& caller = turn.header().calls.tokens.at(token);
     const auto mark =
@@ -141,10 +141,11 @@ void report_dropped_tokens(entity_turn& turn) {
             : work_mark::of(caller.entity.type.empty()
                                 ? "a request"
                                 : "a request from type " + in_quotes(caller.entity.type));
-    turn.work().report(
-        {mark.origin + trace_suffix_of(caller.trace), request_without_values(token), true},
-        "its open reply token is no longer stored; keep a token in the state or in "
-        "a stored_map until its reply");
+    const auto suffix = trace_suffix_of(caller.trace);
+    turn.work().report({mark.origin + (suffix.empty() ? turn_trace_suffix : suffix),
+                        request_without_values(token), true},
+                       "its open reply token is no longer stored; keep a token in the state or in "
+                       "a stored_map until its reply");
   }
 }
 

@@ -54,8 +54,9 @@ void consume_without_handler(entity_turn& turn, const inbox_message& message);
 void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
                     wake_time now);
 /// Reports each of `entity_turn::dropped_tokens` as interrupted work. The token stays open, and the
-/// dismissal of that report has the token's number.
-void report_dropped_tokens(entity_turn& turn);
+/// dismissal of that report has the token's number. It names the trace of the token, or else that
+/// of the turn.
+void report_dropped_tokens(entity_turn& turn, const std::string& turn_trace_suffix);
 
 [[nodiscard]] error second_response_error();
 [[nodiscard]] error dismissal_error();

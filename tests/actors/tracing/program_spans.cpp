@@ -172,6 +172,19 @@ BOOST_AUTO_TEST_CASE(the_log_line_of_interrupted_work_names_its_trace_after_a_cr
   test::check_contains(line_with("interrupted work:"), R"("trace_id":")" + context.trace_id());
 }
 
+BOOST_AUTO_TEST_CASE(the_log_line_of_a_dropped_token_names_the_trace_of_its_turn) {
+  const auto make = [](caf::stateful_actor<int>* self, int) -> caf::behavior {
+    return {[self](int) { return reply_token<int>{}.defer(self); }};
+  };
+  nodes->restart("host-1", [=](cluster& node, const auto& store) {
+    return node.entities<int>("careless", make, {.store = store});
+  });
+  const auto context = trace_span{nodes->node(), "outer"}.context();
+  (void)nodes->request(traced(once(nodes->entities<int>("careless")), context), 1, 0);
+  nodes->advance(1s);
+  test::check_contains(line_with("no longer stored"), R"("trace_id":")" + context.trace_id());
+}
+
 BOOST_AUTO_TEST_CASE(log_lines_about_the_store_name_an_unsampled_trace) {
   const auto make = [](caf::stateful_actor<int>* self, int) -> caf::behavior {
     return {[self](int amount) { compat::state_of(self) += amount; }};
@@ -216,6 +229,7 @@ BOOST_AUTO_TEST_CASE(a_message_near_the_size_limit_travels_without_its_context) 
     BOOST_TEST(!nodes->call<bool>(handle, 1, std::string(logging_bytes_max - 1000, 'x')));
     BOOST_TEST(nodes->call<bool>(handle, 1, std::string(logging_bytes_max - 5000, 'x')));
   }
+  BOOST_TEST(tracing_metrics_of(nodes->node()).contexts_dropped == 3U);
 }
 
 BOOST_AUTO_TEST_CASE(the_timeout_of_a_service_ends_the_span_of_its_attempt) {
