@@ -6,6 +6,9 @@
 /// of it, and --human prints only that. Reads commands from standard input (node_commands.hpp):
 /// `members`, `set KEY VALUE`, `get KEY`, `leave` (gracefully; the program goes on), `quit` and
 /// more. The end of the input and SIGTERM quit as well. Quitting leaves first.
+///
+/// --joins-only prints "ready ADDRESS" and "sees ID" instead of the events, as the memberlist node
+/// of benchmarks/recovery does.
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -34,9 +37,12 @@ namespace {
 
 struct node_config : caf::actor_system_config {
   bool human = false;
+  bool joins_only = false;
 
   node_config() {
-    opt_group{custom_options_, "global"}.add(human, "human", "print sentences instead of JSON");
+    opt_group{custom_options_, "global"}
+        .add(human, "human", "print sentences instead of JSON")
+        .add(joins_only, "joins-only", "print only the own address and the members that are up");
     compat::set_policy(*this, "sharing");
     set(compat::option_name("scheduler.max-threads"), 2);
     caf_gossip::load(*this);
@@ -97,6 +103,14 @@ caf::behavior printer(caf::event_based_actor*, bool human, const cluster& node) 
   return failures(human, node).or_else(handlers(human, static_cast<const cluster_event*>(nullptr)));
 }
 
+caf::behavior join_printer() {
+  return {[](const startup& event) { say("ready " + to_string(event.address)); },
+          [](const member_status_changed& event) {
+            if (event.to == member_status::up)
+              say("sees " + event.member.id);
+          }};
+}
+
 /// Returns false when the program has to end.
 bool execute(const std::string& command, cluster& node, bool human) {
   auto result = test::execute(command, node);
@@ -122,9 +136,14 @@ int main(int argc, char** argv) {
   test::command_input input;
   caf::actor_system sys{cfg};
   auto node = cluster::of(sys);
-  const auto listener = sys.spawn(printer, cfg.human, node);
-  node.subscribe(listener, start_with::replay);
-  (void)node.subscribe_prefix(listener, "");
+  const auto listener =
+      cfg.joins_only ? sys.spawn(join_printer) : sys.spawn(printer, cfg.human, node);
+  if (cfg.joins_only) {
+    node.subscribe<startup, member_status_changed>(listener, start_with::replay);
+  } else {
+    node.subscribe(listener, start_with::replay);
+    (void)node.subscribe_prefix(listener, "");
+  }
   auto started = node.start();
   if (!started)
     std::cerr << "cluster_node: " << to_string(started.error()) << '\n';
