@@ -1,7 +1,6 @@
 #include "actors/module/config_file.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 #include <iterator>
 #include <optional>
@@ -18,7 +17,9 @@
 #include "actors/module/environment.hpp"
 #include "actors/module/option_names.hpp"
 #include "actors/module/options.hpp"
+#include "actors/module/program_options.hpp"
 #include "caf_gossip/base/config/settings.hpp"
+#include "caf_gossip/base/text/literals.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/net/text_file.hpp"
 #include "seam/module/options.hpp"
@@ -29,26 +30,37 @@ namespace {
 
 constexpr std::string_view file_option = "--config-file=";
 
-/// CAF would take 010 for 8.
-std::string as_decimal(std::string word) {
-  const auto first = word.starts_with('-') ? 1U : 0U;
-  while (word.size() > first + 1 && word[first] == '0' && word[first + 1] >= '0'
-         && word[first + 1] <= '9')
-    word.erase(first, 1);
-  return word;
+/// Reads a map entry by entry if CAF rejects it, because CAF 0.17 has no quoted keys.
+caf::expected<caf::config_value> untyped_value(const std::string& source) {
+  auto value =
+      caf::config_value::parse(detail::literals_for_caf(detail::without_leading_zeros(source)));
+  if (value || !source.starts_with('{'))
+    return value;
+  const auto entries = read_settings(source);
+  caf::settings map;
+  for (const auto& entry : entries.all) {
+    auto item = untyped_value(entry.value.source);
+    if (!item
+        || (entry.value.is == file_value::kind::word && caf::holds_alternative<std::string>(*item)))
+      return value;
+    map[entry.name] = std::move(*item);
+  }
+  if (entries.failure)
+    return value;
+  return caf::config_value{std::move(map)};
 }
 
 /// Times and truth values may be written as in our own group.
 caf::expected<caf::config_value> value_for(const caf::config_option* option,
-                                           const file_value& what) {
-  const auto takes = [&]<class T>(T) { return option != nullptr && compat::takes<T>(*option); };
-  constexpr auto longest = std::chrono::floor<std::chrono::milliseconds>(caf::timespan::max());
-  if (std::chrono::milliseconds time{};
-      takes(caf::timespan{}) && read_value(what.text, time) && time.count() > 0 && time <= longest)
-    return caf::config_value{caf::timespan{time}};
-  if (bool truth = false; takes(true) && read_value(what.text, truth))
-    return caf::config_value{truth};
-  return caf::config_value::parse(as_decimal(what.source));
+                                           const file_value& written) {
+  std::optional<caf::config_value> value;
+  if (option != nullptr && compat::takes<caf::timespan>(*option))
+    value = detail::parse_duration_option(written.text);
+  else if (option != nullptr && compat::takes<bool>(*option))
+    value = detail::parse_flag_option(written.text);
+  if (value)
+    return std::move(*value);
+  return untyped_value(written.source);
 }
 
 std::string name_for_caf(const caf::actor_system_config& cfg, const std::string& name) {
@@ -83,11 +95,10 @@ expected<caf::config_value> value_of_line(const caf::actor_system_config& cfg,
 std::optional<caf::settings> parse_with_caf(const caf::actor_system_config& cfg,
                                             const file_setting& entry) {
   const auto* option = find_option(cfg, entry.name);
-  const bool is_duration = option != nullptr && compat::takes<caf::timespan>(*option)
-                           && entry.value.is == file_value::kind::word;
+  const bool is_duration = option != nullptr && compat::takes<caf::timespan>(*option);
   if (entry.key.empty() || is_gossip_setting(entry.name) || is_duration)
     return std::nullopt;
-  std::istringstream line{entry.key + " = " + entry.value.source + "\n\n"};
+  std::istringstream line{detail::literals_for_caf(entry.key + "=" + entry.value.source) + "\n\n"};
   auto parsed = caf::actor_system_config::parse_config(line, options_of(cfg));
   if (!parsed || (option != nullptr && caf::get_if(&*parsed, entry.name) == nullptr))
     return std::nullopt;

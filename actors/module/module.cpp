@@ -334,8 +334,9 @@ void cluster_module::spawn_actors(const config& cfg) {
   if (saved_)
     add(voters.emplace(open_voter_storage(system_, cfg, saved_, stream_)).worker);
   const bool has_actors = cfg.actors_enabled && factory_.make_letters;
-  membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(membership_context{
-      network_, state_, stream_, view_, with_setting, node_thread_, std::move(voters), has_actors});
+  membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(
+      membership_context{network_, state_, stream_, view_, with_live_setting, node_thread_,
+                         std::move(voters), has_actors});
   const auto last = saved_ ? saved_->last() : saved_node{};
   caf::actor finder;
   if (auto sources = seed_sources(cfg); !sources.empty()) {

@@ -26,6 +26,7 @@
 
 #include "actors/module/config_file.hpp"
 #include "actors/module/option_names.hpp"
+#include "actors/module/program_options.hpp"
 #include "actors/module/syntax_hint.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/config/settings_file.hpp"
@@ -289,6 +290,21 @@ expected<config> with_setting(config cfg, std::string_view name, std::string_vie
   });
 }
 
+expected<config> with_live_setting(config cfg, std::string_view name, std::string_view value) {
+  if (is_gossip_setting(name))
+    name.remove_prefix(settings_group.size() + 1);
+  // Whatever the value is: `cfg` does not reflect what these commands have changed.
+  constexpr std::pair<std::string_view, const char*> commands[] = {
+      {"host-weight", "`gossipctl weight`, or call cluster::set_host_weight"},
+      {"wakeups-paused", "`gossipctl wakeups pause` or `gossipctl wakeups resume`"}};
+  for (const auto& [setting_name, command] : commands)
+    if (name == setting_name)
+      return fail(
+          errc::invalid_state,
+          full_setting_name(name).append(" only sets the initial value; run ").append(command));
+  return with_setting(std::move(cfg), name, value);
+}
+
 expected<caf::config_value> gossip_value(std::string_view name, const file_value& value,
                                          bool is_native) {
   const auto* what = find_setting(name);
@@ -512,7 +528,11 @@ expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
     if (auto read = read_config_file(cfg, *file, arguments); !read)
       return read;
   }
-  if (const auto failure = compat::parse_arguments(cfg, argc, argv, file.has_value()))
+  auto declared = options_of(cfg);
+  options_of(cfg) = detail::with_common_forms(declared);
+  const auto failure = compat::parse_arguments(cfg, argc, argv, file.has_value());
+  options_of(cfg) = std::move(declared);
+  if (failure)
     return refuse(explain_with_options(cfg, failure));
   if (file)
     compat::set_config_file(cfg, *file);

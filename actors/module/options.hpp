@@ -48,6 +48,11 @@ struct ignored_option {
 [[nodiscard]] expected<config> with_setting(config cfg, std::string_view name,
                                             std::string_view value);
 
+/// The same for a change at run time; `name` may include the group. Errors: also invalid_state for
+/// a setting that has its own command.
+[[nodiscard]] expected<config> with_live_setting(config cfg, std::string_view name,
+                                                 std::string_view value);
+
 /// Returns a warning for each setting that is given under an earlier name.
 [[nodiscard]] std::vector<std::string> earlier_names(const caf::actor_system_config& cfg);
 

@@ -20,6 +20,7 @@
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/main.hpp"
 #include "caf_gossip/net/text_file.hpp"
 #include "seam/module/options.hpp"
 
@@ -261,6 +262,10 @@ audited_settings audit_settings(caf::actor_system_config& cfg,
                                 const std::vector<std::string>& command_line) {
   cancel_syntax_hint();
   return settings_auditor{cfg, command_line}.run();
+}
+
+expected<void> detail::check_settings(caf::actor_system_config& cfg) {
+  return audit_settings(cfg, process_command_line()).settings.map([](const config&) {});
 }
 
 } // namespace caf_gossip

@@ -4,8 +4,8 @@
 #include <iterator>
 #include <utility>
 
-#include "actors/common/serialization/json_builder.hpp"
 #include "actors/stores/store_backend.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::detail {
 
@@ -93,7 +93,7 @@ expected<void> json_backfill::write_singly(std::span<json_update> updates) {
     auto done = json_.update_json(type_, {&update, 1});
     if (!done && done.error().code == errc::invalid_argument) {
       update.row.state.clear();
-      update.row.problem = to_database_text(done.error().text);
+      update.row.problem = detail::escape_invalid_utf8(done.error().text);
       done = json_.update_json(type_, {&update, 1});
     }
     if (!done && done.error().code != errc::invalid_argument)

@@ -35,6 +35,11 @@ class ShopInput(unittest.TestCase):
 
     def test_exit_codes(self):
         for option, code, text in [("--help", 0, "--http-port"), ("--gossip.prot=1", 2, "gossip.port"),
+                                   ("--gossip.host-weight=heavy", 2, "expected 1 to 10000"),
+                                   ("--gossip.host-weight=0", 2, "expected 1 to 10000"),
+                                   ("--gossip.log-format=xml", 2, "text or json"),
+                                   ("--gossip.join-retry-min=1h", 2, "gossip.join-retry-min"),
+                                   ("--http-port=web", 2, "--http-port=web"),
                                    ("--span-ids=yes", 1, "omit or export"),
                                    ("--gossip.security-keyring-file=absent", 1, "absent")]:
             done = subprocess.run([*self.cluster.command, "--http-port=0", option], cwd=self.cluster.directory,

@@ -393,11 +393,12 @@ BOOST_AUTO_TEST_CASE(are_purged_on_a_host) {
                                     "entities purge order " + arguments, exit_code);
   };
   BOOST_TEST(mentions(purge("", 1), "confirm with --irreversible"));
-  for (const std::string grace : {"12", "-1s", "99999d"})
+  for (const std::string grace : {"12", "-1s", "99999d", "077777d"})
     purge("--irreversible " + grace, 2);
   BOOST_TEST(mentions(purge("--irreversible", 0), "deleted 0 "));
   BOOST_TEST(mentions(purge("--irreversible", 1), "skipped"));
-  BOOST_TEST(mentions(purge("1h --irreversible", 1), "skipped"));
+  for (const std::string grace : {"1h", "08h", "0090min"})
+    BOOST_TEST(mentions(purge(grace + " --irreversible", 1), "skipped"));
   for (const int deleted : {0, 1})
     BOOST_TEST(json::parse(purge("0s --irreversible --json", 0))["deleted"] == deleted);
   BOOST_TEST(value_or_throw(node.facade().list_entities<int>("order")).ids.size() == 1U);
@@ -506,7 +507,12 @@ BOOST_AUTO_TEST_CASE(move_when_an_operator_drains_or_weights_their_host) {
   BOOST_TEST(http("PUT /v1/drain/nobody").status == 404);
   for (const auto* command : {"drain ''", "weight 100 ''", "wakeups pause ''"})
     BOOST_TEST(mentions(run(command, 2), "expected a member's id"));
-  BOOST_TEST(mentions(run("drain nobody", 1), "hosts no entity type"));
+  for (const std::string command :
+       {"drain", "drain --undo", "drain -s 08", "weight 09", "wakeups pause", "wakeups resume"})
+    BOOST_TEST(mentions(run(command + " nobody", 1), "unknown host 'nobody'"), command);
+  for (const std::string change : {"host-weight 200", "host-weight 100", "gossip.host-weight x"})
+    BOOST_TEST(mentions(run("change " + change, 1), "`gossipctl weight`"), change);
+  BOOST_TEST(mentions(run("change wakeups-paused false", 1), "`gossipctl wakeups resume`"));
   BOOST_TEST(!mentions(run("drain --seconds 0"), "is drained"));
 }
 #endif

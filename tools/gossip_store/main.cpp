@@ -10,6 +10,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "tools/decimal_options.hpp"
 #include "tools/gossip_store/copied_row.hpp"
 #include "tools/gossip_store/store_copy.hpp"
 #include "tools/gossip_store/type_rename.hpp"
@@ -87,6 +88,7 @@ int run_command(int argc, char** argv) {
       ->required();
   rename.add_option("OLD", names.from, "present name of the entity type")->required();
   rename.add_option("NEW", names.to, "a name that has no rows")->required();
+  tools::use_decimal_numbers(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ExtrasError&) { // Its message could quote a password.

@@ -66,6 +66,7 @@ void line_output::follow_path() {
 /// A pipe that is ready takes a whole line. One without a reader reports an error, and is not
 /// written to, because that would end the process.
 bool line_output::put(std::string line) const {
+  line = detail::escape_invalid_utf8(line);
   line.resize(beginning_of(line, line_bytes_max - 1).size());
   line += '\n';
   pollfd ready{file_, POLLOUT, 0};

@@ -23,7 +23,7 @@ void append_hex_digits(std::string& text, std::uint32_t number, unsigned digits)
 
 std::string json_string(std::string_view bytes) {
   std::string json{'"'};
-  for (const char byte : to_database_text(bytes.substr(0, json_builder::bytes_max))) {
+  for (const char byte : detail::escape_invalid_utf8(bytes.substr(0, json_builder::bytes_max))) {
     if (byte == '"' || byte == '\\')
       json += '\\';
     if (is_control(byte))
@@ -48,35 +48,7 @@ std::string json_number(Float number) {
   return std::abs(number) > std::numeric_limits<double>::max() ? json_string(text) : text;
 }
 
-/// A value that is no character becomes invalid UTF-8.
-void append_code_point(std::string& text, std::uint32_t code) {
-  code = std::min(code, 0x1FFFFFU);
-  unsigned trailing = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  constexpr std::array<std::uint32_t, 4> markers{0, 0xC0, 0xE0, 0xF0};
-  text += static_cast<char>(markers[trailing] | (code >> (6 * trailing)));
-  while (trailing-- > 0)
-    text += static_cast<char>(0x80U | ((code >> (6 * trailing)) & 0x3FU));
-}
-
 } // namespace
-
-std::string to_database_text(std::string_view bytes) {
-  std::string text;
-  std::size_t copied = 0;
-  for (auto rest = bytes; !rest.empty();) {
-    const auto byte = static_cast<unsigned char>(rest.front());
-    if (byte >= 0x80 && take_character(rest))
-      continue;
-    if (byte >= 0x80 || byte == 0) {
-      const auto offset = bytes.size() - rest.size();
-      append_hex_digits(text.append(bytes, copied, offset - copied).append("\\x"), byte, 2);
-      copied = offset + 1;
-    }
-    rest.remove_prefix(1);
-  }
-  text.append(bytes, copied);
-  return text;
-}
 
 // -- values ---------------------------------------------------------------------------------------
 
@@ -109,7 +81,7 @@ bool json_builder::add(std::u16string_view text) {
 bool json_builder::add(std::u32string_view text) {
   std::string bytes;
   for (const auto code : text.substr(0, bytes_max))
-    append_code_point(bytes, code);
+    detail::append_code_point(bytes, code);
   return add(bytes);
 }
 

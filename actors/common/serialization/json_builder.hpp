@@ -13,9 +13,6 @@
 
 namespace caf_gossip::detail {
 
-/// Replaces NUL and each byte of invalid UTF-8 by the four characters `\xNN`.
-[[nodiscard]] std::string to_database_text(std::string_view bytes);
-
 /// `begin` opens a scope, and the call that ends the scope says what its values become. So the
 /// result is valid JSON whatever the order of the calls is. After a failure, all calls return
 /// false.

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "actors/common/serialization/json_builder.hpp"
 #include "actors/common/serialization/json_writer.hpp"
 #include "actors/common/serialization/state_schema.hpp"
 #include "actors/common/serialization/stored_messages.hpp"
@@ -27,7 +26,7 @@ expected<outbox_message> render_event(const shard_region& sources, const std::st
   const auto stored = encode_durable(sys, compat::concat(sources.type().key_message(key), values));
   if (!stored)
     return tl::unexpected<error>{stored.error()};
-  auto name = to_database_text(compat::wire_name_at(sys, values, 0).value_or(""));
+  auto name = detail::escape_invalid_utf8(compat::wire_name_at(sys, values, 0).value_or(""));
   std::string json;
   for (std::size_t index = 0; index < values.size(); ++index) {
     const auto value = write_json_at(values, index);

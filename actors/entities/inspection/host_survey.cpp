@@ -113,7 +113,13 @@ actor_listing gates_of_member(caf::actor_system& sys, const node_id& member) {
   return gates;
 }
 
-tl::unexpected<error> hosts_no_type(const node_id& host) {
+tl::unexpected<error> not_a_host(caf::actor_system& sys, const node_id& host) {
+  const auto view = cluster::of(sys).snapshot();
+  const auto has_id = [&](const member_view& entry) { return entry.rec.id == host; };
+  if (host != view->self.id && std::ranges::none_of(view->members, has_id))
+    return fail(errc::actor_not_found,
+                "unknown host " + in_quotes(host)
+                    + "; expected the id of a member, see `gossipctl hosts`");
   return fail(errc::actor_not_found,
               in_quotes(host) + " hosts no entity type; see `gossipctl entities`");
 }
@@ -130,7 +136,7 @@ expected<Response> ask_one_host(caf::actor_system& sys, const node_id& host, con
   if (const auto failed = result->missing.find(host); failed != result->missing.end())
     return fail(failed->second.code, "host " + in_quotes(host) + ": " + failed->second.text);
   if (result->responses.empty())
-    return hosts_no_type(host);
+    return not_a_host(sys, host);
   return result->responses.at(host);
 }
 
@@ -163,7 +169,7 @@ expected<survey<calls_response>> survey_calls(caf::actor_system& sys) {
 expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
                                const pause_request& request) {
   return ask_one_host<change_count>(sys, host, request, 0).and_then([&](change_count changed) {
-    return changed.count > 0 ? expected<void>{} : hosts_no_type(host);
+    return changed.count > 0 ? expected<void>{} : not_a_host(sys, host);
   });
 }
 

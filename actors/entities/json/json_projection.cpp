@@ -11,7 +11,6 @@
 
 #include "actors/common/messages.hpp"
 #include "actors/common/serialization/added_fields.hpp"
-#include "actors/common/serialization/json_builder.hpp"
 #include "actors/common/serialization/json_writer.hpp"
 #include "actors/common/type_ids.hpp"
 #include "actors/entities/id_text.hpp"
@@ -43,7 +42,7 @@ json_row render_json_row(shard_region& region, std::atomic<std::uint32_t>& versi
   if (auto json = record_to_json(region.system(), type, key, record, &all_fields))
     row.state = std::move(*json);
   else
-    row.problem = to_database_text(json.error().text);
+    row.problem = detail::escape_invalid_utf8(json.error().text);
   for (auto known = version.load(); known < all_fields.highest_present;)
     version.compare_exchange_weak(known, all_fields.highest_present);
   row.format = json_format_of(version.load());

@@ -41,6 +41,9 @@ T or_throw(expected<T> result) {
 
 namespace detail {
 
+/// Validates the group "gossip" after `parse`, as the module will. Errors: invalid_config.
+[[nodiscard]] expected<void> check_settings(caf::actor_system_config& cfg);
+
 template <class... IdBlocks>
 struct main_with {
   template <class... Config>
@@ -48,17 +51,20 @@ struct main_with {
     std::tuple_element_t<0, std::tuple<Config..., caf::actor_system_config>> cfg;
     (compat::add_id_block<IdBlocks>(cfg), ...);
     caf_gossip::load(cfg);
-    if (const auto parsed = caf_gossip::parse(cfg, argc, argv); !parsed) {
-      std::cerr << argv[0] << ": " << parsed.error().text << '\n';
-      return 2;
-    }
+    auto parsed = caf_gossip::parse(cfg, argc, argv);
 #if CAF_GOSSIP_CAF_1
     const bool has_printed_help = cfg.helptext_printed();
 #else
     const bool has_printed_help = cfg.cli_helptext_printed;
 #endif
-    if (has_printed_help)
+    if (parsed && has_printed_help)
       return 0;
+    if (parsed)
+      parsed = check_settings(cfg);
+    if (!parsed) {
+      std::cerr << argv[0] << ": " << parsed.error().text << '\n';
+      return 2;
+    }
     caf::actor_system sys{cfg};
     const leave_on_return leaving{sys};
     try {

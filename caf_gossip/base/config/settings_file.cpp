@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "caf_gossip/base/text/lines.hpp"
+#include "caf_gossip/base/text/literals.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {
@@ -34,33 +35,51 @@ struct key_match {
   setting_key key;
   /// The position of the `=`, `:` or `{`.
   std::size_t end = 0;
+  /// The text from an invalid Unicode escape on, or empty.
+  std::string_view invalid_escape;
 };
+
+/// `rest` starts with the backslash.
+std::string invalid_escape_text(std::string_view rest, const std::string& place) {
+  const bool is_unicode = rest.starts_with("\\u");
+  return "invalid escape sequence " + in_quotes(beginning_of(rest, is_unicode ? 6 : 2)) + " in "
+         + place
+         + (is_unicode ? "; expected four hex digits other than 0000, and surrogates in pairs" : "")
+         + "; write \\\\ for a backslash";
+}
 
 /// Matches a name, parts of which may be quoted, up to its assignment operator.
 std::optional<key_match> match_key(std::string_view text, std::size_t begin) {
   std::string name;
+  std::string_view invalid_escape;
   char quote = 0;
   auto end = begin;
   for (; end < text.size() && text[end] != '\n'; ++end) {
     const char next = text[end];
-    if (quote == 0 ? next == '"' || next == '\'' : next == quote)
+    auto rest = text.substr(end);
+    if (quote == 0 ? next == '"' || next == '\'' : next == quote) {
       quote = quote == 0 ? next : '\0';
-    else if (quote != 0 && next == '\\' && end + 1 < text.size() && text[end + 1] != '\n')
-      name += text.substr(end++, 2);
-    else if (quote != 0 || is_setting_character(next))
+    } else if (const auto character = quote != 0 ? detail::take_escape(rest) : std::nullopt) {
+      name += *character;
+      end = text.size() - rest.size() - 1;
+    } else if (quote != 0 && rest.starts_with("\\u")) {
+      invalid_escape = rest;
+    } else if (quote != 0 || is_setting_character(next)) {
       name += next;
-    else if (const auto dot = text.find_first_not_of(blanks, end);
-             dot < text.size() && text[dot] == '.')
+    } else if (const auto dot = text.find_first_not_of(blanks, end);
+               dot < text.size() && text[dot] == '.') {
       end = dot - 1; // CAF allows blanks before a dot.
-    else
+    } else {
       break;
+    }
   }
   const auto sign = text.find_first_not_of(blanks, end);
   if (end == begin || sign == std::string_view::npos
       || (text[sign] != '=' && text[sign] != ':' && text[sign] != '{'))
     return std::nullopt;
   const bool is_plain = is_setting_name(name) && name.find('.') == std::string::npos;
-  return key_match{{name, is_plain ? name : std::string{text.substr(begin, end - begin)}}, sign};
+  return key_match{
+      {name, is_plain ? name : std::string{text.substr(begin, end - begin)}}, sign, invalid_escape};
 }
 
 class reader {
@@ -198,6 +217,8 @@ private:
                     + (peek() == '=' || peek() == '{' ? " is not a valid setting name"
                                                       : " has no value; expected name=value"));
     }
+    if (!match->invalid_escape.empty())
+      return refuse(invalid_escape_text(match->invalid_escape, "a setting name"));
     at_ = match->end;
     if (peek() != '{')
       ++at_;
@@ -263,23 +284,21 @@ private:
   }
 
   expected<void> read_text(file_value& to) {
-    constexpr std::string_view escaped = "fnrtv\\\"'/";
-    constexpr std::string_view meant = "\f\n\r\t\v\\\"'/";
     to.is = file_value::kind::text;
     const auto begin = at_++;
     while (peek() != text_[begin]) {
       if (peek() == '\n')
         return refuse("the value of " + name_ + " has no closing quote");
-      auto next = take();
-      if (next == '\\') {
-        const auto which = escaped.find(peek());
-        if (which == std::string_view::npos)
-          return refuse("invalid escape sequence " + in_quotes(text_.substr(at_ - 1, 2)) + " in "
-                        + name_ + "; write \\\\ for a backslash");
-        next = meant[which];
-        ++at_;
+      if (peek() != '\\') {
+        to.text.push_back(take());
+        continue;
       }
-      to.text.push_back(next);
+      auto rest = text_.substr(at_);
+      const auto character = detail::take_escape(rest);
+      if (!character)
+        return refuse(invalid_escape_text(rest, name_));
+      to.text += *character;
+      at_ = text_.size() - rest.size();
     }
     ++at_;
     to.source = text_.substr(begin, at_ - begin);

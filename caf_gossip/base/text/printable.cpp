@@ -1,5 +1,6 @@
 #include "caf_gossip/base/text/printable.hpp"
 
+#include <algorithm>
 #include <bit>
 
 namespace caf_gossip {
@@ -70,6 +71,35 @@ std::string_view beginning_of(std::string_view text, std::size_t bytes_max) {
   while (size > 0 && is_inner(text[size]))
     --size;
   return text.substr(0, size);
+}
+
+void detail::append_code_point(std::string& text, char32_t code) {
+  code = std::min<char32_t>(code, 0x1FFFFF);
+  unsigned trailing = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  constexpr char32_t markers[] = {0, 0xC0, 0xE0, 0xF0};
+  text += static_cast<char>(markers[trailing] | (code >> (6 * trailing)));
+  while (trailing-- > 0)
+    text += static_cast<char>(0x80U | ((code >> (6 * trailing)) & 0x3FU));
+}
+
+std::string detail::escape_invalid_utf8(std::string_view bytes) {
+  std::string text;
+  std::size_t copied = 0;
+  for (auto rest = bytes; !rest.empty();) {
+    const unsigned byte = static_cast<unsigned char>(rest.front());
+    if (byte >= 0x80 && take_character(rest))
+      continue;
+    if (byte >= 0x80 || byte == 0) {
+      const auto offset = bytes.size() - rest.size();
+      text.append(bytes, copied, offset - copied).append("\\x");
+      for (const unsigned shift : {4U, 0U})
+        text += "0123456789abcdef"[(byte >> shift) & 15U];
+      copied = offset + 1;
+    }
+    rest.remove_prefix(1);
+  }
+  text.append(bytes, copied);
+  return text;
 }
 
 std::string without_controls(std::string_view text) {

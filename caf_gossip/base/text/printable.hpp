@@ -20,6 +20,16 @@ std::optional<char32_t> take_character(std::string_view& text);
 /// Returns at most `bytes_max` bytes from the beginning, and no part of a character at their end.
 [[nodiscard]] std::string_view beginning_of(std::string_view text, std::size_t bytes_max);
 
+namespace detail {
+
+/// Appends `code` in UTF-8. A value that is no character becomes invalid UTF-8.
+void append_code_point(std::string& text, char32_t code);
+
+/// Replaces NUL and each byte of invalid UTF-8 by the four characters `\xNN`.
+[[nodiscard]] std::string escape_invalid_utf8(std::string_view bytes);
+
+} // namespace detail
+
 // -- for people -----------------------------------------------------------------------------------
 
 /// So much of a text is repeated in an error message.

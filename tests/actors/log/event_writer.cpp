@@ -79,6 +79,18 @@ BOOST_AUTO_TEST_CASE(cuts_a_long_reason) {
   BOOST_TEST(!line_of(member_quarantined{{}, "b", {"host", 1}, "x"}).contains("shortened"));
 }
 
+BOOST_AUTO_TEST_CASE(writes_valid_json_for_invalid_utf8) {
+  for (const auto& bytes : {std::string(10'000, '\xff'),
+                            {"\x9b"},
+                            {"\xc0\x80"},
+                            {"\xed\xa0\x80"},
+                            {"\xf4\x90\x80\x80"},
+                            {"\xe2\x82"}}) {
+    const auto line = line_of(member_quarantined{{}, "b", {"host", 1}, "a" + bytes});
+    BOOST_TEST(line["reason"].get<std::string>().starts_with("a\ufffd"));
+  }
+}
+
 BOOST_AUTO_TEST_CASE(leaves_out_the_longest_list) {
   topology_updated what;
   what.update.members.resize(1000, {"member", 1, {"host", 1}});

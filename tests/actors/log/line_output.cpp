@@ -84,6 +84,17 @@ BOOST_AUTO_TEST_CASE(survives_a_reader_that_is_gone) {
   BOOST_TEST(!sut.write("nobody reads this"));
 }
 
+BOOST_AUTO_TEST_CASE(escapes_invalid_utf8) {
+  const pipe_reader reader;
+  auto sut = caf_gossip::line_output::open(reader.path()).value();
+  // A stray continuation byte, Latin-1, an overlong form, a surrogate, U+110000, and a truncation.
+  BOOST_TEST(sut.write("\u00eb \x9b \xeb \xc0\x80 \xed\xa0\x80 \xf4\x90\x80\x80 \xe2\x82"));
+  BOOST_TEST(reader.read_all()
+             == "\u00eb \\x9b \\xeb \\xc0\\x80 \\xed\\xa0\\x80 \\xf4\\x90\\x80\\x80 \\xe2\\x82\n");
+  BOOST_TEST(sut.write(std::string(caf_gossip::line_output::line_bytes_max, '\x80')));
+  BOOST_TEST(reader.read_all().size() == caf_gossip::line_output::line_bytes_max);
+}
+
 BOOST_AUTO_TEST_CASE(cuts_between_letters) {
   const pipe_reader reader;
   auto sut = caf_gossip::line_output::open(reader.path()).value();

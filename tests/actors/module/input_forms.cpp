@@ -63,6 +63,7 @@ const line_form line_forms[] = {
     {"fan-out = 09", "fan-out=9;"},
     {"fan-out: \"10\", # ten", "fan-out=10;"},
     {"interval = 0100ms", "interval=100ms;", true},
+    {"tombstone-ttl = 08h", "tombstone-ttl=8h;"},
     {"interval = 0.25s", "interval=250ms;"},
     {"interval = 250 MS", "interval=250ms;"},
     {"tombstone-ttl = 2d", "tombstone-ttl=48h;"},
@@ -96,6 +97,10 @@ const std::pair<std::string, std::string> file_forms[] = {
     {"gossip.port = 7, gossip.fan-out = 9", "fan-out=9;port=7;"},
     {R"({"gossip":{"port":7},"shop":{"open":true}})", "port=7;"},
     {R"({"gossip.state-dir": "a\/b"})", "state-dir=\"a/b\";"},
+    {R"({"gossip": {"node-id": "zo\u00eb\u00CB\u20ac"}})", "node-id=\"zo\u00eb\u00cb\u20ac\";"},
+    {R"({"gossip": {"node-id": "\ud83d\uDC0C0"}})", "node-id=\"\U0001f40c0\";"},
+    {R"({"\u0067ossip": {"fan\u002dout": 9}})", "fan-out=9;"},
+    {R"({"gossip": {"seeds": ["\u0061:1"]}})", R"(seeds=["a:1"];)"},
     {R"({"gossip": {"port": 7})", "line 1: the file has no closing '}'"},
     {"gossip { port = 7 }\n}", "line 2: '}'"},
     {"gossip:\n  port: 7", "line 1: gossip has no value"},
@@ -129,6 +134,29 @@ BOOST_AUTO_TEST_CASE(of_a_file) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(of_an_invalid_unicode_escape) {
+  for (const std::string escape : {"\\ud83d", "\\udc0c", "\\ud83d\\u0041", "\\ud83d\\ud83d",
+                                   "\\u0000", "\\u00g1", "\\u-001", "\\u1"})
+    for (const auto* place : {"{\n\"zone\": \"@\"}", "{\n\"@\": 1}", "{\n\"a\": [{\"@\": 1}]}"}) {
+      std::string text = place;
+      write_default_file(text.replace(text.find('@'), 1, escape));
+      const auto result = result_of(config_parser::library);
+      check_result(result, "line 2: invalid escape sequence '" + escape.substr(0, 6));
+      check_result(result, "surrogates in pairs");
+    }
+}
+
+BOOST_AUTO_TEST_CASE(of_a_duration_outside_of_a_file) {
+  for (const auto chosen : both_parsers)
+    check_result(result_of(chosen, {"--gossip.tombstone-ttl=08h"}), "tombstone-ttl=8h;");
+  set_variable("GOSSIP_TOMBSTONE_TTL", "010h");
+  for (const auto chosen : both_parsers)
+    check_result(result_of(chosen), compat::reads_ini_files ? "is ignored" : "tombstone-ttl=10h;");
+  BOOST_TEST(
+      with_live_setting({}, "gossip.suspicion-timeout", "010s").value().suspicion_timeout.count()
+      == 10'000);
+}
+
 BOOST_AUTO_TEST_CASE(that_caf_rejects_get_a_hint) {
   const auto ours = [](const char* line) { return group_in_caf_syntax("gossip", line); };
   const std::pair<std::string, std::string> forms[] = {
@@ -136,6 +164,7 @@ BOOST_AUTO_TEST_CASE(that_caf_rejects_get_a_hint) {
        "line 2: CAF's parser cannot read the value of gossip.interval; write 500ms"},
       {ours("tombstone-ttl = 2d"), "write 48h"},
       {ours("fan-out = 09"), "write 9"},
+      {ours(R"(node-id = "zo\u00eb")"), "write \"zo\u00eb\""},
       {ours("zone = \"a\"\xc2\xa0"), "no-break space"},
       {group_in_caf_syntax("shop", "timeout = 1.5s"), "shop.timeout; write 1500ms"},
       {"\xef\xbb\xbf" + ours("port = 1"), "starts with a byte order mark"},

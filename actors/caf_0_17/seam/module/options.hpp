@@ -10,8 +10,10 @@
 
 #include <caf/actor_system_config.hpp>
 #include <caf/config_option.hpp>
+#include <caf/config_option_set.hpp>
 #include <caf/config_value.hpp>
 #include <caf/make_config_option.hpp>
+#include <caf/pec.hpp>
 
 namespace caf_gossip::compat {
 
@@ -64,6 +66,35 @@ template <class T, auto Parse>
   return {view(group), view(name), description, &state};
 }
 
+/// The type name of a flag from `add_with_parser`. CAF's own flags take no value.
+inline constexpr const char* flag_with_value = "flag";
+
+/// Adds an option for a `T`, which is `bool` or `caf::timespan`, that refers to `original`. `Parse`
+/// turns a text of the command line or the environment into a value, or returns nothing.
+template <class T, auto Parse>
+void add_with_parser(caf::config_option_set& options, caf::config_option& original) {
+  constexpr bool is_flag = std::is_same_v<T, bool>;
+  static const caf::config_option::meta_state state{
+      [](const caf::config_value&) { return caf::error{}; },
+      [](void* target, const caf::config_value& value) {
+        static_cast<caf::config_option*>(target)->store(value);
+      },
+      nullptr,
+      [](void*, caf::string_view text) -> caf::expected<caf::config_value> {
+        if (auto value = Parse({text.data(), text.size()}))
+          return std::move(*value);
+        return caf::make_error(caf::pec::illegal_argument);
+      },
+      is_flag ? flag_with_value : "timespan"};
+  std::string group = original.has_flat_cli_name() ? "?" : "";
+  group.append(original.category().begin(), original.category().end());
+  std::string names{original.long_name().begin(), original.long_name().end()};
+  if (!is_flag && !original.short_names().empty())
+    names.append(",").append(original.short_names().begin(), original.short_names().end());
+  options.add({group, names, original.description(), &state, &original});
+  options.add(original); // CAF uses the first match, so this only serves a flag's short names.
+}
+
 /// Returns the environment variable that sets the option, or "".
 [[nodiscard]] inline std::string variable_of(const caf::config_option&) {
   return {};
@@ -76,7 +107,7 @@ template <class T, auto Parse>
 /// Is it an option for a `T`, which is `bool` or `caf::timespan`?
 template <class T>
 [[nodiscard]] bool takes(const caf::config_option& option) {
-  return !option.check(caf::config_value{T{}});
+  return std::is_same_v<T, bool> ? option.is_flag() : option.type_name() == view("timespan");
 }
 [[nodiscard]] inline bool accepts(const caf::config_option& option,
                                   const caf::config_value& value) {

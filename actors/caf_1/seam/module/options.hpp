@@ -12,6 +12,7 @@
 
 #include <caf/actor_system_config.hpp>
 #include <caf/config_option.hpp>
+#include <caf/config_option_set.hpp>
 #include <caf/config_value.hpp>
 
 namespace caf_gossip::compat {
@@ -77,6 +78,22 @@ template <class T, auto Parse>
       nullptr,
       std::is_same_v<T, bool> ? "true or false" : caf::config_value::mapped_type_name<T>()};
   return {group, declared_name(group, name), description, &state};
+}
+
+template <class T, auto Parse>
+void add_with_parser(caf::config_option_set& options, caf::config_option& original) {
+  static const caf::config_option::meta_state state{
+      [](void* target, caf::config_value& value) {
+        if (const auto text = value_as<std::string>(value))
+          value = Parse(*text).value_or(value);
+        return static_cast<caf::config_option*>(target)->sync(value);
+      },
+      nullptr, caf::config_value::mapped_type_name<T>()};
+  std::string group = original.has_flat_cli_name() ? "?" : "";
+  std::string names{original.long_name()};
+  names.append(",").append(original.short_names()).append(",").append(original.env_var_name_cstr());
+  options.add(
+      {group.append(original.category()), names, original.description(), &state, &original});
 }
 
 [[nodiscard]] inline std::string variable_of(const caf::config_option& option) {
