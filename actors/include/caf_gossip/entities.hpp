@@ -270,6 +270,27 @@ concept needs_self =
         State,
         Arguments...> && !std::is_aggregate_v<State> && std::is_constructible_v<State, Actor*, Arguments...> && !std::is_constructible_v<State, with_self*, Arguments...>;
 
+/// Converts to the same pointers as an `Actor*`, but not to `bool`.
+template <class Actor>
+struct pointer_to {
+  template <class Base, class = std::enable_if_t<std::is_base_of_v<Base, Actor>>>
+  operator Base*() const;
+};
+
+/// CAF 0.17 passes `self` to each state that accepts it. That sets a `bool` to true, also as the
+/// first member of an aggregate. A pointer to a member converts only to `bool`.
+template <class Actor, class State>
+void reset_if_self_became_bool(State& state) {
+  if constexpr (CAF_GOSSIP_CAF_1 == 0
+                && std::conjunction_v<
+                    std::is_default_constructible<State>,
+                    std::is_constructible<State, int with_self::*>,
+                    std::negation<std::is_constructible<State, pointer_to<Actor>>>>) {
+    std::destroy_at(std::addressof(state));
+    std::construct_at(std::addressof(state));
+  }
+}
+
 } // namespace detail
 
 /// `Actor` is a `caf::stateful_actor`.
@@ -282,7 +303,9 @@ public:
          Arguments&&... arguments)
       : entity_base<Actor>(cfg, std::forward<Arguments>(arguments)...),
         make_(std::move(make)),
-        home_(std::move(home)) {}
+        home_(std::move(home)) {
+    detail::reset_if_self_became_bool<Actor>(compat::state_of(static_cast<Actor*>(this)));
+  }
 
   /// The same with `self` in front of the `arguments`.
   template <class... Arguments>
