@@ -1,0 +1,33 @@
+"""Puts the results of a run into the benchmarks page, and derives the README's headline from that page."""
+
+from sections import SECTIONS
+from tables import parse, read_block, render, replace_block
+
+PAGE, README = "docs/reference/benchmarks.md", "README.md"
+
+
+def updated_page(page: str, setup: str, outputs: dict[str, str | None]) -> str:
+    """`outputs` has None for a failed section. A section that did not run keeps its figures only if the setup is
+    the same, so that the page never mixes versions or machines."""
+    is_same_setup = read_block(page, "setup") == setup
+    for name, section in SECTIONS.items():
+        table = render(section.table, outputs.get(name))
+        if name in outputs or not is_same_setup:
+            page = replace_block(page, name, table)
+    return replace_block(page, "setup", setup)
+
+
+def headline(page: str) -> str:
+    rows = {(name, label): cells for name in SECTIONS for label, *cells in parse(read_block(page, name))}
+
+    def beside(peer: str, section: str, label: str) -> tuple[str, str]:
+        return rows[section, label][0], f"{peer}: {rows[section, label][1]}"
+
+    return render([
+        ["measurement", "caf_gossip", "compared with"],
+        ["16 nodes detect a killed process", *beside("serf", "membership", "all detect a killed process")],
+        ["requests to a remote actor", *beside("Erlang", "actors", "256 in flight")],
+        ["requests to remote entities", *beside("Erlang", "actors", "1 000 entities")],
+        ["durable writes on PostgreSQL", rows["writes", "writes, 256 in flight"][0],
+         f"SQL on one connection: {rows['writes', 'plain SQL'][0]}"],
+        ["transactions on PostgreSQL", *beside("SQL on 16 connections", "transactions", "transfer by transaction")]])

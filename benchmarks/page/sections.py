@@ -1,0 +1,194 @@
+"""The sections of docs/reference/benchmarks.md: their commands, and where each figure is in the output.
+
+The page describes these loads in prose, so change both together.
+"""
+
+import dataclasses
+
+from tables import Figure, Row, Table
+
+
+@dataclasses.dataclass(frozen=True)
+class Section:
+    """Commands run in the repository's root. $build is the build directory, and $scratch an empty directory.
+
+    A word FULL|QUICK has one value for a measurement and one for a smoke test."""
+    programs: list[str]  # below $build; each file name is also a build target
+    commands: list[str]
+    table: Table
+
+
+WITH_DATABASE = "tests/support/postgres_server.py"
+
+
+def with_range(prefix: str, unit: str = "") -> Figure:
+    return Figure(rf"{prefix}#{unit} \(# to #\)", "{}" + unit + " ({}–{})")
+
+
+def beside_serf(label: str, title: str, layout: str) -> Row:
+    return [label, Figure(f"^{title}#", layout), Figure(rf"^{title} +\S+ +\S+ #", layout)]
+
+
+MEMBERSHIP = Section(
+    ["tests/cluster_node"],
+    ["benchmarks/vs_serf/run --node $build/tests/cluster_node --rounds 1 --nodes 16|3 --idle 10|1 --updates 5|1"],
+    [["measurement", "caf_gossip", "serf"],
+     beside_serf("all nodes have an update", "update -> all know, ms", "{} ms"),
+     beside_serf("all detect a killed process", "kill -9 -> all know, ms", "{} ms"),
+     beside_serf("all see it after its restart", "restart 2 s later -> all see it, ms", "{} ms"),
+     beside_serf("all detect a frozen process", "frozen -> all know, ms", "{} ms"),
+     beside_serf("idle traffic per node", "idle: bytes/s per node", "{} bytes/s"),
+     beside_serf("idle CPU per node", "idle: CPU s/min per node", "{} s/min"),
+     beside_serf("resident memory per node", r"RSS per node, MB \(.*\)", "{} MB")])
+
+
+def start_row(members: int) -> Row:
+    return [str(members), *(with_range(f"^{members} nodes, {side}:", " s") for side in ("ours", "memberlist"))]
+
+
+START = Section(
+    ["tests/cluster_node"],
+    ["benchmarks/recovery/start --node $build/tests/cluster_node --nodes 16 100 --rounds 5|1"],
+    [["members", "caf_gossip", "memberlist"], start_row(16), start_row(100)])
+
+ERLANG_LOADS = ("1 in flight", "256 in flight", "one way", "1 000 requests a second", "1 MiB, encrypted",
+                "1 000 entities", "1 000 entities, one replica")
+
+
+def after_cells(label: str, count: int) -> str:
+    """Matches a row of a Markdown table, up to the end of `count` cells after its label."""
+    return rf"^\| {label} \|" + r"[^|]*\|" * count
+
+
+def beside_erlang(load: str) -> Row:
+    return [load, Figure(after_cells(load, 0) + "#", "{}/s"), Figure(after_cells(load, 1) + "#", "{}/s"),
+            "" if load.endswith("a second") else with_range(after_cells(load, 4)),
+            Figure(after_cells(load, 0) + r" \d+ /# \| \d+ /#", "{} / {}")]
+
+
+ACTORS = Section(
+    ["benchmarks/vs_erlang_node", "benchmarks/vs_erlang_tcp_node"],
+    ["benchmarks/vs_erlang/run --build $build --rounds 5|1 --milliseconds 500|50 " + " ".join(map(repr, ERLANG_LOADS))],
+    [["load", "caf_gossip", "Erlang", "ratio", "CPU µs per message, caf_gossip / Erlang"],
+     *map(beside_erlang, ERLANG_LOADS)])
+
+
+def counts_row(load: str) -> Row:
+    return [load, Figure(after_cells(load, 0) + "#"), Figure(after_cells(load, 1) + "#")]
+
+
+COUNTS = Section(
+    ["benchmarks/bench_counts_node"],
+    ["benchmarks/counts --build $build"],
+    [["receivers", "instructions", "allocations"],
+     *(counts_row(f"1 000 {place} {kind}") for place in ("local", "remote") for kind in ("actors", "entities"))])
+
+RECOVERY = Section(
+    ["benchmarks/bench_entities"],
+    [f"$build/benchmarks/bench_entities {part}" for part in ("churn 10|1", "restart", "move 100|2")],
+    [["measurement", "no replica", "one replica"],
+     ["failover after a kill", "", Figure(r"answers again after # ms \(median\), # ms", "{} ms, at most {} ms")],
+     ["longest request in a rolling restart",
+      *(Figure(rf"^copies={copies}: \d+ answers, the longest after # ms", "{} ms") for copies in (0, 1))],
+     ["migration to a new host",
+      *(Figure(f"^copies={copies}: # entities have moved after # ms", "{} entities in {} ms") for copies in (0, 1))],
+     ["longest request in that migration",
+      *(Figure(f"^copies={copies}: .* moved .* the longest after # ms", "{} ms") for copies in (0, 1))]])
+
+MEMORY = Section(
+    ["benchmarks/bench_entities", "benchmarks/bench_state_memory"],
+    ["$build/benchmarks/bench_entities memory 500|5", "$build/benchmarks/bench_state_memory"],
+    [["overhead of", "bytes"],
+     ["an active entity", Figure(r"of which (?!1000 )\d+ run: .*, # bytes")],
+     ["a passivated entity without a store", Figure("of which 1000 run: .*, # bytes")],
+     ["an entry of the shared state", Figure(" 1000 members: .*, # beyond key and value")]])
+
+
+def by_sender(label: str, title: str, layout: str) -> Row:
+    return [label, *(Figure(rf"^Requests from {sender}.*\n(?:  .*\n)*?  {title}#", layout)
+                     for sender in ("another member", "the host"))]
+
+
+WRITES = Section(
+    ["benchmarks/bench_durable_writes"],
+    ["benchmarks/entities/durable_writes $build 5|1"],
+    [["measurement", "from another member", "from the host"],
+     by_sender("writes, 256 in flight", "durable writes per second, 256 in flight", "{}/s"),
+     by_sender("plain SQL", "statements per second, one in each transaction", "{}/s"),
+     by_sender("latency, one in flight", "durable write, one in flight, us", "{} µs"),
+     by_sender("latency of plain SQL", "one commit, us", "{} µs"),
+     by_sender("latency without a store", "plain entity request, us", "{} µs")])
+
+
+def json_row(store: str) -> Row:
+    return [store, Figure(rf"with {store}:\n.*in flight#", "{}/s"), Figure(rf"with {store}:\n.*\n.*with JSON#", "{}/s")]
+
+
+STORE_JSON = Section(
+    ["benchmarks/bench_durable_writes"],
+    ["benchmarks/entities/durable_writes $build 3|1 $scratch/states.db"],
+    [["store", "writes, 256 in flight", "with `store_json`"], json_row("PostgreSQL"), json_row("SQLite")])
+
+
+def beside_sql(label: str, workload: str, baseline: str) -> Row:
+    return [label, Figure(f"^  {workload}, transfers/s#", "{}/s"), Figure(f"^  {baseline}, transfers/s#", "{}/s"),
+            with_range(rf"^  {workload} / {baseline} \(goal: [\d.]+\)")]
+
+
+BANK = f"{WITH_DATABASE} benchmarks/entities/transactions $build {{}}"
+
+TRANSACTIONS = Section(
+    ["benchmarks/bench_transactions"],
+    [f"{BANK} --only compare --rounds 3|1 --requests 10000|200"],
+    [["operation", "caf_gossip", "plain SQL", "ratio"],
+     ["deposit without a key", Figure("^  deposits/s#", "{}/s"), "", ""],
+     ["deposit by keyed request", Figure("^  keyed-deposits/s#", "{}/s"), "", ""],
+     beside_sql("transfer by durable message", "messages", "SQL"),
+     beside_sql("transfer by transaction", "transactions", "SQL"),
+     beside_sql("the same, one account pays all", "hot", "hot SQL")])
+
+LARGE_STATES = Section(
+    ["benchmarks/bench_transactions"],
+    [f"{BANK} --only large --requests 200"],
+    [["request", "mean cost"],
+     ["changes one of 100 000 entries of a `stored_map`", Figure("entries: # bytes", "{} bytes of WAL")],
+     ["the same after a checkpoint", Figure("checkpoint: # bytes", "{} bytes of WAL")],
+     ["reads from a state of 1 MB", Figure("read of a state of 1 MB: # us", "{} µs")],
+     ["the same with `read_only`", Figure("read-only of a state of 1 MB: # us", "{} µs")]])
+
+MESSAGES = Section(
+    ["benchmarks/bench_requests"],
+    [f"{WITH_DATABASE} $build/benchmarks/bench_requests {{}} 3|1 40|2 100"],
+    [["step", "rate"],
+     ["durable message", Figure("^# messages/s", "{}/s")],
+     ["durable request with its response", Figure(", # requests/s", "{}/s")]])
+
+
+def drain_row(heading: str) -> Row:
+    details = heading + r".*\n(?:  .*\n)*?  "
+    return [Figure(heading + "# messages for"), Figure(details + "# messages/s", "{}/s"),
+            Figure(details + "largest host: .*, #$", "{} MiB"),
+            Figure(details + "new message .*: median # s, longest # s", "{} s, at most {} s")]
+
+
+BACKLOG = Section(
+    ["benchmarks/bench_backlog_node"],
+    ["benchmarks/backlog/run.py $build/benchmarks/bench_backlog_node --only sizes --rounds 1 --small 10000 "
+     "--large 300000|12000"],
+    [["backlog", "rate", "peak memory of a host", "latency of a new message"],
+     drain_row("^(?=10000 messages)"), drain_row(r"^(?!10000 )(?=\d+ messages)")])
+
+FEED = Section(
+    ["benchmarks/bench_feed_node"],
+    [f"benchmarks/feed/run.py $build/benchmarks/bench_feed_node --only {part}"
+     for part in ("writes --writes 10000|200", "rebuild --events 100000|10000")],
+    [["measurement", "result"],
+     ["writes without an event", Figure("^writes: #/s plain", "{}/s")],
+     ["writes with one event", Figure(", #/s with one event", "{}/s")],
+     ["from a request to its event at a watcher", Figure("watcher on a client: median # ms", "{} ms")],
+     ["a new follower catches up", Figure(r"^rebuild from \d+ events: #/s", "{} events/s")],
+     ["`read_events`", Figure("^read_events: #/s", "{} events/s")]])
+
+SECTIONS = {"membership": MEMBERSHIP, "start": START, "actors": ACTORS, "counts": COUNTS, "recovery": RECOVERY,
+            "memory": MEMORY, "writes": WRITES, "store-json": STORE_JSON, "transactions": TRANSACTIONS,
+            "large-states": LARGE_STATES, "messages": MESSAGES, "backlog": BACKLOG, "feed": FEED}
