@@ -20,7 +20,7 @@ PROGRAM = sys.argv[1]
 
 
 def manual_lines(page, first_word):
-    text = (EXAMPLES.parent / "docs/operate" / page).read_text("utf-8")
+    text = (EXAMPLES.parent / "docs" / page).read_text("utf-8")
     return re.findall(rf"^{first_word} .*", text, re.MULTILINE)
 
 
@@ -35,7 +35,7 @@ class Operations(unittest.TestCase):
                        check=True, timeout=PATIENCE)
 
     def run_documented(self, tool):
-        [command] = manual_lines("stores.md", tool)
+        [command] = manual_lines("operate/stores.md", tool)
         self.run_tool(*shlex.split(command, comments=True))
 
     def sell(self, order, expected_orders, role="postgres"):
@@ -51,7 +51,7 @@ class Operations(unittest.TestCase):
     def test_the_grants_suffice_for_a_host(self):
         self.sell("first", 1)
         self.server.query("CREATE ROLE app LOGIN")
-        self.run_tool("psql", "-Xq", "-c", "".join(manual_lines("postgresql.md", "GRANT")), "shop")
+        self.run_tool("psql", "-Xq", "-c", "".join(manual_lines("operate/postgresql.md", "GRANT")), "shop")
         self.sell("second", 2, role="app")
 
     def test_a_backup_restores_in_place_and_into_an_empty_database(self):
