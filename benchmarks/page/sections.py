@@ -42,14 +42,16 @@ MEMBERSHIP = Section(
      beside_serf("resident memory per node", r"RSS per node, MB \(.*\)", "{} MB")])
 
 
-def start_row(members: int) -> Row:
-    return [str(members), *(with_range(f"^{members} nodes, {side}:", " s") for side in ("ours", "memberlist"))]
+def start_row(members: int, suffix: str = "") -> Row:
+    return [f"{members}{suffix}",
+            *(with_range(f"^{members} nodes, {side}{suffix}:", " s") for side in ("ours", "memberlist"))]
 
 
 START = Section(
     ["tests/cluster_node"],
     ["benchmarks/recovery/start --node $build/tests/cluster_node --nodes 16 100 --rounds 5|1"],
-    [["members", "caf_gossip", "memberlist"], start_row(16), start_row(100)])
+    [["members", "caf_gossip", "memberlist"],
+     start_row(16), start_row(100), start_row(100, ", from the first start")])
 
 ERLANG_LOADS = ("1 in flight", "256 in flight", "one way", "1 000 requests a second", "1 MiB, encrypted",
                 "1 000 entities", "1 000 entities, one replica")
