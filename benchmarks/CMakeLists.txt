@@ -58,6 +58,12 @@ caf_gossip_benchmark_program(first_transfer actors/first_transfer.cpp caf_gossip
 caf_gossip_benchmark_program(many_names actors/many_names.cpp caf_gossip_test_support)
 caf_gossip_benchmark_program(vs_erlang_node vs_erlang/node.cpp caf_gossip_actors)
 caf_gossip_benchmark_program(vs_erlang_tcp_node vs_erlang/tcp_node.cpp "")
+find_path(CALLGRIND_INCLUDE_DIR valgrind/callgrind.h)
+if(CALLGRIND_INCLUDE_DIR)
+  caf_gossip_benchmark(counts_node SOURCES request_cost/node.cpp request_cost/slow_clock.cpp
+                       LIBRARIES caf_gossip_actors ${CMAKE_DL_LIBS})
+  target_include_directories(bench_counts_node SYSTEM PRIVATE "${CALLGRIND_INCLUDE_DIR}")
+endif()
 if(TARGET caf_gossip_postgres)
   find_package(PostgreSQL REQUIRED)
   find_package(SQLite3 REQUIRED)
