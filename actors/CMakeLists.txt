@@ -24,6 +24,12 @@ caf_gossip_unity_groups(
   "admin/|membership/.+/|remoting/singleton/|module/node/|common/tracing/"
   "remoting/|common/serialization/|caf_[0-9_]+/(links/|topics/|serialization/|[^/]+$)"
   "(caf_[0-9_]+/)?module/[^/]+$")
+# The path of a request to an entity; benchmarks/counts measures it.
+caf_gossip_hot_unit(
+  caf_gossip_actors
+  content_codec type_summary received_values message_types state_codec state_format typed_state message_codec
+  message_receiver inflight_requests peer_connection remote_proxy shard_region entity_monitor entity_activation
+  activation_mailbox response_path)
 caf_gossip_precompile(caf_gossip_actors actors)
 caf_gossip_shared_precompiled(programs caf_gossip_actors)
 

@@ -86,6 +86,29 @@ function(caf_gossip_unity_groups target)
   endforeach()
 endfunction()
 
+# caf_gossip_hot_unit(<target> <name>...): an optimizing g++ compiles the sources <name>.cpp as one unit, and inlines
+# more there. In a large unit it exhausts its budget for inlining, and then calls even the move of a string.
+function(caf_gossip_hot_unit target)
+  if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU" OR NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR NOT CMAKE_UNITY_BUILD
+     OR CMAKE_UNITY_BUILD_BATCH_SIZE)
+    return()
+  endif()
+  get_target_property(sources ${target} SOURCES)
+  list(JOIN ARGN "|" names)
+  list(FILTER sources INCLUDE REGEX "/(${names})\\.cpp$")
+  set_source_files_properties(${sources} PROPERTIES HEADER_FILE_ONLY ON SKIP_UNITY_BUILD_INCLUSION ON)
+  set(includes "")
+  foreach(source IN LISTS sources)
+    cmake_path(ABSOLUTE_PATH source)
+    string(APPEND includes "#include \"${source}\"\n")
+  endforeach()
+  set(unit "${CMAKE_CURRENT_BINARY_DIR}/${target}_hot.cpp")
+  file(CONFIGURE OUTPUT "${unit}" CONTENT "@includes@" @ONLY)
+  target_sources(${target} PRIVATE "${unit}")
+  set_source_files_properties("${unit}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
+                                                   COMPILE_OPTIONS "--param=inline-unit-growth=200;-fno-plt")
+endfunction()
+
 # caf_gossip_precompile(<target> <name>): the target precompiles precompiled/<name>.hpp for itself.
 function(caf_gossip_precompile target name)
   if(CAF_GOSSIP_PRECOMPILE)
