@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/common/error.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip {
 
@@ -24,7 +25,7 @@ bool is_commit_in_doubt(const caf::error& failure) {
 } // namespace
 
 response_origin::response_origin(const caf::message& content, bool has_responder) {
-  if (!has_responder && content.match_elements<caf::error>())
+  if (!has_responder && compat::holds_only<caf::error>(content))
     outer_ =
         std::exchange(delivered_library_error, &failure_.emplace(content.get_as<caf::error>(0)));
 }

@@ -394,4 +394,10 @@ entity_actions entity_core::take_actions() {
   return std::exchange(actions_, {});
 }
 
+void entity_core::recycle_actions(entity_actions emptied) {
+  assert(emptied.empty());
+  if (actions_.empty() && emptied.capacity() <= recycled_actions_max)
+    actions_.swap(emptied);
+}
+
 } // namespace caf_gossip

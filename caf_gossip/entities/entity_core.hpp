@@ -233,6 +233,9 @@ public:
   }
   [[nodiscard]] std::size_t pending_actions() const { return actions_.size(); }
   [[nodiscard]] entity_actions take_actions();
+  /// Reuses the memory of an emptied list, unless it has space for more than this many actions.
+  static constexpr std::size_t recycled_actions_max = 64;
+  void recycle_actions(entity_actions emptied);
 
   /// Returns the member that runs an entity, or will; nullptr without hosts.
   [[nodiscard]] const member_ref* owner(const std::string& key) const {

@@ -180,7 +180,8 @@ void compact_encoder::append(const letter& envelope, bytes& output) {
   output.insert(output.end(), content.data(), content.data() + content.size());
 }
 
-tl::expected<letter, decode_error> compact_decoder::take(byte_span& input) {
+// With all its calls inlined, the reader stays in registers.
+[[gnu::flatten]] tl::expected<letter, decode_error> compact_decoder::take(byte_span& input) {
   header_reader reader{input};
   const unsigned flags = reader.byte();
   const auto has = [flags](unsigned flag) { return (flags & flag) != 0; };

@@ -225,7 +225,7 @@ BOOST_AUTO_TEST_CASE(bounds_what_waits_at_the_origin_and_at_the_owner) {
     BOOST_TEST((rejected == std::vector{errc::limit_reached}));
     BOOST_TEST(core(waits).stats().waiting == 3U);
     pass(25ms);
-    BOOST_TEST(rejected.back() == errc::timeout);
+    BOOST_TEST((rejected.back() == errc::timeout));
     BOOST_TEST(core(waits).stats().refused == 4U);
     BOOST_TEST(core(waits).stats().waiting == 0U);
   }
@@ -351,6 +351,22 @@ BOOST_AUTO_TEST_CASE(moves_other_shards_while_a_large_one_is_refused) {
   show("ab", "ab", "b");
   pass(1s);
   BOOST_TEST(core('b').stats().slots == cfg.shards - 1);
+}
+
+BOOST_AUTO_TEST_CASE(reuses_a_short_list_of_actions_and_loses_no_action) {
+  constexpr auto limit = caf_gossip::entity_core::recycled_actions_max;
+  show("a");
+  send('a', "anna", "1");
+  const auto take_after_recycling = [&](std::size_t capacity) {
+    entity_actions emptied;
+    emptied.reserve(capacity);
+    core('a').recycle_actions(std::move(emptied));
+    return core('a').take_actions();
+  };
+  BOOST_TEST(take_after_recycling(limit).capacity() == limit);
+  BOOST_TEST(take_after_recycling(limit + 1).capacity() == 0U);
+  core('a').send("anna", std::make_unique<text_payload>("2"), now);
+  BOOST_TEST(take_after_recycling(limit).size() == 1U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

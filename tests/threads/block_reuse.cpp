@@ -5,6 +5,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/common/recycled.hpp"
+#include "actors/common/scratch_buffer.hpp"
 
 namespace caf_gossip::test {
 
@@ -21,6 +22,14 @@ struct late_release {
   }
 
   void* block = cache::allocate();
+};
+
+using scratch = scratch_buffer<100>;
+
+struct late_serializer {
+  std::size_t* capacity = nullptr;
+
+  ~late_serializer() { *capacity = scratch{}.bytes().capacity(); }
 };
 
 } // namespace
@@ -48,6 +57,29 @@ BOOST_AUTO_TEST_CASE(keeps_nothing_after_its_thread_has_ended) {
     cache::release(cache::allocate());
   }}.join();
   BOOST_TEST(cached == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(retains_a_scratch_buffer_up_to_its_limit) {
+  scratch{}.bytes() = std::vector<char>(100);
+  BOOST_TEST(scratch{}.bytes().capacity() == 100U);
+  scratch{}.bytes() = std::vector<char>(101);
+  BOOST_TEST(scratch{}.bytes().capacity() == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(gives_a_nested_serializer_another_buffer) {
+  scratch outer;
+  outer.bytes() = {'a'};
+  scratch{}.bytes() = {'b'};
+  BOOST_TEST(outer.bytes() == std::vector<char>{'a'});
+}
+
+BOOST_AUTO_TEST_CASE(lends_no_destroyed_buffer_while_its_thread_exits) {
+  std::size_t capacity = 1;
+  std::thread{[&] {
+    thread_local const late_serializer destroyed_last{&capacity};
+    scratch{}.bytes().resize(10);
+  }}.join();
+  BOOST_TEST(capacity == 0U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

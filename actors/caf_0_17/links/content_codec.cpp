@@ -225,7 +225,10 @@ public:
     if (trace_ != nullptr)
       trace_->add(names);
     names.remove_prefix(std::string_view{"@<>"}.size());
-    switch (std::ranges::count(names, '+')) {
+    std::size_t count = 0;
+    for (auto rest = names; !rest.empty(); ++count)
+      (void)take_type_name(rest);
+    switch (count) {
       case 1:
         return load_all<std::array<received_value, 1>>(names, values);
       case 2:

@@ -1,11 +1,16 @@
 #include "actors/caf_0_17/links/received_values.hpp"
 
+#include <memory>
 #include <type_traits>
 
 #include <caf/deserializer.hpp>
 #include <caf/detail/dynamic_message_data.hpp>
+#include <caf/detail/type_erased_value_impl.hpp>
 #include <caf/make_type_erased_value.hpp>
 #include <caf/serializer.hpp>
+
+#include "actors/common/messages/entity_messages.hpp"
+#include "actors/common/type_ids.hpp"
 
 namespace caf_gossip {
 
@@ -21,9 +26,17 @@ auto visit_received(Variant& value, const InPlace& in_place, const Boxed& boxed)
                                   : visit_received<Index + 1>(value, in_place, boxed);
 }
 
+/// Each message for an entity has a header. In place, it would double the size of all values.
+class header_box final : public caf::detail::type_erased_value_impl<entity_header>,
+                         public recycled<header_box> {};
+
 } // namespace
 
 bool received_value::emplace(std::string_view type_name) {
+  if (type_name == caf::type_name<entity_header>::value) {
+    box(std::make_unique<header_box>());
+    return true;
+  }
   const auto is = [&]<class T>(std::string_view name, std::type_identity<T>) {
     if (type_name != name)
       return false;

@@ -23,7 +23,7 @@ namespace caf_gossip {
 /// Holds the most common built-in types in place, and any other type in a box.
 class received_value {
 public:
-  /// Returns false, and does nothing, if the type of this name needs a box.
+  /// Returns false, and does nothing, if the caller has to look up this type and `box` it.
   [[nodiscard]] bool emplace(std::string_view type_name);
   /// `value` is not null.
   void box(caf::type_erased_value_ptr value) { value_ = std::move(value); }

@@ -13,13 +13,35 @@
 #include <caf/message_id.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/common/recycled.hpp"
 #include "seam/actors.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip::compat {
 
+/// An element that holds a `caf::message`.
+class message_element : public caf::mailbox_element {
+public:
+  message_element(caf::strong_actor_ptr from, caf::message_id id, caf::message&& content)
+      : caf::mailbox_element(std::move(from), id, {}), content_(std::move(content)) {}
+
+  caf::type_erased_tuple& content() override { return content_; }
+  const caf::type_erased_tuple& content() const override { return content_; }
+  caf::message move_content_to_message() override { return std::move(content_); }
+  caf::message copy_content_to_message() const override { return content_; }
+
+private:
+  caf::message content_;
+};
+
+class unmarked_message final : public message_element, public recycled<unmarked_message> {
+public:
+  using message_element::message_element;
+};
+
 [[nodiscard]] inline caf::mailbox_element_ptr
 make_element(caf::strong_actor_ptr sender, caf::message_id id, caf::message content) {
-  return caf::make_mailbox_element(std::move(sender), id, {}, std::move(content));
+  return caf::mailbox_element_ptr{new unmarked_message(std::move(sender), id, std::move(content))};
 }
 
 /// Sends without a check of the types. `receiver` is any handle, or a pointer to an actor.
@@ -38,23 +60,15 @@ void enqueue(const Handle& receiver, caf::strong_actor_ptr sender, caf::message_
 
 // -- marks ----------------------------------------------------------------------------------------
 
-class passed_message : public caf::mailbox_element {
+class passed_message : public message_element {
 public:
   passed_message(caf::strong_actor_ptr from, caf::message_id id, caf::message&& content,
                  bool may_be_seen)
-      : caf::mailbox_element(std::move(from), id, {}),
-        content_(std::move(content)),
-        may_be_seen_(may_be_seen) {}
-
-  caf::type_erased_tuple& content() override { return content_; }
-  const caf::type_erased_tuple& content() const override { return content_; }
-  caf::message move_content_to_message() override { return std::move(content_); }
-  caf::message copy_content_to_message() const override { return content_; }
+      : message_element(std::move(from), id, std::move(content)), may_be_seen_(may_be_seen) {}
 
   [[nodiscard]] bool may_be_seen() const { return may_be_seen_; }
 
 private:
-  caf::message content_;
   const bool may_be_seen_;
 };
 
@@ -169,7 +183,7 @@ caf::strong_actor_ptr push_stage(caf::actor_system& sys, caf::mailbox_element& r
 
 /// A handshake takes the stages for the further actors of its pipeline.
 [[nodiscard]] inline bool opens_stream(const caf::mailbox_element& element) {
-  return element.content().match_elements<caf::open_stream_msg>();
+  return holds_only<caf::open_stream_msg>(element.content());
 }
 
 /// Does a stream pass this message through `consume`? Those of CAF 0.17 have their own queues.

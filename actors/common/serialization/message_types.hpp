@@ -2,6 +2,7 @@
 /// Docs: guide/serialization.md.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -17,11 +18,9 @@
 
 namespace caf_gossip {
 
-/// Takes the first name off a list such as "+@i32+order". Names are too short for `memchr` to pay.
+/// Takes the first name off a list such as "+@i32+order".
 [[nodiscard]] inline std::string_view take_type_name(std::string_view& names) {
-  std::size_t end = 1;
-  while (end < names.size() && names[end] != '+')
-    ++end;
+  const auto end = std::min(names.find('+', 1), names.size());
   const auto name = names.substr(1, end - 1);
   names.remove_prefix(end);
   return name;

@@ -10,6 +10,7 @@
 #include <caf/sec.hpp>
 #include <caf/serializer.hpp>
 
+#include "actors/common/scratch_buffer.hpp"
 #include "actors/common/serialization/content.hpp"
 #include "actors/common/serialization/state_schema.hpp"
 #include "actors/common/value_search.hpp"
@@ -47,8 +48,8 @@ bool is_written_with(const value_writer& write, std::uint64_t fingerprint) {
 
 expected<saved_value> save_state(const value_writer& write) {
   value_trace trace;
-  std::vector<char> bytes;
-  bytes.reserve(256); // Most states are small.
+  scratch_buffer<> scratch;
+  auto& bytes = scratch.bytes();
   caf::error failure;
   if (const auto thrown =
           thrown_by([&] { failure = save_value(write, bytes, value_kind::entity_state, &trace); }))

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -48,10 +49,11 @@ bool state_format::are_equal(std::string_view converted, std::string_view origin
 }
 
 expected<saved_value> state_format::save(void* state, detail::field_pass* pass) const {
-  auto saved = save_state([&](caf::serializer& sink) {
+  const auto write_in_pass = [&](caf::serializer& sink) {
     const field_pass_scope scope{&sink, pass};
     return write(sink, state);
-  });
+  };
+  auto saved = save_state(std::cref(write_in_pass)); // A copy would allocate.
   if (pass != nullptr && pass->has_reserved_version)
     return version_conflict(*pass);
   if (!saved || !saved->may_have_empty_bit_vector)

@@ -22,7 +22,7 @@
 
 namespace caf_gossip {
 
-void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_message message,
+void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_message&& message,
                                 compat::execution_unit* ctx) {
   prefetch(*this);
   auto& envelope = static_cast<entity_envelope&>(*message.payload);

@@ -24,6 +24,7 @@
 #include "seam/errors.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip {
 
@@ -427,7 +428,7 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
   const std::size_t references = actor_->weak_refs;
   // After an exception, CAF 1.x has dropped the idle handler, or a stream has lost an item.
   const bool cannot_recover =
-      element.content().match_elements<caf::timeout_msg>() || compat::is_stream_message(element);
+      compat::holds_only<caf::timeout_msg>(element.content()) || compat::is_stream_message(element);
   const running_scope scope{this};
   try {
     call.result = body.handle(element);

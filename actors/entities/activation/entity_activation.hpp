@@ -118,7 +118,7 @@ public:
   // -- for the executor ---------------------------------------------------------------------------
 
   /// Rejects the message if the mailbox is full.
-  void deliver(const caf::strong_actor_ptr& actor, entity_message message,
+  void deliver(const caf::strong_actor_ptr& actor, entity_message&& message,
                compat::execution_unit* ctx);
   void passivate(const caf::strong_actor_ptr& actor, const entity_action::passivate& action,
                  compat::execution_unit* ctx);

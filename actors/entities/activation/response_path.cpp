@@ -14,6 +14,7 @@
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/actors.hpp"
 #include "seam/errors.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip {
 
@@ -29,7 +30,7 @@ caf::error dropped_request() {
 
 const caf::error* error_in(const caf::mailbox_element& element) {
   const auto& content = element.content();
-  return content.match_elements<caf::error>() ? &content.get_as<caf::error>(0) : nullptr;
+  return compat::holds_only<caf::error>(content) ? &content.get_as<caf::error>(0) : nullptr;
 }
 
 detail::handler_result keyed_result_of(const caf::error* failure) {

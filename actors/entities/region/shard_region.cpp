@@ -48,6 +48,7 @@
 #include "seam/message_signature.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip {
 
@@ -115,7 +116,7 @@ std::uint64_t random_origin(const caf::actor_system& sys) {
   return std::max<std::uint64_t>(detail::timing_seed(sys), 1);
 }
 
-caf::mailbox_element_ptr for_region(entity_message message) {
+caf::mailbox_element_ptr for_region(entity_message&& message) {
   return entity_envelope::address(entity_envelope::addressee::region, std::move(message));
 }
 
@@ -124,7 +125,7 @@ std::unique_ptr<entity_payload> make_envelope(caf::actor_system& sys,
                                               trace_context trace) {
   std::shared_ptr<const detail::keyed_call> call;
   if (const auto& content = element->content();
-      content.size() == 2 && content.match_element<keyed_request>(1)) {
+      content.size() == 2 && compat::holds_at<keyed_request>(content, 1)) {
     const auto& request = content.get_as<keyed_request>(1);
     call = std::make_shared<detail::keyed_call>(identify_call(sys, request));
   }
@@ -292,15 +293,16 @@ node_id shard_region::own_id() const {
 
 void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_unit* ctx) {
   const auto& content = element->content();
-  if (content.size() == 1 && content.match_element<caf::exit_msg>(0))
+  if (compat::holds_only<caf::exit_msg>(content))
     return; // The proxy outlives the actors that are linked to it.
-  const bool has_header = content.size() > 1 && content.match_element<entity_header>(0);
+  const bool has_header = content.size() > 1 && compat::holds_at<entity_header>(content, 0);
   entity_message message;
   trace_context trace;
   if (has_header) {
     message.header = content.get_as<entity_header>(0);
   } else if (const auto key = type_.key_of(content)) {
-    message.header = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*element)};
+    message.header.key.append(reinterpret_cast<const char*>(key->data()), key->size());
+    message.header.may_be_seen = may_be_seen(*element);
     trace = detail::trace_scope::current();
   } else if (content.size() > 1 && content.match_element<traced_header>(0)) {
     message.header = content.get_as<traced_header>(0).header;
@@ -326,12 +328,12 @@ void shard_region::send(std::string key, caf::mailbox_element_ptr element,
         true, ctx);
 }
 
-void shard_region::route(entity_message message, bool is_new, compat::execution_unit* ctx) {
+void shard_region::route(entity_message&& message, bool is_new, compat::execution_unit* ctx) {
   const auto input = [&](entity_core& core, time_point at) {
     if (is_new)
       core.send(std::move(message.header.key), std::move(message.payload), at);
     else
-      core.receive(std::exchange(message, {}), at);
+      core.receive(std::move(message), at);
   };
   drive(ctx, input);
   if (message.payload && is_replaced_)
@@ -537,8 +539,8 @@ void shard_region::execute(std::unique_lock<std::mutex>& guard, compat::executio
   ++executing_regions;
   const detail::trace_scope untraced{{}}; // The actions belong to any thread's requests.
   for (std::size_t batches = 1; core_->pending_actions() > 0; ++batches) {
+    auto actions = core_->take_actions();
     {
-      auto actions = core_->take_actions();
       const auto known = routes_;
       guard.unlock();
       for (auto action = actions.begin(); action != actions.end(); ++action)
@@ -549,8 +551,10 @@ void shard_region::execute(std::unique_lock<std::mutex>& guard, compat::executio
           std::visit([&](auto& alternative) { run(alternative, {*known, ctx}); }, *action);
         }
     }
+    actions.clear(); // Their destructors may send messages.
     guard.lock();
     assert(executor_.is_running && core_);
+    core_->recycle_actions(std::move(actions));
     if (executor_.successors > 0)
       break;
     executor_.wants_relief = batches >= executor_batches_max;

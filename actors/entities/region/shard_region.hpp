@@ -217,7 +217,7 @@ private:
   /// Unlocks.
   void request_timers(std::unique_lock<std::mutex>& guard);
   /// Passes a message to the core or the replacement, or rejects it after `close`.
-  void route(entity_message message, bool is_new, compat::execution_unit* ctx);
+  void route(entity_message&& message, bool is_new, compat::execution_unit* ctx);
   /// Returns the handle of another node's region, if possible without a lock.
   [[nodiscard]] caf::strong_actor_ptr handle_of(const listed_actor& region);
   const hosted_entity& start(activation_index index, compat::execution_unit* ctx);

@@ -20,7 +20,7 @@ const trace_context& context_in(const entity_payload& payload) {
 
 } // namespace
 
-caf::mailbox_element_ptr address_with_context(entity_message message) {
+caf::mailbox_element_ptr address_with_context(entity_message&& message) {
   const auto context = context_in(*message.payload);
   auto plain = entity_envelope::address(entity_envelope::addressee::region, std::move(message));
   if (!context)

@@ -15,7 +15,7 @@ class shard_region;
 
 /// Addresses a message to a region that has `trace_revision`. Only a message with a context gets a
 /// `traced_header`.
-[[nodiscard]] caf::mailbox_element_ptr address_with_context(entity_message message);
+[[nodiscard]] caf::mailbox_element_ptr address_with_context(entity_message&& message);
 
 /// Decodes the context of an inbox row, and counts a context that was dropped.
 [[nodiscard]] trace_context load_context(shard_region& region, std::string_view stored);

@@ -6,6 +6,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/common/scratch_buffer.hpp"
 #include "actors/common/serialization/content.hpp"
 #include "actors/common/serialization/list_counts.hpp"
 #include "actors/common/value_search.hpp"
@@ -15,8 +16,8 @@
 namespace caf_gossip {
 
 expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&)>& write) {
-  std::vector<char> bytes;
-  bytes.reserve(256); // Most values are short.
+  scratch_buffer<> scratch;
+  auto& bytes = scratch.bytes();
   caf::error why;
   if (const auto thrown = thrown_by([&] { why = save_value(write, bytes); }))
     return fail(errc::invalid_argument, "serializing the value threw an exception: " + *thrown);

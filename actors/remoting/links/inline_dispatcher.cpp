@@ -20,8 +20,20 @@ namespace caf_gossip {
 
 namespace {
 
+/// A `dynamic_cast` that fails compares the names of all base classes, so each thread remembers the
+/// last such type.
+const has_fallback_thread* with_fallback_thread(const caf::resumable& job) {
+  thread_local const std::type_info* last_without = nullptr;
+  if (&typeid(job) == last_without)
+    return nullptr;
+  const auto* const actor = dynamic_cast<const has_fallback_thread*>(&job);
+  if (actor == nullptr)
+    last_without = &typeid(job);
+  return actor;
+}
+
 void schedule_off_reader(caf::actor_system& sys, caf::resumable* job) {
-  const auto* const actor = dynamic_cast<const has_fallback_thread*>(job);
+  const auto* const actor = with_fallback_thread(*job);
   if (auto* const thread = actor != nullptr ? actor->fallback_thread() : nullptr)
     compat::run_later(*thread->entrance(), job);
   else

@@ -19,6 +19,7 @@
 #include "actors/common/messages/call_messages.hpp"
 #include "actors/common/messages/entity_messages.hpp"
 #include "actors/common/passed_message.hpp"
+#include "actors/common/scratch_buffer.hpp"
 #include "actors/common/type_ids.hpp"
 #include "actors/remoting/links/flush_soon.hpp"
 #include "actors/remoting/links/relay/relay_frame.hpp"
@@ -189,9 +190,8 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
                                const std::shared_ptr<net::letter_stream>& stream) {
   auto& sys = wire_->system();
   const bool is_own_unit = ctx != nullptr && compat::belongs_to(*ctx, sys);
-  // Memory is kept for the next message. Saving a value may send another one.
-  thread_local std::vector<char> kept;
-  auto content = std::exchange(kept, {});
+  scratch_buffer<kept_bytes_max> scratch;
+  auto& content = scratch.bytes();
   wire::letter envelope{wire::letter_kind::message, target};
   if (const auto failure =
           encode_to_fit(wire_->codec(), message, content, envelope.category, &wire_->counters()))
@@ -230,8 +230,6 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
     on_request_completed(*request);
   if (!sent && (request || !is_tracked))
     reject(target, message, to_caf(sent.error()));
-  if (content.capacity() <= kept_bytes_max)
-    kept = std::move(content);
 }
 
 /// Members of 0.5.0 do not ping their clients. A client therefore puts pings between its messages,

@@ -1,6 +1,7 @@
 #include "actors/remoting/links/remote_proxy.hpp"
 
 #include <cassert>
+#include <typeinfo>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "actors/remoting/links/peer_connection.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip {
 
@@ -36,8 +38,10 @@ remote_proxy::~remote_proxy() {
 }
 
 remote_proxy& remote_proxy::of(const caf::strong_actor_ptr& handle) {
-  assert(handle && dynamic_cast<remote_proxy*>(handle->get()) != nullptr);
-  return *static_cast<remote_proxy*>(handle->get());
+  assert(handle);
+  auto& actor = *handle->get();
+  assert(typeid(actor) == typeid(remote_proxy));
+  return static_cast<remote_proxy&>(actor);
 }
 
 // -- messages -------------------------------------------------------------------------------------
@@ -54,7 +58,7 @@ void remote_proxy::enqueue_for(caf::actor_control_block* router, caf::mailbox_el
 }
 
 bool remote_proxy::absorb_link_exit(const caf::mailbox_element& message) {
-  if (!message.content().match_elements<caf::exit_msg>())
+  if (!compat::holds_only<caf::exit_msg>(message.content()))
     return false;
   const auto& source = message.content().get_as<caf::exit_msg>(0).source;
   if (const auto local = caf::actor_cast<caf::strong_actor_ptr>(source);

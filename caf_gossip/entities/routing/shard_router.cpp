@@ -32,7 +32,8 @@ void shard_router::take_over(shard_router& previous) {
   awaited_ = previous.awaited_;
 }
 
-void shard_router::send(std::string key, std::unique_ptr<entity_payload> payload, time_point now) {
+void shard_router::send(std::string&& key, std::unique_ptr<entity_payload> payload,
+                        time_point now) {
   const auto deadline = (now + config_.wait).time_since_epoch().count();
   entity_message message{{std::move(key), origin_, ++last_number_, deadline}, std::move(payload)};
   if (!try_route(message, now))

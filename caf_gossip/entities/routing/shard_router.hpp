@@ -40,7 +40,7 @@ public:
   /// and `set_members` the second.
   void take_over(shard_router& previous);
 
-  void send(std::string key, std::unique_ptr<entity_payload> payload, time_point now);
+  void send(std::string&& key, std::unique_ptr<entity_payload> payload, time_point now);
   [[nodiscard]] bool is_own(const entity_header& header) const { return header.origin == origin_; }
   /// An own message was recalled, or could not be sent.
   void requeue(entity_message message, time_point now);

@@ -25,6 +25,7 @@
 #include "caf_gossip/trace_context.hpp"
 #include "seam/links/counted_message.hpp"
 #include "seam/mailbox.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip {
 
@@ -42,11 +43,14 @@ public:
       : passed_message(std::move(original->sender), original->mid, {}, may_be_seen),
         original_(std::move(original)),
         values_(original_->content()),
-        bytes_(counted() != nullptr ? counted()->content_bytes() : 0) {
+        bytes_(counted() != nullptr ? counted()->content_bytes() : 0),
+        value_count_(static_cast<std::uint32_t>(values_.size())),
+        is_command_(value_count_ == 2
+                    && compat::holds_at<entity_command, json_request>(values_, 1)) {
     stages.swap(original_->stages);
   }
 
-  [[nodiscard]] static caf::mailbox_element_ptr address(addressee to, entity_message message) {
+  [[nodiscard]] static caf::mailbox_element_ptr address(addressee to, entity_message&& message) {
     auto* self = static_cast<entity_envelope*>(message.payload.release());
     message.header.may_be_seen = self->may_be_seen();
     self->header() = std::move(message.header);
@@ -78,14 +82,12 @@ public:
   /// The sender, the id and the stages. After `address`, also the values for the activation.
   [[nodiscard]] caf::mailbox_element& element() { return *this; }
 
-  [[nodiscard]] bool is_command() const override {
-    return values_.size() == 2
-           && (values_.match_element<entity_command>(1) || values_.match_element<json_request>(1));
-  }
+  [[nodiscard]] bool is_command() const override { return is_command_; }
   /// Returns nullptr unless it has come through a subscription on this host.
   [[nodiscard]] const std::string* topic() const {
-    return values_.match_element<publication_mark>(0) ? &values_.get_as<publication_mark>(0).topic
-                                                      : nullptr;
+    return compat::holds_at<publication_mark>(values_, 0)
+               ? &values_.get_as<publication_mark>(0).topic
+               : nullptr;
   }
   [[nodiscard]] bool is_request() const override { return sender && mid.is_request(); }
   [[nodiscard]] std::size_t bytes() const override { return bytes_; }
@@ -124,13 +126,16 @@ private:
   entity_header& header() { return *static_cast<entity_header*>(header_.get_mutable()); }
   [[nodiscard]] bool is_header(std::size_t at) const { return at + skipped_ == 0; }
 
-  std::size_t size() const noexcept override { return values_.size() - skipped_; }
+  std::size_t size() const noexcept override { return value_count_ - skipped_; }
   bool shared() const noexcept override { return values_.shared(); }
   std::uint32_t type_token() const noexcept override {
-    auto result = caf::make_type_token();
-    for (std::size_t at = 0, end = size(); at < end; ++at)
-      result = caf::add_to_type_token(result, type(at).first);
-    return result;
+    // A token has six bits for each value, the last value lowest, and ones above the first value.
+    static_assert(caf::make_type_token<entity_header>() == ~0U << 6U);
+    const auto prefix =
+        skipped_ == 0 ? caf::make_type_token<entity_header>() : caf::make_type_token();
+    const auto shift = 6 * (value_count_ - 1);
+    const auto token = values_.type_token();
+    return shift < 32 ? prefix << shift | (token & ~(~0U << shift)) : token;
   }
   caf::rtti_pair type(std::size_t at) const noexcept override {
     return is_header(at) ? header_.type() : values_.type(at + skipped_);
@@ -160,7 +165,9 @@ private:
   caf::type_erased_tuple& values_;
   std::size_t bytes_;
   caf::detail::type_erased_value_impl<entity_header> header_;
-  std::size_t skipped_ = 0;
+  const std::uint32_t value_count_;
+  const bool is_command_;
+  std::uint8_t skipped_ = 0;
 };
 
 } // namespace caf_gossip

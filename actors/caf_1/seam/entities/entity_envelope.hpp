@@ -48,13 +48,14 @@ public:
     compat::element_mark{compat::element_mark::passed(may_be_seen)}.put_on(*element_);
   }
 
-  [[nodiscard]] static caf::mailbox_element_ptr address(addressee to, entity_message message) {
+  [[nodiscard]] static caf::mailbox_element_ptr address(addressee to, entity_message&& message) {
     auto& self = static_cast<entity_envelope&>(*message.payload);
     auto& element = *self.element_;
     message.header.may_be_seen = self.may_be_seen_;
     if (to == addressee::region) {
       element.payload = compat::splice(caf::make_message(std::move(message.header)),
                                        std::move(element.payload), self.has_id_ ? 1 : 0);
+      const auto consumed = std::move(message.payload);
       return std::move(self.element_);
     }
     if (std::exchange(self.has_id_, false)) {
