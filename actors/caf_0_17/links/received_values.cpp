@@ -47,7 +47,11 @@ bool received_value::emplace(std::string_view type_name) {
   return is("@str", type_identity<std::string>{}) || is("@atom", type_identity<caf::atom_value>{})
          || is("@i32", type_identity<std::int32_t>{}) || is("@i64", type_identity<std::int64_t>{})
          || is("@u32", type_identity<std::uint32_t>{}) || is("@u64", type_identity<std::uint64_t>{})
-         || is("double", type_identity<double>{}) || is("bool", type_identity<bool>{});
+         || is("double", type_identity<double>{})
+         || is("bool", type_identity<bool>{})
+         // If libcaf_io is loaded before libcaf_core, CAF's box for this type reads and writes
+         // nothing.
+         || is("@timespan", type_identity<caf::timespan>{});
 }
 
 caf::rtti_pair received_value::type() const {

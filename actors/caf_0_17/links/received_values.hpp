@@ -13,6 +13,7 @@
 #include <caf/detail/message_data.hpp>
 #include <caf/error.hpp>
 #include <caf/rtti_pair.hpp>
+#include <caf/timespan.hpp>
 #include <caf/type_erased_value.hpp>
 #include <caf/type_nr.hpp>
 
@@ -36,7 +37,7 @@ public:
 
 private:
   std::variant<caf::type_erased_value_ptr, std::string, caf::atom_value, std::int32_t, std::int64_t,
-               std::uint32_t, std::uint64_t, double, bool>
+               std::uint32_t, std::uint64_t, double, bool, caf::timespan>
       value_;
 };
 
