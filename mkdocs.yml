@@ -111,7 +111,7 @@ nav:
           - internals/protocol/leaving.md
           - internals/protocol/partition-healing.md
           - internals/protocol/voting.md
-          - internals/protocol/zones.md
+          - Zones: internals/protocol/zones.md
           - internals/protocol/state-exchange.md
           - internals/protocol/state-repair.md
           - internals/protocol/liveness-and-blocking.md

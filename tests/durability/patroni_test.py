@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """Runs the ledgers on three PostgreSQL servers under Patroni, while the primary fails. No keyed call may fail.
 
-The settings are those of docs/operate/high-availability.md. Without FAULT it injects all faults, one after the other."""
+The settings are those of docs/operate/high-availability.md.
+Without FAULT it injects all faults, one after the other."""
 
 import functools
 import math

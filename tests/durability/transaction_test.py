@@ -1,5 +1,6 @@
 #!/usr/bin/python3
-"""Runs transactions, keyed requests and durable messages under the faults of the fault test. Docs: internals/fault-test.md.
+"""Runs transactions, keyed requests and durable messages under the faults of the fault test.
+Docs: internals/fault-test.md.
 
 Without SCENARIO and --all it runs a selection."""
 
