@@ -7,6 +7,8 @@
 #include <caf/detail/dynamic_message_data.hpp>
 #include <caf/detail/pretty_type_name.hpp>
 #include <caf/make_counted.hpp>
+#include <caf/make_message.hpp>
+#include <caf/timespan.hpp>
 #include <caf/uniform_type_info_map.hpp>
 
 namespace caf_gossip::compat {
@@ -47,6 +49,8 @@ expected<std::string> wire_name_at(const caf::actor_system& sys, const caf::mess
 }
 
 caf::message default_value_named(const caf::actor_system& sys, const std::string& name) {
+  if (name == "@timespan") // See `received_value::emplace`.
+    return caf::make_message(caf::timespan{});
   value_list values;
   if (!values.emplace_back(sys.types().make_value(name)))
     return {};
