@@ -140,6 +140,7 @@ nav:
           - internals/wire-format.md
           - internals/storage-format.md
       - Evidence:
+          - internals/test-kit.md
           - internals/simulator.md
           - internals/fault-test.md
           - internals/deployment-tests.md
