@@ -97,7 +97,8 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
   if (body.waits_for_answers())
     reports.report_missed(key_, 1,
                           "it had to terminate while it was waiting for a response; a leave waits "
-                          "for half of gossip.leave-timeout, a rebalance for handoff_timeout");
+                          "for half of its drain (gossip.shutdown-timeout if set, otherwise "
+                          "gossip.leave-timeout), a rebalance for handoff_timeout");
   machine_.stop();
   begin_turn();
   const auto record = decode_record(turn().committed()).value_or(entity_record{});

@@ -330,7 +330,7 @@ expected<void> entity_types::finish_leave(compat::execution_unit* ctx) const {
   if (!work.empty())
     text += "it has interrupted work that was waiting for a response: " + work
             + "; `gossipctl doctor` reports it once a host runs these entities. Use "
-              "request_durable, or raise gossip.leave-timeout";
+              "request_durable, or set a longer gossip.shutdown-timeout";
   return fail(errc::invalid_state, std::move(text));
 }
 
