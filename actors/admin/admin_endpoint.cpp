@@ -863,7 +863,10 @@ std::optional<net::http_response> refuse_access(const net::http_request& what,
     return std::nullopt;
   const auto& site = what.fetch_site;
   const bool is_foreign = !site.empty() && site != "none" && site != "same-origin";
-  if (is_foreign || (!what.origin.empty() && what.origin != "http://" + what.host))
+  // Behind a proxy that terminates TLS, the dashboard's own origin has the scheme https.
+  const bool is_own_origin =
+      what.origin == "http://" + what.host || what.origin == "https://" + what.host;
+  if (is_foreign || (!what.origin.empty() && !is_own_origin))
     return problem(403, "cross-origin requests are not allowed");
   if (!token.empty() && !is_same(bearer_of(what), token)) {
     auto result = problem(401, "send the header 'Authorization: Bearer TOKEN' with the token from "

@@ -167,6 +167,17 @@ BOOST_AUTO_TEST_CASE(refuses_web_pages_of_others_and_names_that_point_here) {
   BOOST_TEST(n.node.is_joined());
 }
 
+BOOST_AUTO_TEST_CASE(accepts_its_own_page_behind_a_tls_proxy) {
+  administered_node host;
+  const auto status_from = [&](const std::string& origin) {
+    return host.ask("GET", "/v1/node", "", "Host: localhost:8443\r\nOrigin: " + origin + "\r\n")
+        .status;
+  };
+  BOOST_TEST(status_from("https://localhost:8443") == 200);
+  BOOST_TEST(status_from("https://localhost:8444") == 403);
+  BOOST_TEST(status_from("https://other.example:8443") == 403);
+}
+
 BOOST_AUTO_TEST_CASE(wants_the_token_when_there_is_one) {
   const key_file token;
   administered_node n{token.path()};
