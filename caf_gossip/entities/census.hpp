@@ -42,7 +42,7 @@ struct entity_census {
   /// Since the start of the process.
   std::uint64_t store_conflicts = 0;
   std::uint64_t store_failures = 0;
-  /// About the longest call of the store in the last 10 s; 0 below one second.
+  /// About the latest slow call of the store in the last 10 s; 0 below one second.
   std::uint64_t store_delay_ms = 0;
   /// 1 while this host's probe of the store fails, and otherwise 0.
   std::uint64_t store_failing = 0;

@@ -239,7 +239,7 @@ public:
   /// Errors: not_started.
   [[nodiscard]] expected<std::vector<entity_census>> entities_of(std::string_view kind = {}) const;
 
-  /// Chooses a member that reaches the actors of others, as a router would choose an actor.
+  /// Chooses a member with actors enabled. Calls are independent, so `round_robin` is random here.
   [[nodiscard]] expected<node_id> choose_member(routing_policy how = route::random{}) const;
 
   /// Spawns an actor of a type that the other node has registered (`add_actor_type`), with a name

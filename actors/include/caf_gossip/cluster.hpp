@@ -85,7 +85,7 @@ void load(caf::actor_system_config& cfg);
 /// Calls that only read, and everything about state (state_access.hpp) and about the actors of
 /// other nodes (actor_access.hpp), never wait and may be called from anywhere, event handlers
 /// included. The exceptions are `await`, `await_actors` and `spawn_on`, which block, and
-/// `entities_of`, which can wait for a second.
+/// `entities_of`, which can wait for a second. `entities` can wait for its database.
 /// Commands and questions send a message and wait for its answer, so they are not for the
 /// handlers of actors: these send the messages of messages.hpp to `gossiper()` and `membership()`.
 /// Each returns `timeout` when no answer came within its limit, and `not_started` when the module
@@ -290,7 +290,7 @@ public:
   [[nodiscard]] expected<message_type_page> list_message_types(const message_query& query) const;
   /// Gives the messages new attempts, without a delay.
   [[nodiscard]] expected<message_changes> retry_messages(const message_query& query);
-  /// Deletes the messages. Their senders are not notified.
+  /// Deletes the messages. Only the callers of durable requests are notified, by a refusal.
   [[nodiscard]] expected<message_changes> discard_messages(const message_query& query);
   /// Like `delete_entity`, but chooses and counts what happens to the inbox.
   [[nodiscard]] expected<message_changes>

@@ -48,7 +48,7 @@ struct config {
   std::string advertise;
   /// Addresses of the seed nodes. The first seed may form the cluster alone.
   std::vector<std::string> seeds;
-  /// Labels by which routers, singletons and entities select nodes.
+  /// Labels by which `cluster::members` selects nodes.
   std::vector<std::string> roles;
   /// "member", or "client": uses the cluster without joining it.
   std::string mode = "member";
