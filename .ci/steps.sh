@@ -80,6 +80,7 @@ step_decoders() {
 step_release() {
   configure release -DCAF_GOSSIP_BENCHMARKS=ON
   cmake --build build/release --target {caf_gossip,actors,examples,tools,benchmarks}/all
+  benchmarks/feed/run.py build/release/benchmarks/bench_feed_node --only unused
 }
 
 # Checks the tests with g++, without generating code. The step `test` runs them, compiled by clang++.

@@ -142,8 +142,8 @@ def upgrade_plan(old, new, rate):
 
 SCENARIOS = {"short": short, "kill-coordinator": kill_coordinator, "poison": poison, "wide": wide,
              "open-transaction": open_transaction, **FAULTS}
-SELECTION = ("open-transaction", "kill-coordinator", "poison", "kill-two", "kill-all", "freeze-3", "freeze-15",
-             "partition-20", "bridge", "one-way", "flapping", "rolling-restart", "database-restart",
+SELECTION = ("open-transaction", "kill-coordinator", "poison", "wide", "kill-two", "kill-all", "freeze-3",
+             "freeze-15", "partition-20", "bridge", "one-way", "flapping", "rolling-restart", "database-restart",
              "database-unreachable", "unknown-commit", "database-failover")
 
 
