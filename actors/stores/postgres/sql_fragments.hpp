@@ -73,8 +73,8 @@ END)"},
                    "min(table_id) FROM @ HAVING min(table_id) = max(table_id)), (tableoid, ctid) "
                    "IN (SELECT unnest(array_agg(table_id)), unnest(array_agg(row_id)) FROM @))"},
 
-    // -- erasure; see internals/decisions/0058-purges-advance-an-epoch.md
-    // ----------------------------
+    // -- erasure ----------------------------------------------------------------------------------
+    // See internals/decisions/0058-purges-advance-an-epoch.md.
 
     // A type with erasure has an *epoch row* in `caf_gossip_states`. Its `key_hash` is empty, its
     // `tag` is the epoch tag, and its `previous_tag` is the time of the last purge in milliseconds.
