@@ -260,13 +260,14 @@ bool churn(int runs) {
   for (int run = 0; run < runs; ++run) {
     stage at{1};
     shared->killed = 0;
-    at.add(3);
-    at.await_hosts(3);
+    // The leaves can end before a new host is ready. Two hosts must remain to hold a replica.
+    at.add(4);
+    at.await_hosts(4);
     traffic load{at, 1000};
     at.add(3);
     std::this_thread::sleep_for(run % 10 * 30ms); // also while they come
     at.leave({0, 1});
-    at.await_hosts(4);
+    at.await_hosts(5);
     std::this_thread::sleep_for(run % 7 * 30ms);
     auto& victim = *at.hosts[2];
     std::size_t user = 0;
