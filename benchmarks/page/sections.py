@@ -70,7 +70,8 @@ def beside_erlang(load: str) -> Row:
 
 ACTORS = Section(
     ["benchmarks/vs_erlang_node", "benchmarks/vs_erlang_tcp_node"],
-    ["benchmarks/vs_erlang/run --build $build --rounds 5|1 --milliseconds 1000|50 " + " ".join(map(repr, ERLANG_LOADS))],
+    ["benchmarks/vs_erlang/run --build $build --rounds 5|1 --milliseconds 1000|50 "
+     + " ".join(map(repr, ERLANG_LOADS))],
     [["load", "caf_gossip", "Erlang", "ratio", "CPU µs per message, caf_gossip / Erlang"],
      *map(beside_erlang, ERLANG_LOADS)])
 
