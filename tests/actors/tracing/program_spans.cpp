@@ -1,6 +1,7 @@
 // `trace_span`, the sink and the log, in the test kit.
 #include <algorithm>
 #include <chrono>
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -14,6 +15,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/calls/open_request.hpp"
 #include "actors/test_kit/recorded_spans.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/durable_requests.hpp"
@@ -241,8 +243,10 @@ BOOST_AUTO_TEST_CASE(the_timeout_of_a_service_ends_the_span_of_its_attempt) {
             [](bool) {}};
   };
   const auto hang = [](caf::event_based_actor* self) -> caf::behavior {
-    return {[self, promises = std::vector<caf::response_promise>{}](const std::string&) mutable {
-      return promises.emplace_back(self->make_response_promise());
+    // A promise of CAF 1.x would keep this actor alive after the test.
+    return {[self, requests = std::make_shared<std::deque<open_request>>()](const std::string&) {
+      requests->emplace_back(*self->current_mailbox_element());
+      return caf::delegated<int>{};
     }};
   };
   nodes->restart("host-1", [=](cluster& node, const auto& store) {
