@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -12,6 +13,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/stateful_actor.hpp>
 
+#include "actors/entities/calls/open_request.hpp"
 #include "caf_gossip/dead_letters.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/test_kit.hpp"
@@ -80,13 +82,15 @@ struct scripted_payers {
   static caf::actor slow_actor(payer_actor* self, std::chrono::milliseconds delay) {
     return self->spawn(
         [](caf::event_based_actor* actor, std::chrono::milliseconds pause) -> caf::behavior {
-          const auto promise = std::make_shared<caf::response_promise>();
+          // A promise of CAF 1.x would keep this actor alive after the test.
+          const auto request = std::make_shared<std::optional<open_request>>();
           return {[=](int, int) {
                     compat::tell_after(caf::strong_actor_ptr{actor->ctrl()}, pause, true);
-                    return *promise = actor->make_response_promise();
+                    request->emplace(*actor->current_mailbox_element());
+                    return caf::delegated<int>{};
                   },
                   [=](bool) {
-                    promise->deliver(0);
+                    (*request)->respond(caf::make_message(0));
                     actor->quit();
                   }};
         },
