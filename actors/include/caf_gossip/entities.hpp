@@ -109,6 +109,7 @@ public:
     if (!this->activate(ctx))
       return caf::resumable::done;
     for (std::size_t consumed = 0; consumed < messages_max;) {
+      (void)this->mailbox().size(); // Fetches new messages, so urgent ones overtake the backlog.
       auto element = this->mailbox().pop_front();
       if (!element) {
         if (consumed > 0)
@@ -123,7 +124,8 @@ public:
         return caf::resumable::done;
     }
     this->set_receive_timeout();
-    return caf::resumable::resume_later;
+    return this->mailbox().try_block() ? caf::resumable::awaiting_message
+                                       : caf::resumable::resume_later;
   }
 
   bool enqueue(caf::mailbox_element_ptr element, caf::scheduler* ctx) override {
