@@ -118,6 +118,8 @@ struct watcher_log {
   bool is_slow = false;
   caf::response_promise promise{};
   caf::actor actor{};
+  /// The actor outlives this log.
+  std::shared_ptr<void> lifetime = std::make_shared<int>();
 };
 
 struct feed_fixture : feed_program {
@@ -161,13 +163,19 @@ struct feed_fixture : feed_program {
                     const event_query& query) {
     log.actor = members.system().spawn(
         [](caf::event_based_actor* self, watcher_log* own) -> caf::behavior {
+          const std::weak_ptr<void> lifetime = own->lifetime;
           return {[=](const event_page& page) {
+                    if (lifetime.expired())
+                      return;
                     own->events.insert(own->events.end(), page.events.begin(), page.events.end());
                     own->last_page = &page;
                     if (own->is_slow)
                       own->promise = self->make_response_promise();
                   },
-                  [=](const watch_failed& failure) { own->failures.push_back(failure); }};
+                  [=](const watch_failed& failure) {
+                    if (!lifetime.expired())
+                      own->failures.push_back(failure);
+                  }};
         },
         &log);
     BOOST_REQUIRE(watch_events(members.node(), store, query, log.actor));
