@@ -97,6 +97,9 @@ void entity_span::fail(const error& failure) const {
     text = failure.text;
   else if (const auto exception = failure.text.rfind("thrown: "); exception != std::string::npos)
     text = failure.text.substr(exception);
+  else if (const auto unhandled = failure.text.rfind("unhandled exception of "); // CAF 1.x
+           unhandled != std::string::npos)
+    text = failure.text.substr(unhandled);
 }
 
 void entity_span::finish(time_point end) const {
