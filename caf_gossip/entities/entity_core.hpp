@@ -120,6 +120,10 @@ public:
   /// This process is not empty until its messages so far have reached their entities, because no
   /// other process can recall them.
   void await_delivery(time_point now) { router_.await_delivery(now); }
+  /// See `shard_router::may_resend`.
+  [[nodiscard]] bool may_resend(const std::string& key, const member_ref* owner) const {
+    return router_.may_resend(shard_of(key, config_.shards), owner);
+  }
   /// The shell cannot deliver a message.
   void reject(entity_message message, error reason) {
     host_.buffer().reject(std::move(message), std::move(reason));

@@ -33,6 +33,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "seam/links/counted_message.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"
@@ -87,6 +88,17 @@ public:
         ctx_);
   }
 
+  bool may_resend(const std::string& key, std::optional<relay_id> claimant) override {
+    const auto relays = directory_.index().find(relay_name(topic_));
+    const auto relay =
+        claimant ? std::ranges::find(*relays, *claimant, &listed_actor::hash) : relays->end();
+    bool result = false;
+    region_.decide([&](const entity_core& core, time_point) {
+      result = core.may_resend(key, relay != relays->end() ? &(*relay)->member : nullptr);
+    });
+    return result;
+  }
+
   void send(relay_id to, subscription_feed::handover_message message) override {
     const auto relays = directory_.index().find(relay_name(topic_));
     const auto relay = std::ranges::find(*relays, to, &listed_actor::hash);
@@ -100,6 +112,8 @@ public:
       return;
     // A grant follows the messages that this host has forwarded to the entities.
     const bool is_grant = std::holds_alternative<subscription_grant>(message);
+    if (is_grant && !std::get<subscription_grant>(message).released.empty())
+      region_.flush(ctx_);
     auto content = std::visit(wrap, message);
     (*relay)->send(is_grant
                        ? compat::make_trailing(nullptr, std::move(content))
@@ -259,6 +273,9 @@ private:
     feed_output out{*region_, *directory_, name, context()};
     if (content.match_elements<subscription_claim>()) {
       last_progress_ = now;
+      if (feed.has_granted(content.get_as<subscription_claim>(0)))
+        found->second.empty_since = never; // The claimant still needs this relay.
+      region_->flush(context());           // A queued delivery may return to the router.
       feed.receive(content.get_as<subscription_claim>(0), out);
     } else if (auto entry = backlog_in(*element)) {
       feed.receive(std::move(*entry));

@@ -521,6 +521,13 @@ void shard_region::await_executor(std::unique_lock<std::mutex>& guard) {
   --executor_.successors;
 }
 
+void shard_region::flush(compat::execution_unit* ctx) {
+  assert(executing_regions == 0);
+  std::unique_lock guard{mutex_};
+  await_executor(guard);
+  execute(guard, ctx);
+}
+
 bool shard_region::become_executor(std::unique_lock<std::mutex>& guard) {
   if (executor_.is_running) {
     const bool needs_help = executor_.wants_relief || core_->pending_actions() > backlog_max;

@@ -109,6 +109,9 @@ public:
     execute(guard, ctx);
   }
 
+  /// Returns when all actions so far have run. The caller holds no lock, and is no executor.
+  void flush(compat::execution_unit* ctx);
+
   /// Spawns an actor for `successor`, and puts it in the place of its entity's activation. The
   /// executor pauses for `hand_over`. Returns false if there is no such actor.
   bool replace(const std::shared_ptr<entity_activation>& successor, compat::execution_unit* ctx,

@@ -19,6 +19,16 @@ void raise_watermarks(watermark_map& watermarks, const watermark_map& others) {
     watermarks[origin] = std::max(watermarks[origin], sequence);
 }
 
+/// Withholds the grant while deliveries may be resent. The claimant retries.
+void repeat_grant(const subscription_grant& grant, relay_id claimant,
+                  subscription_feed::output& out) {
+  for (const auto& group : grant.released)
+    for (const auto& [key, position] : group.positions)
+      if (out.may_resend(key, std::nullopt))
+        return;
+  out.send(claimant, grant);
+}
+
 } // namespace
 
 void subscription_feed::cut::fence(const topic_publication& publication, bool has_unknown_relay) {
@@ -116,17 +126,26 @@ void subscription_feed::expire(time_point now, output& out) {
 
 // -- the former owner -----------------------------------------------------------------------------
 
+bool subscription_feed::has_granted(const subscription_claim& claim) const {
+  const auto last = last_grants_.find(claim.claimant);
+  return last != last_grants_.end() && last->second.claim == claim.number;
+}
+
+bool subscription_feed::retains(const std::string& key, relay_id claimant, output& out) const {
+  const auto pending = pending_.find(key);
+  return claimant != self_
+         && (active_.contains(key) || (pending != pending_.end() && pending->second.is_released)
+             || (released_.contains(key) && out.may_resend(key, claimant)));
+}
+
 void subscription_feed::receive(const subscription_claim& claim, output& out) {
-  if (const auto last = last_grants_.find(claim.claimant);
-      last != last_grants_.end() && last->second.claim == claim.number)
-    return out.send(claim.claimant, last->second);
+  if (has_granted(claim))
+    return repeat_grant(last_grants_.at(claim.claimant), claim.claimant, out);
   subscription_grant grant{claim.number, self_, {}, {}, watermarks_.snapshot()};
   std::map<std::shared_ptr<const cut>, released_subscribers> groups;
   auto first = log_end();
   for (const auto& key : claim.keys) {
-    const auto pending = pending_.find(key);
-    if (claim.claimant != self_
-        && (active_.contains(key) || (pending != pending_.end() && pending->second.is_released))) {
+    if (retains(key, claim.claimant, out)) {
       grant.retained.push_back(key);
     } else if (const auto released = released_.extract(key)) {
       groups[released.mapped().last_cut].positions.emplace(key, released.mapped().position);

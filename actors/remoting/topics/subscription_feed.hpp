@@ -18,6 +18,7 @@
 /// * An entity is never both active and pending. It can be both released and pending.
 /// * At most one claim is open, and its keys have `is_claimed` for as long as they are pending.
 /// * The backlog of a release is granted to at most one claim.
+/// * A grant reaches the claimant after this host's deliveries to the granted entities.
 #pragma once
 
 #include <chrono>
@@ -60,7 +61,10 @@ public:
   public:
     virtual ~output() = default;
     virtual void deliver(const std::string& key, const topic_publication& publication) = 0;
-    /// Keeps the order of the messages for one relay.
+    /// Could deliveries to this entity still be routed again? With `claimant`, this includes
+    /// deliveries that went to another host.
+    virtual bool may_resend(const std::string& key, std::optional<relay_id> claimant) = 0;
+    /// Keeps the order of the messages for one relay. A grant also follows the deliveries.
     virtual void send(relay_id to, handover_message message) = 0;
     virtual void report_loss(std::uint64_t count, const std::string& reason) = 0;
   };
@@ -99,6 +103,8 @@ public:
     return claim_ || !pending_.empty() || !released_.empty() || !log_.empty();
   }
   [[nodiscard]] bool has_released() const;
+  /// Has this claim received entities before? Then its grant is late or lost.
+  [[nodiscard]] bool has_granted(const subscription_claim& claim) const;
   /// If not, `has_unknown_relay` does not matter.
   [[nodiscard]] bool has_cuts() const { return !cuts_.empty(); }
   [[nodiscard]] bool empty() const { return active_.empty() && !is_handing_over(); }
@@ -161,6 +167,7 @@ private:
   [[nodiscard]] std::uint64_t log_end() const { return log_start_ + log_.size(); }
   void drop_oldest();
   void expire(time_point now, output& out);
+  [[nodiscard]] bool retains(const std::string& key, relay_id claimant, output& out) const;
   void begin_claim(const std::set<relay_id>& hosts, time_point now);
   void maybe_finish_claim(time_point now, output& out);
   /// Delivers what the entity has missed.

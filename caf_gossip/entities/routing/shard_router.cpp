@@ -133,6 +133,12 @@ bool shard_router::is_empty() const {
                                  [](const auto& item) { return item.second.barrier > 0; });
 }
 
+bool shard_router::may_resend(shard_id shard, const member_ref* owner) const {
+  if (used_[shard])
+    return recalling_[shard] || (owner != nullptr && placement_.owner(shard)->id != owner->id);
+  return placement_.owner(shard) == nullptr && !buffer_.empty();
+}
+
 message_recall shard_router::recall_for(const destination& target) const {
   return {origin_, target.recall, shards_in(target.shards & recalling_)};
 }

@@ -57,6 +57,9 @@ public:
   /// The buffered messages whose senders expect no response.
   [[nodiscard]] std::size_t buffered_one_way() const;
   [[nodiscard]] bool is_empty() const;
+  /// Could earlier messages for the shard still be sent again? With `owner`, this includes messages
+  /// that went to a member other than `owner`.
+  [[nodiscard]] bool may_resend(shard_id shard, const member_ref* owner) const;
 
 private:
   /// A member that messages have gone to.

@@ -8,6 +8,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <random>
 #include <set>
 #include <string>
@@ -35,6 +36,9 @@ struct feed_hosts : subscription_feed::output {
 
   void deliver(const std::string& key, const topic_publication& publication) override {
     got[key].push_back(publication.sequence);
+  }
+  bool may_resend(const std::string& key, std::optional<relay_id>) override {
+    return recalled_keys.contains(key);
   }
   void send(relay_id to, subscription_feed::handover_message message) override {
     queues[{current, to}].push_back(std::move(message));
@@ -92,6 +96,7 @@ struct feed_hosts : subscription_feed::output {
   std::map<relay_id, subscription_feed> feeds;
   std::map<std::pair<relay_id, relay_id>, std::deque<subscription_feed::handover_message>> queues;
   std::map<std::string, sequences> got;
+  std::set<std::string> recalled_keys;
   std::uint64_t lost = 0;
   relay_id current = 0;
   time_point now{1h};
@@ -144,6 +149,39 @@ BOOST_AUTO_TEST_CASE(join_the_backlog_and_the_own_log_without_gap_or_overlap) {
   BOOST_TEST((got["x"] == sequences{1, 2, 3, 4, 5}));
   BOOST_TEST(at(1).empty());
   BOOST_TEST(!at(2).is_handing_over());
+}
+
+BOOST_AUTO_TEST_CASE(retain_only_the_entity_whose_deliveries_are_being_recalled) {
+  for (const auto* key : {"x", "y"}) {
+    at(1).subscribe(key);
+    migrate(1, 2, key);
+  }
+  publish(1);
+  recalled_keys = {"x"};
+  settle();
+  BOOST_TEST(got["x"].empty());
+  BOOST_TEST(got["y"] == sequences{1});
+  recalled_keys.clear();
+  settle();
+  BOOST_TEST(got["x"] == sequences{1});
+}
+
+BOOST_AUTO_TEST_CASE(repeat_a_lost_grant_only_after_the_recall) {
+  at(1).subscribe("x");
+  migrate(1, 2);
+  poll(1s);
+  const auto claim = std::get<subscription_claim>(queues[{2, 1}].front());
+  BOOST_TEST(!at(1).has_granted(claim));
+  pass_one({2, 1});
+  BOOST_TEST(at(1).has_granted(claim));
+  queues[{1, 2}].clear();
+  publish(1);
+  recalled_keys = {"x"};
+  settle();
+  BOOST_TEST(got["x"].empty());
+  recalled_keys.clear();
+  settle();
+  BOOST_TEST(got["x"] == sequences{1});
 }
 
 BOOST_AUTO_TEST_CASE(drop_a_message_that_arrives_after_its_copy_in_the_backlog) {

@@ -1,5 +1,6 @@
 /// Subscriptions of entities through passivation, migration, crashes and restarts.
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -11,8 +12,11 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/common/error.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
@@ -44,6 +48,7 @@ typed_listener::behavior_type make_typed_listener(typed_listener::stateful_point
 /// Node 0 only publishes. The others can host listeners, which subscribe on request.
 struct listening_entities : reaching_nodes {
   static constexpr int entity_count = 40;
+  static constexpr std::chrono::milliseconds busy_for{1500};
 
   listening_entities() : reaching_nodes(4) {}
 
@@ -63,7 +68,7 @@ struct listening_entities : reaching_nodes {
         [=](caf::put_atom) { return to_result(node.topic("news")->subscribe(caf::actor{self})); },
         [=](caf::get_atom) { return compat::state_of(self).count; },
         [=](const caf::actor& silent) {
-          compat::request(self, silent, caf::infinite, "wait")
+          compat::request(self, silent, busy_for, "wait")
               .await([](int) {}, [](const caf::error&) {});
         },
         [=](caf::delete_atom) { self->quit(); },
@@ -192,6 +197,47 @@ BOOST_AUTO_TEST_CASE(lose_nothing_while_stored_subscribers_are_passivated_and_mi
   BOOST_TEST(stopped.code() == errc::none);
   expect_everything();
   BOOST_TEST(ask<int>("0", caf::get_atom{}).value() == published);
+}
+
+BOOST_AUTO_TEST_CASE(keep_their_order_while_the_former_owner_recalls_messages) {
+  options.wait = 1min;
+  start({1});
+  counting_actor never_responds;
+  auto silent = never_responds.in(*nodes[1]);
+  auto sink = never_responds.in(*nodes[2]);
+  BOOST_REQUIRE(facade(2).topic("bulk")->subscribe(sink));
+  for (int id = 0; id < entity_count; ++id)
+    compat::tell(facade(1).entities<std::string>("listener").value(), std::to_string(id), silent);
+  host(2);
+  stream(1s); // The subscribers are busy, so these messages wait at host 2.
+
+  world.wires->holds_long = true; // The recall waits behind a long message.
+  facade(1).topic("bulk")->publish(std::string(100'000, 'x'));
+  host(3);
+  world.advance(500ms);
+  BOOST_REQUIRE(world.advance_until([&] { return subscriptions_at(3) > 0; }, 1s));
+  publish();
+  world.advance(700ms);
+  world.wires->go_on();
+  world.advance(3s);
+  expect_everything();
+  kill(world, silent);
+  kill(world, sink);
+}
+
+BOOST_AUTO_TEST_CASE(know_whether_earlier_messages_went_to_the_claimant) {
+  start({1}, 1);
+  const auto region = nodes[0]->owner().entities().all().front().region;
+  const auto message = caf::make_message(std::string{"0"}, 1);
+  const auto bytes = region->type().key_of(message).value();
+  const std::string key{reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+  region->decide([&](const entity_core& core, time_point) {
+    auto claimant = *core.owner(key);
+    BOOST_TEST(!core.may_resend(key, &claimant));
+    claimant.id = "another";
+    BOOST_TEST(core.may_resend(key, &claimant));
+    BOOST_TEST(!core.may_resend(key, nullptr));
+  });
 }
 
 BOOST_AUTO_TEST_CASE(lose_nothing_that_the_leaving_host_has_published) {
@@ -338,6 +384,7 @@ BOOST_AUTO_TEST_CASE(skip_only_the_subscriber_that_does_not_keep_up) {
   BOOST_TEST(got["0"].empty());
   BOOST_TEST((got["1"] == numbers_up_to(published)));
   BOOST_TEST(facade(4).actor_metrics().messages_failed > 0U);
+  world.advance(2 * busy_for);
   kill(world, silent);
 }
 
