@@ -206,7 +206,7 @@ step_tsan() {
 step_tsan_actors() {
   local caf="$root/build/caf-tsan"
   scripts/instrument_caf "$caf"
-  build tsan test_actors test_integration topic_node peer_node ending_node
+  build tsan test_actors test_integration topic_node peer_node ending_node exporting_node
   export LD_LIBRARY_PATH=$caf TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
   [[ $(ldd build/tsan/tests/test_actors) == *"$caf/libcaf_core"* ]] || { echo "error: CAF is not instrumented"; return 1; }
   run_tests tsan -R '^(actors|integration)\.' -E '^integration\.(page|terminal|metrics|faults|names|package)$'
