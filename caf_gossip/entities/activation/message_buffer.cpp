@@ -162,9 +162,15 @@ void message_buffer::redirect_inherited(shard_id shard, const member_ref& owner,
 /// A grant could overtake a long message, but a recall does not.
 bool message_buffer::pass_on_inherited(shard_id shard, time_point now) {
   const auto* heir = placement_.heir(shard);
-  if (heir != nullptr && placement_.is_wanted(shard))
-    return true;
   auto& entry = shards_[shard];
+  if (heir != nullptr && placement_.is_wanted(shard)) {
+    // A claim that is pending may still take the shard.
+    if (std::ranges::any_of(entry.messages, [](const buffered_message& buffered) {
+          return buffered.message.header.is_inherited();
+        }))
+      placement_.note_inherited(shard);
+    return true;
+  }
   const auto count = forward_inherited(shard, heir);
   if (count > 0 && heir != nullptr) {
     actions_.emplace_back(entity_action::recall{*heir, {receipt_mark, receipt_mark | shard, {}}});

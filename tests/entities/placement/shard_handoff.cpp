@@ -69,6 +69,25 @@ BOOST_AUTO_TEST_CASE(keeps_unread_messages_if_the_next_owner_is_replaced_before_
   BOOST_TEST(rejected.empty());
 }
 
+BOOST_AUTO_TEST_CASE(keeps_unread_messages_if_the_owner_wants_the_shard_back_before_it_grants) {
+  slowest_passivation = passivation_mode::finish;
+  send('c', "anna", "1");
+  intercept = [](char from, char to, shard_message& message) {
+    const auto* claim = std::get_if<shard_claim>(&message);
+    return from != 'b' || to != 'c' || claim == nullptr || claim->shards.at(0).won_by == 0;
+  };
+  show("abc", "abc", "b");
+  show("a", "abc", "a");
+  pass(cfg.wait / 10);
+  BOOST_TEST(core('b').stats().waiting == 1U);
+  blocked.clear();
+  show("abc", "abc", "a");
+  intercept = nullptr;
+  pass(1s);
+  BOOST_TEST(response == "01");
+  BOOST_TEST(rejected.empty());
+}
+
 BOOST_AUTO_TEST_CASE(waits_for_a_busy_entity_and_keeps_one_way_messages_meanwhile) {
   slowest_passivation = passivation_mode::at_once;
   send('c', "anna", "1");
