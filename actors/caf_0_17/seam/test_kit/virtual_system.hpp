@@ -1,6 +1,8 @@
 /// An actor system whose scheduler runs when it is told to, and whose clock stands still.
 #pragma once
 
+#include <cstddef>
+#include <limits>
 #include <set>
 #include <utility>
 
@@ -8,6 +10,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/scheduled_actor.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
+#include <caf/scoped_execution_unit.hpp>
 
 #include "actors/entities/observed_clock.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -17,7 +20,47 @@ namespace caf_gossip::detail {
 
 /// It has `run`, and a `clock` with `current_time`, `schedule`,
 /// `trigger_timeout` and `cancel_all`.
-using virtual_scheduler = caf::scheduler::test_coordinator;
+class virtual_scheduler final : public caf::scheduler::test_coordinator {
+public:
+  explicit virtual_scheduler(caf::actor_system& sys) : test_coordinator(sys), worker_(&sys) {}
+
+  caf::detail::test_actor_clock& clock() noexcept override { return observed_; }
+
+  /// Returns how many turns there were. CAF's own `run` has its execution unit on the stack, so a
+  /// promise that a test delivers afterwards would use a dangling pointer.
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method)
+  std::size_t run(std::size_t turns_max = std::numeric_limits<std::size_t>::max()) {
+    std::size_t turns = 0;
+    for (; turns < turns_max && !jobs.empty(); ++turns) {
+      auto* const job = jobs.front();
+      jobs.pop_front();
+      if (job->resume(&worker_, 1) == caf::resumable::resume_later)
+        jobs.push_front(job);
+      else
+        intrusive_ptr_release(job);
+    }
+    return turns;
+  }
+
+private:
+  class manual_clock final : public caf::detail::test_actor_clock, public observed_clock {
+  public:
+    using test_actor_clock::schedule_message;
+    void schedule_message(time_point due, caf::strong_actor_ptr receiver,
+                          caf::mailbox_element_ptr content) override {
+      if (admit_timer(due, receiver, *content))
+        test_actor_clock::schedule_message(due, std::move(receiver), std::move(content));
+    }
+  };
+
+  void stop() override {
+    while (run() > 0)
+      observed_.trigger_timeouts();
+  }
+
+  caf::scoped_execution_unit worker_;
+  manual_clock observed_;
+};
 
 /// Returns the first timer that is not one of these actors' own.
 [[nodiscard]] inline time_point first_timer_except(virtual_scheduler& scheduler,
@@ -40,35 +83,10 @@ public:
   explicit virtual_system(caf::actor_system_config& cfg) : caf::actor_system(configure(cfg)) {}
 
 private:
-  class manual_clock final : public caf::detail::test_actor_clock, public observed_clock {
-  public:
-    using test_actor_clock::schedule_message;
-    void schedule_message(time_point due, caf::strong_actor_ptr receiver,
-                          caf::mailbox_element_ptr content) override {
-      if (admit_timer(due, receiver, *content))
-        test_actor_clock::schedule_message(due, std::move(receiver), std::move(content));
-    }
-  };
-
-  class manual_scheduler final : public virtual_scheduler {
-  public:
-    explicit manual_scheduler(caf::actor_system& sys) : virtual_scheduler(sys) {}
-
-    caf::detail::test_actor_clock& clock() noexcept override { return observed_; }
-
-  private:
-    void stop() override {
-      while (run() > 0)
-        observed_.trigger_timeouts();
-    }
-
-    manual_clock observed_;
-  };
-
   static caf::actor_system_config& configure(caf::actor_system_config& cfg) {
     compat::set_policy(cfg, "testing");
     cfg.module_factories.emplace(cfg.module_factories.begin(),
-                                 [](caf::actor_system& sys) { return new manual_scheduler{sys}; });
+                                 [](caf::actor_system& sys) { return new virtual_scheduler{sys}; });
     return cfg;
   }
 };
