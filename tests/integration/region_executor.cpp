@@ -24,10 +24,13 @@ namespace {
 struct slow_to_construct {
   static inline std::atomic<int> started = 0;
   static inline std::atomic<int> finished = 0;
+  static inline std::atomic<bool> is_flushing = false;
 
   explicit slow_to_construct(caf::event_based_actor* /*self*/) {
     ++started;
-    std::this_thread::sleep_for(200ms);
+    // A flush that does not wait returns during the pause.
+    if (eventually([] { return is_flushing.load(); }))
+      std::this_thread::sleep_for(200ms);
     ++finished;
   }
 };
@@ -49,8 +52,10 @@ BOOST_AUTO_TEST_CASE(flush_waits_for_the_running_and_the_queued_actions) {
   const auto executor = std::async(std::launch::async, [&] { compat::tell(entities, 1, true); });
   BOOST_REQUIRE(eventually([] { return slow_to_construct::started > 0; }));
   compat::tell(entities, 2, true);
+  slow_to_construct::is_flushing = true;
   region->flush(nullptr);
   BOOST_TEST(slow_to_construct::finished == 2);
+  executor.wait();
 }
 
 BOOST_AUTO_TEST_SUITE_END()
