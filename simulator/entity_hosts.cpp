@@ -82,12 +82,14 @@ void entity_hosts::leave(host number, duration limit) {
 void entity_hosts::kill(host number) {
   std::erase(staying_, number);
   ++crashes_;
+  before_crash(number);
   world_.kill(number);
 }
 
 void entity_hosts::lose_host(host number) {
   std::erase(staying_, number);
   ++crashes_;
+  before_crash(number);
   world_.lose_host(number);
 }
 

@@ -93,6 +93,7 @@ protected:
 
   /// The result must live until `on_exit`.
   virtual process& launch(host number, std::uint64_t seed) = 0;
+  virtual void before_crash(host) {}
   virtual void on_exit(host number) = 0;
   virtual void on_restart(host /*number*/) {}
   /// Starts one operation of the workload.

@@ -263,7 +263,9 @@ local_fault choose_local_fault(const fault_target& cluster, random_source& rando
     faults.insert(faults.end(), {locked_row, damaged_row, write_burst});
   if (cfg.store != store_kind::unconditional)
     faults.push_back(reminder_storm);
-  if (cfg.store != store_kind::unconditional && cfg.tracks_changes())
+  // A sole host has no replicas.
+  if (cfg.store != store_kind::unconditional && cfg.tracks_changes()
+      && (cfg.has_store() || cluster.staying() > 1))
     faults.push_back(poison_reminder);
   return faults[random.below(faults.size())];
 }

@@ -36,7 +36,7 @@ void expect_responses(simulator& nodes, effect_world& all, const std::vector<std
 
 void expect_completion(simulator& nodes, effect_world& all) {
   const auto is_complete = [&] {
-    if (all.history.poison != 0)
+    if (all.history.poison != 0 || all.history.has_parked())
       all.resume_parked();
     return all.history.unfinished().empty() && all.store.receipts.empty();
   };

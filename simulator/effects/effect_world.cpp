@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "caf_gossip/entities/work_report.hpp"
+
 namespace caf_gossip::test {
 
 using namespace std::chrono_literals;
@@ -22,6 +24,17 @@ effect_world::effect_world(simulator& nodes, const entity_config& config, partit
   };
   for (const auto number : world_.living())
     start(number);
+}
+
+void effect_world::before_crash(host number) {
+  const bool is_caused_by_poison = !crashed.empty() && crashed.back() == number;
+  if (is_caused_by_poison || crashes_ < (store.inboxes.has_details ? 3U : 2U))
+    return;
+  for (const auto& message : store.inboxes.all())
+    if (message.mark == message_mark::isolated && !detail::decode_work_report(message.payload))
+      if (const auto id = ledger::number_in(message.payload);
+          host_of(history.operations[id].accounts.front()) == number)
+        history.killed_in_isolation.insert(id);
 }
 
 row_id effect_world::any_account() {

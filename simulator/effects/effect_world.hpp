@@ -31,6 +31,7 @@ public:
   ledger history;
 
 private:
+  void before_crash(host number) override;
   [[nodiscard]] row_id any_account();
   void send_any(host from) override;
   durable_program& program() override { return program_; }

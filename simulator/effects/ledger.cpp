@@ -17,8 +17,9 @@ ledger::ledger(simulator& world, group_store& store) : world_(world), store_(sto
         report(id, "commits in one turn, and is reported: " + interrupted->text());
       return;
     }
-    if (const auto id = number_in(message.payload); id == poison)
-      is_poison_parked_ = true;
+    if (const auto id = number_in(message.payload);
+        id == poison || killed_in_isolation.contains(id))
+      parked_.insert(id);
     else
       report(id, "is a harmless message, and is parked");
   };
@@ -140,7 +141,7 @@ void ledger::replay(account_step& step) {
     if (found == queue.end())
       return report(step.operation, "is a message that is not in transit");
     if (!std::all_of(queue.begin(), found, [this](auto earlier) {
-          return earlier == poison && is_poison_parked_ && may_overtake_poison;
+          return parked_.contains(earlier) && may_overtake_poison;
         }))
       report(step.operation, "overtakes an earlier message of its sender");
     queue.erase(found);

@@ -120,6 +120,7 @@ public:
   void aborted(std::size_t operation);
   /// Names a durable message or a reminder that has not taken effect; empty if there is none.
   [[nodiscard]] std::string unfinished() const;
+  [[nodiscard]] bool has_parked() const { return !parked_.empty(); }
   /// Requires that nothing is `unfinished`.
   void check_total();
   void report(std::size_t operation, const std::string& problem);
@@ -127,9 +128,12 @@ public:
   /// Both count from 1.
   std::deque<account_operation> operations{1};
   std::deque<account_step> steps{1};
-  /// The only message that may be parked; or 0.
+  /// The message that must be parked; or 0.
   std::size_t poison = 0;
-  /// Once it is parked.
+  /// The schedule has killed the host during their last attempt, just as poison would. No other
+  /// harmless message may be parked.
+  std::set<std::size_t> killed_in_isolation;
+  /// Once a message is parked.
   bool may_overtake_poison = true;
   effect_totals totals;
 
@@ -150,7 +154,7 @@ private:
   /// The arguments of `expect_delivery`.
   std::map<std::size_t, std::pair<duration, std::string>> delivery_bounds_;
   std::int64_t total_ = 0;
-  bool is_poison_parked_ = false;
+  std::set<std::size_t> parked_;
 };
 
 } // namespace caf_gossip::test
