@@ -662,6 +662,13 @@ private:
     });
   }
 
+  void carry_out(part& self, type_index type, const entity_action::notify& step) {
+    const auto receiver = world_.number_of(step.to.id);
+    wires_.send(self.number, receiver, [=, this, sender = self.name, notice = *step.notice] {
+      parts_.at(receiver).cores[type]->receive(sender, notice, world_.now());
+    });
+  }
+
   void carry_out(part& self, const entity_action::reject& step) {
     reply(self, id_in(*step.message.payload), result::not_delivered);
   }
@@ -761,7 +768,6 @@ private:
   static void carry_out(part&, const entity_action::replay&) {}
   static void carry_out(part&, const entity_action::suspend&) {}
   static void carry_out(part&, const entity_action::resume&) {}
-  static void carry_out(part&, const entity_action::notify&) {}
   static void carry_out(part&, const entity_action::hint&) {}
   static void carry_out(part&, const entity_action::start_call&) {}
 

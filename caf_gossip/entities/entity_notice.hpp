@@ -47,11 +47,16 @@ struct entity_notice {
   std::vector<loan_ref> granted{};
   /// The node id of the coordinator, if the next owner relays its loans to the previous owner.
   std::string relayed_for{};
+  /// To all members: crash marks have parked these entities.
+  std::vector<std::string> parked{};
+  /// The response: the sender has written the last marks of these, and has not crashed.
+  std::vector<std::string> survived{};
 };
 
-/// The `factory` and `problem` of all loans travel beside the notice, whose format is fixed.
-[[nodiscard]] std::string encode_factory_statuses(const entity_notice& notice);
+/// The notice's format is fixed, so `parked`, `survived`, and the `factory` and `problem` of all
+/// loans travel behind it.
+[[nodiscard]] std::string encode_notice_suffix(const entity_notice& notice);
 /// Returns false unless `bytes` fits the notice.
-[[nodiscard]] bool decode_factory_statuses(std::string_view bytes, entity_notice& notice);
+[[nodiscard]] bool decode_notice_suffix(std::string_view bytes, entity_notice& notice);
 
 } // namespace caf_gossip::detail

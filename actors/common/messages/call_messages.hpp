@@ -47,7 +47,7 @@ CAF_GOSSIP_FIELDS(keyed_request, id, expires_at, needs_lookup, message)
 CAF_GOSSIP_FIELDS(keyed_response, response)
 
 namespace detail {
-/// `encode_factory_statuses` has the other fields.
+/// `encode_notice_suffix` has the other fields.
 template <class Inspector>
 auto inspect(Inspector& f, loan_ref& loan) {
   return inspect_fields(f, "loan_ref", "key, number", loan.key, loan.number);

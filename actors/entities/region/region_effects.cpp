@@ -87,11 +87,11 @@ void shard_region::run(entity_action::notify& action, const action_context& cont
   if (gate == nullptr || (*gate)->revision < effects_revision)
     return;
   const control_header header{name_, self};
-  auto statuses = encode_factory_statuses(*action.notice);
+  auto suffix = encode_notice_suffix(*action.notice);
   compat::enqueue((*gate)->handle(), nullptr, caf::make_message_id(),
                   (*gate)->revision < factory_revision
                       ? caf::make_message(header, std::move(*action.notice))
-                      : caf::make_message(header, std::move(*action.notice), std::move(statuses)),
+                      : caf::make_message(header, std::move(*action.notice), std::move(suffix)),
                   context.unit);
 }
 

@@ -82,9 +82,9 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
         if (const auto region = addressed_region(gate, header))
           region->receive(header.from, notice, gate->context());
       },
-      [=](header_ref header, detail::entity_notice& notice, const std::string& statuses) {
+      [=](header_ref header, detail::entity_notice& notice, const std::string& suffix) {
         if (const auto region = addressed_region(gate, header);
-            region && decode_factory_statuses(statuses, notice))
+            region && decode_notice_suffix(suffix, notice))
           region->receive(header.from, notice, gate->context());
       },
       [=](header_ref header, caf::flush_atom) {

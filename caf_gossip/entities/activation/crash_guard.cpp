@@ -58,6 +58,7 @@ crash_mark crash_guard::discount_own_mark(const std::string& key, crash_mark loa
     return loaded;
   if (loaded.attempts > own->second.found.attempts && loaded.attempts <= own->second.attempts)
     return own->second.found;
+  inquiry_.forget(key);
   own_marks_.erase(own);
   return loaded;
 }
@@ -68,8 +69,10 @@ void crash_guard::discarded(const std::string& key) {
 }
 
 void crash_guard::settled(const std::string& key) {
-  if (const auto own = own_marks_.find(key); own != own_marks_.end() && own->second.is_removed)
+  if (const auto own = own_marks_.find(key); own != own_marks_.end() && own->second.is_removed) {
+    inquiry_.forget(key);
     own_marks_.erase(own);
+  }
 }
 
 void crash_guard::reloaded(const std::string& key, std::string& record) {
@@ -149,8 +152,14 @@ crash_guard::verdict crash_guard::begin_marking(suspect_map::iterator target, bo
   write_(target->first, entry.record, now);
   await_durability(target, stage::marking);
   if (is_durable(*target))
-    entry.is = stage::marked;
+    confirm_mark(target);
   return verdict::run;
+}
+
+void crash_guard::confirm_mark(suspect_map::iterator target) {
+  target->second.is = stage::marked;
+  if (config_.has_store() && target->second.current.attempts >= attempts_max)
+    inquiry_.remember(target->first);
 }
 
 void crash_guard::returning(const std::string& key, bool has_more) {
@@ -274,7 +283,7 @@ std::vector<std::string> crash_guard::take_marked(time_point now) {
     if (now >= entry.locked_until)
       unlock(entry);
     if (entry.is == stage::marking && is_durable(*target)) {
-      entry.is = stage::marked;
+      confirm_mark(target);
       marked.push_back(*key);
     }
     const bool is_locked = entry.lock != wakeup_lock::mode::none;
@@ -314,12 +323,49 @@ std::string crash_guard::reason_for(const suspect& target) {
 
 void crash_guard::stop(suspect_map::iterator target, stage next) {
   unlock(target->second);
-  if (std::exchange(target->second.is, next) != next)
-    actions_.emplace_back(entity_action::warn{
-        "it is parked, because " + reason_for(target->second)
-            + (next == stage::held ? "; start another host, or" : "; fix the handler, and")
-            + " run gossipctl entities resume",
-        target->first});
+  if (std::exchange(target->second.is, next) == next)
+    return;
+  if (next == stage::parked && config_.has_store())
+    inquiry_.ask(placement_.living_members(), {target->first});
+  actions_.emplace_back(entity_action::warn{
+      "it is parked, because " + reason_for(target->second)
+          + (next == stage::held ? "; start another host, or" : "; fix the handler, and")
+          + " run gossipctl entities resume",
+      target->first});
+}
+
+void crash_guard::repeat_inquiries() {
+  std::vector<std::string> keys;
+  for (const auto& [key, entry] : suspects_)
+    if (entry.is == stage::parked)
+      keys.push_back(key);
+  if (!keys.empty() && config_.has_store())
+    inquiry_.ask(placement_.living_members(), keys);
+}
+
+std::vector<std::string> crash_guard::receive(const member_ref& from, const entity_notice& notice) {
+  inquiry_.respond(from, notice.parked);
+  std::vector<std::string> acquitted;
+  for (const auto& key : notice.survived) {
+    inquiry_.remember(key); // The shard may move again before the mark is gone.
+    if (is_parked(key)) {
+      acquit(suspects_.find(key));
+      acquitted.push_back(key);
+    }
+  }
+  return acquitted;
+}
+
+/// The last mark becomes this owner's own.
+void crash_guard::acquit(suspect_map::iterator target) {
+  auto& [key, entry] = *target;
+  entry.is = stage::waiting;
+  entry.found.attempts = attempts_max - 1;
+  own_marks_[key] = {entry.shard, attempts_max, entry.found};
+  actions_.emplace_back(entity_action::warn{
+      "it is no longer parked, because the host of its last attempt has not crashed", key});
+  if (entry.record.empty())
+    erase(target);
 }
 
 std::vector<std::string> crash_guard::resume(const std::optional<std::string>& key) {

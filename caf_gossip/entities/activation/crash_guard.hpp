@@ -15,6 +15,7 @@
 /// Invariants:
 /// * Activations never see a mark: `activated` removes it, and `stamp` adds it.
 /// * A mark that this owner has written counts as no crash, also if its removal is discarded.
+///   Neither does the last mark of an earlier owner that responds to a `mark_inquiry`.
 /// * A suspect has an activation, unless it is held, parked or resumed.
 /// * While a wakeup runs alone, and until its mark is durably gone, no guarded wakeup of this
 ///   process starts. That exclusion ends after `wait`, so a slow handler does not stop the others.
@@ -32,6 +33,7 @@
 #include <vector>
 
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/activation/mark_inquiry.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
@@ -98,6 +100,11 @@ public:
   [[nodiscard]] bool is_paused() const { return is_paused_; }
   /// Gives parked and held entities new attempts; without a key all of them. Returns their keys.
   [[nodiscard]] std::vector<std::string> resume(const std::optional<std::string>& key);
+  /// The members have changed, so the writer of a parked entity's mark may be back.
+  void repeat_inquiries();
+  /// Returns the parked entities whose last attempt may be repeated.
+  [[nodiscard]] std::vector<std::string> receive(const member_ref& from,
+                                                 const entity_notice& notice);
 
   /// Call it when the store or the replicas have confirmed changes, and at `next_deadline`. Returns
   /// the entities whose marks have become durable.
@@ -149,6 +156,8 @@ private:
   [[nodiscard]] bool lock(suspect_map::iterator target, time_point now);
   void unlock(suspect& target);
   void forget_departed();
+  void confirm_mark(suspect_map::iterator target);
+  void acquit(suspect_map::iterator target);
   void await_durability(suspect_map::iterator target, stage next);
   [[nodiscard]] bool is_durable(const suspect_map::value_type& entry) const;
   void stop(suspect_map::iterator target, stage next);
@@ -165,6 +174,7 @@ private:
   suspect_map suspects_;
   /// The marks of this owner that may be in the store. They outlast their activations.
   std::map<std::string, own_mark> own_marks_;
+  mark_inquiry inquiry_{actions_};
   /// A suspect whose activation has ended keeps the exclusive lock until its mark is durably gone.
   std::optional<suspect_map::value_type> departed_;
   /// The suspects that hold the lock, or wait for a change to become durable.

@@ -107,6 +107,7 @@ bool shard_host::inherited_received(std::uint64_t number, time_point now) {
 }
 
 void shard_host::receive(const member_ref& from, const entity_notice& notice, time_point now) {
+  wakeups_.receive(from, notice);
   if (!config_.has_effects())
     return;
   inboxes_.hinted(notice.hinted, now);

@@ -68,6 +68,14 @@ std::size_t wakeup_driver::resume_parked(const std::optional<std::string>& key, 
   return resumed.size();
 }
 
+void wakeup_driver::receive(const member_ref& from, const entity_notice& notice) {
+  for (const auto& key : guard_.receive(from, notice))
+    if (const auto shard = shard_of(key, config_.shards); placement_.is_running(shard)) {
+      wakeups_.force({shard, key});
+      may_wake_more_ = true;
+    }
+}
+
 void wakeup_driver::expect_reminder(const std::string& key, wake_time due) {
   wakeups_.retry_by({shard_of(key, config_.shards), key}, due);
 }

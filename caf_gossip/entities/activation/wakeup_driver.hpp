@@ -42,6 +42,7 @@ public:
   [[nodiscard]] wake_time wall(time_point now) const;
   void set_paused(bool is_paused) { guard_.set_paused(is_paused); }
   std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
+  void receive(const member_ref& from, const entity_notice& notice);
   [[nodiscard]] const crash_guard& guard() const { return guard_; }
 
   bool on_start(shard_id shard, const std::string& key, std::string& record,
@@ -77,7 +78,10 @@ public:
   /// The replicas may have confirmed changes.
   void note_confirmations() { has_confirmations_ = true; }
   void apply(const storage_progress& progress, time_point now);
-  void rescan() { poller_.rescan(); }
+  void rescan() {
+    poller_.rescan();
+    guard_.repeat_inquiries();
+  }
   /// Requests the next page of wakeups from the store if that is due.
   void poll(time_point now);
   void polled(const expected<std::vector<wakeup>>& rows, time_point now);

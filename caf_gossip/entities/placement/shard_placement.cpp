@@ -142,6 +142,15 @@ bool shard_placement::can_inherit(const member_ref& member) const {
   return other != peers_.end() && other->second.member == member && !other->second.is_legacy;
 }
 
+std::vector<member_ref> shard_placement::living_members() const {
+  std::vector<member_ref> members;
+  if (view_.self)
+    members.push_back(*view_.self);
+  for (const auto& [id, other] : peers_)
+    members.push_back(other.member);
+  return members;
+}
+
 const member_ref* shard_placement::awaited_member(shard_id shard) const {
   if (phases_.claimed[shard])
     for (const auto& [id, other] : peers_)

@@ -133,6 +133,8 @@ public:
   /// Returns a member that has not granted this member's claim yet; otherwise nullptr.
   [[nodiscard]] const member_ref* awaited_member(shard_id shard) const;
   [[nodiscard]] const member_ref* own_member() const { return view_.self ? &*view_.self : nullptr; }
+  /// All living members, including this one.
+  [[nodiscard]] std::vector<member_ref> living_members() const;
   /// Should this member own the shard?
   [[nodiscard]] bool is_wanted(shard_id shard) const { return phases_.wanted[shard]; }
   [[nodiscard]] bool runs_any() const { return phases_.running.any(); }

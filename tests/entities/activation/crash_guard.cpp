@@ -62,6 +62,28 @@ struct poisoned_cluster : core_cluster {
       write_row(std::to_string(id), {{}, false, {{"r", due}}});
   }
 
+  /// Host a writes the mark of the last attempt, and loses the shard before it can remove it.
+  void strand_last_mark(const std::string& key) {
+    cfg.save_after = 50ms;
+    policy = partition_policy::oldest;
+    auto crash_on_poison =
+        std::exchange(survives_wakeup, [](char, const std::string&) { return false; });
+    write_row(key, {{}, false, {{"r", wall() - 60'000}}});
+    detail::set_crash_mark(store[key].state, {1, false});
+    show("abc", "abc", "a");
+    pass(500ms);
+    show("a");
+    pass(500ms);
+    BOOST_REQUIRE(core('a').is_stopped());
+    BOOST_REQUIRE(detail::crash_mark_of(store[key].state).attempts == 2);
+    survives_wakeup = std::move(crash_on_poison);
+  }
+
+  void keep_showing(const std::string& living, const std::string& hosts) {
+    for (int second = 0; second < 10; ++second, pass(1s))
+      show(living, living, hosts);
+  }
+
   std::string members = "a";
   std::set<std::string> poison{"17"};
   std::optional<char> crashed;
@@ -263,9 +285,47 @@ BOOST_AUTO_TEST_CASE(takes_its_mark_back_when_the_host_stops_in_a_partition) {
   pass(500ms);
   BOOST_REQUIRE(core('a').is_stopped());
   survives_wakeup = {};
-  for (int second = 0; second < 10; ++second, pass(1s))
-    show("abc", "abc", "a");
+  keep_showing("abc", "a");
   BOOST_TEST((parked_keys().empty() && state_of("anna") == "x*"));
+}
+
+BOOST_AUTO_TEST_CASE(takes_no_mark_of_a_living_host_for_a_crash) {
+  strand_last_mark("anna");
+  keep_showing("abc", "b");
+  BOOST_TEST((parked_keys().empty() && state_of("anna") == "x*"));
+}
+
+BOOST_AUTO_TEST_CASE(recognizes_its_mark_when_the_shard_returns) {
+  strand_last_mark("anna");
+  keep_showing("abc", "a");
+  BOOST_TEST((parked_keys().empty() && state_of("anna") == "x*"));
+}
+
+BOOST_AUTO_TEST_CASE(resumes_a_passivated_entity_when_the_writer_of_its_mark_returns) {
+  cfg.idle = 1s;
+  strand_last_mark("anna");
+  keep_showing("bc", "b");
+  BOOST_TEST((parked_keys() == "anna" && running['b'].empty()));
+  keep_showing("abc", "b");
+  BOOST_TEST((parked_keys().empty() && state_of("anna") == "x*"));
+}
+
+BOOST_AUTO_TEST_CASE(repeats_only_the_attempt_that_the_host_has_survived) {
+  strand_last_mark("17");
+  keep_showing("abc", "b");
+  members = "abc";
+  supervise(1min);
+  BOOST_TEST((crashes == 1 && parked_keys() == "17"));
+}
+
+BOOST_AUTO_TEST_CASE(forgets_the_oldest_survived_mark_at_the_limit) {
+  entity_actions actions;
+  detail::mark_inquiry inquiry{actions};
+  for (std::size_t id = 0; id <= detail::mark_inquiry::marks_max; ++id)
+    inquiry.remember(std::to_string(id));
+  inquiry.respond(member_named('b'), {"0", "1"});
+  BOOST_TEST(std::get<entity_action::notify>(actions.at(0)).notice->survived
+             == std::vector<std::string>{"1"});
 }
 
 BOOST_AUTO_TEST_SUITE_END()

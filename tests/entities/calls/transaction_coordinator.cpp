@@ -271,15 +271,22 @@ BOOST_AUTO_TEST_CASE(a_new_participant_gets_its_factory_or_a_report) {
   BOOST_TEST(!outcome(unavailable).first);
 }
 
-BOOST_AUTO_TEST_CASE(factory_statuses_have_a_fixed_format) {
+BOOST_AUTO_TEST_CASE(the_suffix_of_a_notice_has_a_fixed_format) {
   using namespace std::string_literals;
   detail::entity_notice notice{.borrowed = {{"a", 1}}, .granted = {{"b", 2}}};
   for (const auto& wrong : {""s, "\1\0"s, "\1\0\77\0"s, "\1\0\2\0\0"s})
-    BOOST_TEST(!decode_factory_statuses(wrong, notice));
-  BOOST_TEST(decode_factory_statuses("\1\0\5thrown\0"s, notice));
+    BOOST_TEST(!decode_notice_suffix(wrong, notice));
+  BOOST_TEST(decode_notice_suffix("\1\0\5thrown\0"s, notice));
   BOOST_TEST((notice.borrowed[0].factory == detail::factory_status::wanted));
   BOOST_TEST((notice.granted[0].factory == detail::factory_status::failed));
-  BOOST_TEST(encode_factory_statuses(notice) == "\1\0\5thrown\0"s);
+  BOOST_TEST(encode_notice_suffix(notice) == "\1\0\5thrown\0"s);
+
+  detail::entity_notice inquiry;
+  for (const auto& wrong : {"p"s, "p\2\0\0\0x"s, "q\1\0\0\0x"s})
+    BOOST_TEST(!decode_notice_suffix(wrong, inquiry));
+  BOOST_TEST(decode_notice_suffix("p\2\0\0\0\0xs\1\0\0\0y"s, inquiry));
+  BOOST_TEST((inquiry.parked == std::vector{"\0x"s} && inquiry.survived == std::vector{"y"s}));
+  BOOST_TEST(encode_notice_suffix(inquiry) == "p\2\0\0\0\0xs\1\0\0\0y"s);
 }
 
 BOOST_AUTO_TEST_CASE(slow_participants_wait_for_each_other) {

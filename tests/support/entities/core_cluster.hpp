@@ -264,6 +264,11 @@ private:
       core(at).receive(std::move(message), now);
     core(at).recall_acknowledged(action.request.number, now);
   }
+  /// The tests play the coordinators themselves, so only inquiries about crash marks arrive.
+  void execute(char at, entity_action::notify& action) {
+    if (!action.notice->parked.empty() || !action.notice->survived.empty())
+      core(action.to.id[0]).receive(member_named(at), *action.notice, now);
+  }
   void execute(char, entity_action::reject& action) {
     rejected.push_back(action.reason.code);
     last_error = action.reason.text;
@@ -423,7 +428,6 @@ private:
   static void execute(char, entity_action::replay&) {}
   static void execute(char, entity_action::suspend&) {}
   static void execute(char, entity_action::resume&) {}
-  static void execute(char, entity_action::notify&) {}
   static void execute(char, entity_action::hint&) {}
   static void execute(char, entity_action::start_call&) {}
 
