@@ -28,13 +28,15 @@ effect_world::effect_world(simulator& nodes, const entity_config& config, partit
 
 void effect_world::before_crash(host number) {
   const bool is_caused_by_poison = !crashed.empty() && crashed.back() == number;
-  if (is_caused_by_poison || crashes_ < (store.inboxes.has_details ? 3U : 2U))
-    return;
-  for (const auto& message : store.inboxes.all())
-    if (message.mark == message_mark::isolated && !detail::decode_work_report(message.payload))
-      if (const auto id = ledger::number_in(message.payload);
-          host_of(history.operations[id].accounts.front()) == number)
-        history.killed_in_isolation.insert(id);
+  for (const auto& message : store.inboxes.all()) {
+    if (message.mark == message_mark::none || detail::decode_work_report(message.payload))
+      continue;
+    const auto id = ledger::number_in(message.payload);
+    if (++crashes_while_marked_[id] >= (store.inboxes.has_details ? 3 : 2) && !is_caused_by_poison
+        && message.mark == message_mark::isolated
+        && host_of(history.operations[id].accounts.front()) == number)
+      history.killed_in_isolation.insert(id);
+  }
 }
 
 row_id effect_world::any_account() {

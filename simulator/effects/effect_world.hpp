@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -39,6 +40,8 @@ private:
   account_program program_;
   /// Of each type. Few accounts are contended, and many are passivated.
   const std::uint64_t accounts_;
+  /// By message.
+  std::map<std::size_t, int> crashes_while_marked_;
 };
 
 } // namespace caf_gossip::test

@@ -30,6 +30,8 @@ bool crash_guard::activated(shard_id shard, const std::string& key, std::string&
   const auto mark = crash_mark_of(record);
   const auto found = discount_own_mark(key, mark);
   const bool is_marked = mark.attempts > 0;
+  if (mark.attempts < attempts_max)
+    inquiry_.forget(key);
   if (is_marked)
     set_crash_mark(record, {});
   const auto known = suspects_.find(key);
@@ -58,7 +60,6 @@ crash_mark crash_guard::discount_own_mark(const std::string& key, crash_mark loa
     return loaded;
   if (loaded.attempts > own->second.found.attempts && loaded.attempts <= own->second.attempts)
     return own->second.found;
-  inquiry_.forget(key);
   own_marks_.erase(own);
   return loaded;
 }
@@ -344,7 +345,12 @@ void crash_guard::repeat_inquiries() {
 }
 
 std::vector<std::string> crash_guard::receive(const member_ref& from, const entity_notice& notice) {
-  inquiry_.respond(from, notice.parked);
+  auto finished = notice.parked;
+  std::erase_if(finished, [this](const std::string& key) { // These may still crash this host.
+    const auto target = suspects_.find(key);
+    return target != suspects_.end() && target->second.is == stage::running;
+  });
+  inquiry_.respond(from, std::move(finished));
   std::vector<std::string> acquitted;
   for (const auto& key : notice.survived) {
     inquiry_.remember(key); // The shard may move again before the mark is gone.

@@ -1,7 +1,7 @@
 /// Finds out whether the crash mark that parks an entity was left by a process that still runs.
 ///
-/// An owner cannot remove its mark after it has lost the shard. So whoever parks an entity asks all
-/// members. The writer responds once, so that each of its marks allows one more attempt at most.
+/// An owner cannot remove its mark after it has lost the shard. So the owner that parks an entity
+/// asks all members. The writer responds once, so that each mark allows one more attempt at most.
 #pragma once
 
 #include <cstddef>

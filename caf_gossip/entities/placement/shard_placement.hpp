@@ -101,7 +101,7 @@ public:
   void probe_replicas(shard_id shard);
   /// A draining shard has no activations and no buffered responses left.
   void drained(shard_id shard);
-  /// This owner has sent unread messages to the heir of a draining shard.
+  /// A draining shard has unread messages, at this owner or at its heir.
   void note_inherited(shard_id shard) { phases_.with_inherited.set(shard); }
   /// The store accepts unconditional writes to these shards now.
   void unfenced(const std::vector<shard_id>& shards);

@@ -318,6 +318,17 @@ BOOST_AUTO_TEST_CASE(repeats_only_the_attempt_that_the_host_has_survived) {
   BOOST_TEST((crashes == 1 && parked_keys() == "17"));
 }
 
+BOOST_AUTO_TEST_CASE(reports_no_survival_while_the_last_attempt_runs) {
+  survives_wakeup = [](char, const std::string&) { return false; };
+  write_reminders(1, wall());
+  detail::set_crash_mark(store["0"].state, {1, false});
+  show("ab", "ab", "a");
+  pass(500ms);
+  BOOST_REQUIRE(wakeups.size() == 1U);
+  core('a').receive(member_named('b'), detail::entity_notice{.parked = {"0"}}, now);
+  BOOST_TEST(core('a').pending_actions() == 0U);
+}
+
 BOOST_AUTO_TEST_CASE(forgets_the_oldest_survived_mark_at_the_limit) {
   entity_actions actions;
   detail::mark_inquiry inquiry{actions};
