@@ -47,12 +47,17 @@ CAF_GOSSIP_FIELDS(keyed_request, id, expires_at, needs_lookup, message)
 CAF_GOSSIP_FIELDS(keyed_response, response)
 
 namespace detail {
-/// `encode_notice_suffix` has the other fields.
+/// `encode_notice_suffix` has the other fields of these two.
 template <class Inspector>
 auto inspect(Inspector& f, loan_ref& loan) {
   return inspect_fields(f, "loan_ref", "key, number", loan.key, loan.number);
 }
-CAF_GOSSIP_FIELDS(entity_notice, hinted, released, borrowed, granted, relayed_for)
+template <class Inspector>
+compat::inspect_result<Inspector> inspect(Inspector& f, entity_notice& notice) {
+  return inspect_fields(f, "entity_notice", "hinted, released, borrowed, granted, relayed_for",
+                        notice.hinted, notice.released, notice.borrowed, notice.granted,
+                        notice.relayed_for);
+}
 } // namespace detail
 
 } // namespace caf_gossip
