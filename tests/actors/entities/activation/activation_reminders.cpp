@@ -6,6 +6,9 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entity_context.hpp"
 #include "seam/sending.hpp"
@@ -70,6 +73,21 @@ BOOST_AUTO_TEST_CASE(the_mark_outlasts_the_work_of_a_self_message) {
   reactivate([](entity* self) { compat::send(self, self, caf::update_atom{}); });
   world.advance(300ms);
   BOOST_TEST(marks == std::vector{1});
+  BOOST_TEST(stored_marks() == 0);
+}
+
+BOOST_AUTO_TEST_CASE(the_owner_asks_other_members_about_a_mark_that_parks) {
+  reactivate([](entity*) {});
+  const auto stopped = owner().stop();
+  world.advance(5s);
+  BOOST_REQUIRE(stopped.code() == errc::none);
+  auto& [key, row] = *store->rows.begin();
+  detail::set_crash_mark(row.state, {2, true});
+  const auto survivor = entity_services::of(caller().sys())->entities().find("subject");
+  survivor->receive(member_ref{}, detail::entity_notice{.survived = {key}}, nullptr);
+  owner().start();
+  world.advance(10s);
+  BOOST_TEST(activations == 3);
   BOOST_TEST(stored_marks() == 0);
 }
 
