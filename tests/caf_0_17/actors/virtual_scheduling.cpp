@@ -6,6 +6,7 @@
 
 #include "actors/test_kit/virtual_world.hpp"
 #include "test_seam/virtual_system.hpp"
+#include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {
 
@@ -26,10 +27,10 @@ BOOST_AUTO_TEST_CASE(a_test_can_deliver_a_promise_between_turns) {
   virtual_system system{config};
   caf::response_promise promise;
   int response = 0;
-  const auto server = system.spawn([&](caf::event_based_actor* self) {
+  const auto server = spawn_role(system, [&](caf::event_based_actor* self) {
     return caf::behavior{[&, self](int) { return promise = self->make_response_promise(); }};
   });
-  system.spawn([&](caf::event_based_actor* self) {
+  spawn_role(system, [&](caf::event_based_actor* self) {
     self->request(server, caf::infinite, 0).then([&](int value) { response = value; });
   });
   detail::scheduler_of(system).run();
