@@ -11,7 +11,9 @@ void for_each_unread(caf::scheduled_actor& self, const Visitor& visit) {
   auto& mailbox = self.mailbox();
   if (mailbox.closed() || mailbox.blocked())
     return;
-  mailbox.fetch_more();
+  // Fetches new messages inside CAF's library. The inline `fetch_more` casts the sentinel of an
+  // empty queue, which would stop a program under the undefined-behavior sanitizer.
+  self.peek_at_next_mailbox_element();
   mailbox.queue().peek_all([&](const caf::mailbox_element& element) {
     visit(const_cast<caf::mailbox_element&>(element));
   });
