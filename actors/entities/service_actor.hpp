@@ -27,9 +27,10 @@ public:
   /// Lets the actor call `job(Service&)`, unless it has terminated. For any thread.
   template <class Service, class Job>
   static void post(const caf::actor& service, Job job) {
+    if (!service)
+      return;
     auto* const self = static_cast<Service*>(caf::actor_cast<caf::abstract_actor*>(service));
-    if (self != nullptr)
-      compat::tell(service, directory_call{[self, job = std::move(job)]() mutable { job(*self); }});
+    compat::tell(service, directory_call{[self, job = std::move(job)]() mutable { job(*self); }});
   }
 
 protected:

@@ -495,9 +495,11 @@ void cluster_module::release_program_objects() {
   guard.unlock();
   for (const auto& holder : holders)
     dismiss(holder);
-  if (auto* const directory = static_cast<class directory_actor*>(
-          caf::actor_cast<caf::abstract_actor*>(directory_actor_)))
-    compat::tell(directory_actor_, directory_call{[directory] { directory->dismiss_spawned(); }});
+  if (!directory_actor_)
+    return;
+  auto* const directory =
+      static_cast<class directory_actor*>(caf::actor_cast<caf::abstract_actor*>(directory_actor_));
+  compat::tell(directory_actor_, directory_call{[directory] { directory->dismiss_spawned(); }});
 }
 
 std::chrono::milliseconds cluster_module::shutdown_limit() const {

@@ -18,8 +18,10 @@ expected<void> check_follower_hosts(const shard_region& local, const feed_follow
 }
 
 void feed_writer::note_commit(const caf::actor& writer) {
+  if (!writer)
+    return;
   auto* const self = static_cast<feed_writer*>(caf::actor_cast<caf::abstract_actor*>(writer));
-  if (self != nullptr && !self->has_commits_.exchange(true))
+  if (!self->has_commits_.exchange(true))
     post<feed_writer>(writer, [](feed_writer& actor) {
       actor.schedule_.request({feed_job::kind::number}, actor.clock().now());
     });

@@ -24,6 +24,7 @@
 #include "caf_gossip/tracing.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/test_kit/failure_text.hpp"
+#include "tests/support/actors/deterministic_actors.hpp"
 #include "tests/support/table_store.hpp"
 
 using namespace caf_gossip;
@@ -251,7 +252,7 @@ BOOST_AUTO_TEST_CASE(the_timeout_of_a_service_ends_the_span_of_its_attempt) {
   };
   nodes->restart("host-1", [=](cluster& node, const auto& store) {
     BOOST_REQUIRE(node.entities<int>("order", make, {.store = store}));
-    return service(node, "mail", detail::system_access::of(node).spawn(+hang),
+    return service(node, "mail", test::spawn_role(detail::system_access::of(node), hang),
                    {.store = store, .timeout = 2s});
   });
   nodes->call(traced(nodes->entities<int>("order"), trace_span{nodes->node(), "outer"}.context()),

@@ -21,6 +21,7 @@
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
+#include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {
 
@@ -295,8 +296,8 @@ BOOST_AUTO_TEST_CASE(a_handlers_timer_survives_beside_the_factorys_timer) {
 BOOST_AUTO_TEST_CASE(a_restart_warns_of_a_handlers_monitor_only) {
   const auto warnings = std::make_shared<int>();
   const auto host = nodes.owner(cards, card_id{1});
-  const auto listener = nodes.system(host).spawn([=]() -> caf::behavior {
-    return {[=](const gossip_input_refused& event) {
+  const auto listener = spawn_role(nodes.system(host), [=](caf::event_based_actor*) {
+    return caf::behavior{[=](const gossip_input_refused& event) {
       *warnings += event.reason.find("monitor") != std::string::npos ? 1 : 0;
     }};
   });
