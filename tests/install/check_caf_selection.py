@@ -55,13 +55,16 @@ def main(source, build_dir, cxx, built_with, work):
     environment = {name: value for name, value in os.environ.items()
                    if name not in ("CMAKE_PREFIX_PATH", "CAF_DIR", "CAF_ROOT")}
     failures = []
+    # CMake searches the install prefix like a prefix of the system.
+    system_caf = caf_package(work, "1.9.0")
 
     def check(find, prefixes, succeeds, expected, *options):
         # All cases share the build directory, so the compiler is detected once.
         write(work / "user/CMakeLists.txt", PROJECT.format(find=find))
         done = subprocess.run(["cmake", "-S", work / "user", "-B", work / "build", "-G", "Ninja", "-UCAF_*",
                                f"-DCMAKE_CXX_COMPILER={cxx}", f"-DCMAKE_PREFIX_PATH={';'.join(map(str, prefixes))}",
-                               *options], text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=environment)
+                               f"-DCMAKE_INSTALL_PREFIX={system_caf}", *options],
+                              text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=environment)
         if (done.returncode == 0) != succeeds or expected not in " ".join(done.stdout.split()):
             failures.append(f"{find} with {prefixes}: expected '{expected}', got {done.returncode}:\n{done.stdout}")
 
@@ -76,6 +79,9 @@ def main(source, build_dir, cxx, built_with, work):
     development = caf_files(work / "development", "1.1.0")
     write(development / "include/caf/resumable.hpp", "void resume();\n")
     check(part, [development], False, "Found CAF's development branch")
+    # The system's CAF is taken only if no named prefix has a CAF, with or without a package configuration.
+    check(part, [], True, "Found CAF 1.")
+    check(part, [caf_files(work, "0.17.6")], True, "Found CAF 0.17.6")
     # The caf_io of another installation is never taken.
     write(work / "other/lib/libcaf_io.so", "")
     check(part, [caf_package(work, "1.2.0"), work / "other"], True, WITHOUT_IO)
