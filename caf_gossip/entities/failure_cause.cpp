@@ -17,7 +17,8 @@ struct cause_suffix {
 };
 
 /// These strings are on the wire and in receipts. The first match counts.
-constexpr std::array cause_suffixes{
+/// With `constexpr std::array cause_suffixes{…}`, g++ 12 puts them into writable memory.
+constexpr auto cause_suffixes = std::array{
     cause_suffix{failure_cause::conflict, errc::none, " [write_conflict]"},
     cause_suffix{failure_cause::store, errc::none, " [store_unavailable]"},
     cause_suffix{failure_cause::parked, errc::invalid_state,
