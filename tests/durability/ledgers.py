@@ -22,6 +22,7 @@ AUDIT_LOAD = 40  # acknowledgments on each store, for which the load continues d
 AUDIT_MAX = 45  # seconds; less than PATIENCE
 REPEATED_SHARE = 0.3  # of the operations with a chosen key; a second node sends them at the same time
 ORDINARY_SHARE = 0.2  # requests to the lists of workload.py, for each operation
+NEEDS_UPGRADE = "runs a release that cannot handle keyed requests"
 
 
 def bank_steps():
@@ -49,6 +50,7 @@ class LedgerWorkload(Workload):
     def __init__(self, cluster, rate):
         super().__init__(cluster, rate)
         self.with_maps = True
+        self.awaits_upgrade = False  # the rejection by a host of 0.4.0 then counts as progress
         self.operations = []
         self._attempts = {}
         self._ids = itertools.count(1)
@@ -61,7 +63,11 @@ class LedgerWorkload(Workload):
 
     def acknowledged(self, entity_type):
         """Counts only generated keys, because the test itself repeats chosen keys until they succeed."""
-        return sum(operation.store == entity_type and operation.keying == GENERATED and bool(operation.responses())
+        def counts(operation):
+            return bool(operation.responses()) or (self.awaits_upgrade and any(
+                NEEDS_UPGRADE in attempt.reason for attempt in operation.attempts))
+
+        return sum(operation.store == entity_type and operation.keying == GENERATED and counts(operation)
                    for operation in self.operations)
 
     def burst(self):

@@ -127,9 +127,16 @@ def poison(run):
         run.cluster.await_members()
 
 
+class UpgradeScenario(LedgerScenario):
+    def __init__(self, plan, cluster):
+        super().__init__(plan, cluster)
+        self.workload.awaits_upgrade = True
+
+
 def upgrade(run, new):
     for host in HOSTS:
         run.restart(host, new)
+    run.workload.awaits_upgrade = False
     run.workload.with_maps = True
     time.sleep(3)
 
@@ -137,7 +144,7 @@ def upgrade(run, new):
 def upgrade_plan(old, new, rate):
     """The clients use the new calls from the start."""
     return Plan("ledgers-upgrade", functools.partial(upgrade, new=new), "majority", ["sqlite", "postgres"],
-                [old] * len(HOSTS) + [new] * len(CLIENTS), rate, scenario=LedgerScenario)
+                [old] * len(HOSTS) + [new] * len(CLIENTS), rate, scenario=UpgradeScenario)
 
 
 SCENARIOS = {"short": short, "kill-coordinator": kill_coordinator, "poison": poison, "wide": wide,
