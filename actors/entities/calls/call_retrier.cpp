@@ -1,6 +1,5 @@
 #include "actors/entities/calls/call_retrier.hpp"
 
-#include <algorithm>
 #include <random>
 
 #include <caf/sec.hpp>
@@ -36,10 +35,15 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
   return has_host_survived ? transient : disconnect;
 }
 
-bool has_revision(actor_directory& directory, const node_id& member, std::uint8_t revision) {
-  return std::ranges::none_of(*directory.index().find(gate_name), [&](const auto& gate) {
-    return gate->member.id == member && !gate->local && gate->revision < revision;
-  });
+/// Returns nothing while the member's gate is unknown. Its other names can arrive first.
+std::optional<std::uint8_t> member_revision(actor_directory& directory, const listed_actor& actor) {
+  if (actor.local)
+    return remoting_revision;
+  const auto gates = directory.index().find(gate_name);
+  for (const auto& gate : *gates)
+    if (gate->link == actor.link)
+      return gate->revision;
+  return std::nullopt;
 }
 
 detail::call_end call_end_of(const retried_call& call, const caf::error& failure) {
@@ -51,16 +55,13 @@ detail::call_end call_end_of(const retried_call& call, const caf::error& failure
   return detail::classify_end(from_caf(failure), !is_final);
 }
 
-/// The trace context follows as a string, if the chosen coordinator is known to take it.
+/// The trace context follows as a string, if the chosen coordinator takes it.
 caf::message transaction_message(actor_directory& directory, const retried_call& call) {
   auto message =
       call.origin ? caf::make_message(call.request, *call.origin) : caf::make_message(call.request);
   if (!call.trace)
     return message;
-  if (std::ranges::none_of(*directory.index().find(gate_name), [&](const auto& gate) {
-        return gate->member.id == call.coordinator.chosen()
-               && (gate->local || gate->revision >= trace_revision);
-      })) {
+  if (call.coordinator_revision < trace_revision) {
     ++directory.wire()->counters().contexts_dropped;
     return message;
   }
@@ -167,10 +168,15 @@ caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const
   };
   const auto candidates = directory_->index().find(transaction_name(call.target));
   const listed_actor* best = nullptr;
-  for (const auto& listed : *candidates)
-    if ((best == nullptr || rank(*listed) < rank(*best))
-        && (!call.origin || has_revision(*directory_, listed->member.id, inbox_revision)))
+  for (const auto& listed : *candidates) {
+    if (best != nullptr && !(rank(*listed) < rank(*best)))
+      continue;
+    if (const auto revision = member_revision(*directory_, *listed);
+        revision && (!call.origin || *revision >= inbox_revision)) {
       best = listed.get();
+      call.coordinator_revision = *revision;
+    }
+  }
   if (best == nullptr)
     return nullptr;
   call.coordinator.choose(best->member.id);
@@ -205,9 +211,8 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
   if (failure == caf::sec::request_receiver_down)
     call.coordinator.note_unreachable();
   else if (!call.region
-           && call.coordinator.note_error(
-               from_caf(failure),
-               has_revision(*directory_, call.coordinator.chosen(), factory_revision))
+           && call.coordinator.note_error(from_caf(failure),
+                                          call.coordinator_revision >= factory_revision)
            && choose_coordinator(call) && call.coordinator.is_able())
     return set_due(entry, clock().now());
   const auto next = call.schedule.failed(classify_attempt(failure), !not_delivered(failure),

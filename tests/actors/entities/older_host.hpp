@@ -1,7 +1,9 @@
-/// Lets a host of the test kit announce the revision of 0.5.0 until its restart.
+/// Lets a host of the test kit announce no revision, or that of 0.5.0, until its restart.
 #pragma once
 
 #include <chrono>
+#include <cstdint>
+#include <functional>
 
 #include <boost/test/unit_test.hpp>
 
@@ -14,17 +16,24 @@
 
 namespace caf_gossip::test {
 
-inline void pose_as_older(test_cluster& nodes, const node_id& host) {
+/// The host's peers lack its gate during `meanwhile`. The gate must be the host's first name.
+inline void republish_gate(test_cluster& nodes, const node_id& host, std::uint8_t revision,
+                           const std::function<void()>& meanwhile) {
   using namespace std::chrono_literals;
   const auto key = map_entry_key(actors_key, "1");
   const auto gate =
-      to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, compact_revision});
+      to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, revision});
   const auto state = entity_services::of(nodes.system(host))->state();
   state->with([&](gossiper& core, time_point now) { BOOST_REQUIRE(core.remove_entry(key, now)); });
   nodes.advance(1s);
+  meanwhile();
   state->with(
       [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.set_entry(key, *gate, now)); });
   nodes.advance(5s);
+}
+
+inline void pose_as_older(test_cluster& nodes, const node_id& host) {
+  republish_gate(nodes, host, compact_revision, [] {});
 }
 
 } // namespace caf_gossip::test

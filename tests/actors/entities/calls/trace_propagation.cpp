@@ -472,6 +472,40 @@ BOOST_AUTO_TEST_CASE(an_older_host_gets_the_messages_of_its_release) {
   BOOST_TEST(tracing_metrics_of(nodes.node()).contexts_dropped == 3U);
 }
 
+// Gossip delivers the names of a starting host one by one.
+BOOST_AUTO_TEST_CASE(calls_keep_their_contexts_if_a_gate_arrives_after_the_other_names) {
+  has_payment = false;
+  test_cluster nodes{setup(), {.hosts = 1}};
+  const auto refund = [this](const step_entity&, int order) { check("refund", order); };
+  auto owner = nodes.node("host-1");
+  BOOST_REQUIRE(transaction(owner, "refund", refund, owner.entities<int>("item").value()));
+  const auto root = begin(nodes, 1);
+  nodes.call(traced(items(nodes), root), 1, "step"s, 1);
+  test::republish_gate(nodes, "host-1", remoting_revision, [&] {
+    (void)nodes.request(traced(items(nodes), root), 1, "plain"s, 1);
+    (void)nodes.request(traced(once(items(nodes)), root), 1, "keyed"s, 1);
+    (void)nodes.request(traced(nodes.transaction("refund"), root), 1, 1);
+    nodes.advance(100ms);
+  });
+  for (const auto* step : {"plain", "keyed", "refund"})
+    BOOST_TEST(runs[step] == 1, step);
+  BOOST_TEST(strays == "");
+  BOOST_TEST(tracing_metrics_of(nodes.node()).contexts_dropped == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(calls_keep_their_contexts_while_a_host_leaves_and_starts) {
+  const auto test = [this](test_cluster& nodes) {
+    const auto root = begin(nodes, 1);
+    const auto keyed = nodes.request<int>(traced(once(items(nodes)), root), 1, "keyed"s, 1);
+    nodes.call(traced(nodes.transaction("pay"), root), 2, 1);
+    require_equal("the response", keyed.value(), 1);
+    nodes.end_faults(1s);
+    require_equal("the stray steps", strays, "");
+  };
+  const sweep_options leaves{.faults = {host_fault::stop}, .stride = 2};
+  BOOST_TEST(crash_after_each_step(setup(), test, {.strict = false}, leaves).runs > 5U);
+}
+
 // expected_bytes.txt has the bytes of an `entity_header` in all releases.
 BOOST_AUTO_TEST_CASE(an_untraced_request_has_only_its_entity_header_and_its_values) {
   test_cluster nodes{setup(), {.hosts = 1}};
