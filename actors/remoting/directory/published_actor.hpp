@@ -40,7 +40,7 @@ struct published_actor {
   std::uint64_t category = 0;
 
   /// The entry of a running `caf.gate` has no exit reason, and carries its node's revision there.
-  /// So a peer never sees a node's actors before it knows which messages the node understands.
+  /// The node's other entries can reach a peer first.
   [[nodiscard]] std::uint8_t revision() const { return has_ended ? 0 : reason; }
 
   /// Nothing for an actor that ended normally.

@@ -24,7 +24,6 @@ public:
   }
 
   void choose(const node_id& member) { chosen_ = member; }
-  [[nodiscard]] const node_id& chosen() const { return chosen_; }
   [[nodiscard]] bool is_able() const { return !unable_.contains(chosen_); }
   void note_unreachable() { failures_.insert(chosen_); }
   /// Returns true if the chosen member has turned out to be unable. A member of 0.5.0 does not name
