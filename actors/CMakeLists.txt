@@ -18,12 +18,11 @@ target_compile_definitions(caf_gossip_actors PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
 caf_gossip_unity_groups(
   caf_gossip_actors
   "entities/(admission|inspection|json|shares)/"
-  "admin/(lines/|[^/]+$)"
+  "cluster/admin/|(entities|remoting)/admin/"
   "entities/(activation|calls|feed|spans|services)/"
   "(caf_[0-9_]+/)?entities/|stores/"
-  "admin/|membership/.+/|remoting/singleton/|module/node/|common/tracing/"
-  "remoting/|common/serialization/|caf_[0-9_]+/(links/|topics/|serialization/|[^/]+$)"
-  "(caf_[0-9_]+/)?module/[^/]+$")
+  "(caf_[0-9_]+/)?remoting/"
+  "(caf_[0-9_]+/)?cluster/module/")
 # The path of a request to an entity; benchmarks/counts measures it.
 caf_gossip_hot_unit(
   caf_gossip_actors
@@ -34,14 +33,14 @@ caf_gossip_precompile(caf_gossip_actors actors)
 caf_gossip_shared_precompiled(programs caf_gossip_actors)
 
 # Only a program that calls wait_for_signal may link its handler for process 1.
-set_source_files_properties(module/facade/leaving.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(cluster/facade/leaving.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # The live page of the admin endpoint.
 set(page "${CMAKE_CURRENT_BINARY_DIR}/page.cpp")
-file(GLOB_RECURSE page_files CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/admin/page/*")
+file(GLOB_RECURSE page_files CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/cluster/admin/page/*")
 add_custom_command(
   OUTPUT "${page}"
-  COMMAND "${CMAKE_COMMAND}" "-DOUTPUT=${page}" "-DFOLDER=${CMAKE_CURRENT_SOURCE_DIR}/admin/page" -P
+  COMMAND "${CMAKE_COMMAND}" "-DOUTPUT=${page}" "-DFOLDER=${CMAKE_CURRENT_SOURCE_DIR}/cluster/admin/page" -P
           "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake"
   DEPENDS ${page_files} "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake" VERBATIM)
 # With a target of its own the page, and so this layer, need not wait until those below are linked.

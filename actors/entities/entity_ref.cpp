@@ -8,7 +8,7 @@
 #include <caf/make_actor.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/common/passed_message.hpp"
+#include "actors/remoting/links/passed_message.hpp"
 #include "seam/actors.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"

@@ -6,7 +6,7 @@
 #include <caf/actor.hpp>
 #include <caf/actor_system.hpp>
 
-#include "actors/common/events/event_stream_actor.hpp"
+#include "actors/cluster/common/events/event_stream_actor.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "seam/runtime.hpp"

@@ -11,8 +11,8 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/make_actor.hpp>
 
-#include "actors/common/messages.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "seam/actors.hpp"
 #include "seam/sending.hpp"

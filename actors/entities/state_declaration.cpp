@@ -7,10 +7,10 @@
 
 #include <caf/actor_system.hpp>
 
-#include "actors/common/messages.hpp"
-#include "actors/common/serialization/state_schema.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/serialization/state_schema.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "seam/sending.hpp"

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/common/serialization/stored_messages.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/work_report.hpp"

@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "actors/common/serialization/stored_messages.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 

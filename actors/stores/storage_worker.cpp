@@ -3,9 +3,9 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/common/messages.hpp"
-#include "actors/common/spawn_blocking.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 
 namespace caf_gossip {
 

@@ -7,9 +7,9 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/common/spawn_blocking.hpp"
-#include "actors/common/type_ids.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
 

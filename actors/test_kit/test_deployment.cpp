@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "actors/common/serialization/node_identity.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/published_share.hpp"
 #include "caf_gossip/base/text/printable.hpp"

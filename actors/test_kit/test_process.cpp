@@ -10,8 +10,8 @@
 #include <caf/local_actor.hpp>
 #include <caf/settings.hpp>
 
+#include "actors/cluster/module/module.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
-#include "actors/module/module.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/entities/entity_core.hpp"

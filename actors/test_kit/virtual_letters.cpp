@@ -2,7 +2,7 @@
 
 #include <caf/resumable.hpp>
 
-#include "actors/common/serialization/node_identity.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/remoting/links/relay/relay_frame.hpp"
 #include "seam/runtime.hpp"
 

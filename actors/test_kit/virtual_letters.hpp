@@ -11,7 +11,7 @@
 
 #include <caf/node_id.hpp>
 
-#include "actors/module/module.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 
 namespace caf_gossip::detail {

@@ -6,7 +6,7 @@
 
 #include <caf/settings.hpp>
 
-#include "actors/module/module.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip::detail {

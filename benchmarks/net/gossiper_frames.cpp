@@ -14,7 +14,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/settings.hpp>
 
-#include "actors/module/module.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/runtime.hpp"
 

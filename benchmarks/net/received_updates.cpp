@@ -22,7 +22,7 @@
 #include <caf/send.hpp>
 #include <caf/settings.hpp>
 
-#include "actors/module/module.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"

@@ -8,8 +8,8 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
-#include "actors/common/notify.hpp"
-#include "actors/transport/transport_actor.hpp"
+#include "actors/cluster/common/notify.hpp"
+#include "actors/cluster/transport/transport_actor.hpp"
 #include "benchmarks/net/asking_actor.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/asio_transport.hpp"

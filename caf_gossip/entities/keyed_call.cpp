@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/byte_codec.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
 

@@ -9,10 +9,10 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/messages.hpp"
-#include "actors/common/state/shared_gossiper.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/links/remoting.hpp"

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/turn/durable_calls.hpp"

@@ -9,8 +9,8 @@
 #include <boost/test/unit_test.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/admin/lines/event_lines.hpp"
-#include "actors/common/events/event_stream_actor.hpp"
+#include "actors/cluster/admin/lines/event_lines.hpp"
+#include "actors/cluster/common/events/event_stream_actor.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/typed_state.hpp"
 

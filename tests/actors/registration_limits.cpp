@@ -6,7 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/admin/diagnosis.hpp"
+#include "actors/cluster/admin/diagnosis.hpp"
 #include "actors/remoting/topics/relay_quota.hpp"
 #include "actors/remoting/topics/topic_relay.hpp"
 #include "caf_gossip/entities.hpp"

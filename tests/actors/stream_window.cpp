@@ -1,4 +1,4 @@
-#include "actors/common/stream_window.hpp"
+#include "actors/remoting/links/stream_window.hpp"
 
 #include <vector>
 

@@ -7,10 +7,9 @@ target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_simulator PRIVAT
 option(CAF_GOSSIP_DECODERS_ONLY "Compile only the decoders of the actor library for the fuzz targets" OFF)
 if(CAF_GOSSIP_DECODERS_ONLY AND NOT CAF_GOSSIP_CAF_1)
   # The whole library takes five CPU minutes with sanitizers. The linker names a source that is missing here.
-  set(decoders caf_0_17/links/* caf_0_17/messages caf_0_17/node_ids caf_0_17/runtime common/error
-               common/response_origin common/serialization/content common/serialization/long_double_text
-               common/serialization/message_types common/serialization/node_identity
-               membership/saved_state/saved_node remoting/links/exposed_actors)
+  set(decoders caf_0_17/remoting/links/* caf_0_17/cluster/* caf_0_17/cluster/serialization/*
+               cluster/common/error cluster/common/response_origin cluster/common/serialization/*
+               cluster/membership/saved_state/saved_node remoting/links/exposed_actors)
   list(TRANSFORM decoders REPLACE ".+" "${PROJECT_SOURCE_DIR}/actors/\\0.cpp")
   file(GLOB decoders ${decoders})
   target_sources(caf_gossip_fuzz_targets PRIVATE ${decoders} without_entities.cpp)

@@ -9,8 +9,8 @@
 #include <caf/make_actor.hpp>
 #include <caf/proxy_registry.hpp>
 
-#include "actors/common/serialization/content.hpp"
-#include "actors/common/serialization/node_identity.hpp"
+#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/remoting/links/exposed_actors.hpp"
 #include "caf_gossip/wire/compact_envelope.hpp"
 #include "caf_gossip/wire/letter.hpp"

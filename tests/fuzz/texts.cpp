@@ -1,7 +1,7 @@
 #include <string>
 #include <type_traits>
 
-#include "actors/membership/saved_state/saved_node.hpp"
+#include "actors/cluster/membership/saved_state/saved_node.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/config/settings_file.hpp"
 #include "tests/fuzz/choices.hpp"

@@ -1,5 +1,5 @@
 /// For a build of the decoders alone. It has no entities, so nothing observes the clock.
-#include "actors/entities/observed_clock.hpp"
+#include "actors/cluster/common/timers/observed_clock.hpp"
 
 namespace caf_gossip {
 

@@ -1,5 +1,5 @@
 // What operators get from a node by HTTP, and who gets nothing.
-#include "actors/admin/admin_endpoint.hpp"
+#include "actors/cluster/admin/admin_endpoint.hpp"
 
 #include <cstdio>
 #include <filesystem>
@@ -17,10 +17,10 @@
 #include <caf/actor_system_config.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/admin/event_log.hpp"
-#include "actors/admin/lines/readable_value.hpp"
-#include "actors/admin/page.hpp"
-#include "actors/module/module.hpp"
+#include "actors/cluster/admin/event_log.hpp"
+#include "actors/cluster/admin/lines/readable_value.hpp"
+#include "actors/cluster/admin/page.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
 #include "seam/runtime.hpp"
 #include "tests/support/net/eventually.hpp"
@@ -311,7 +311,7 @@ BOOST_AUTO_TEST_CASE(has_what_its_own_clients_ask_for) {
   std::set<std::string_view> all;
   for (const auto& one : admin_routes())
     all.insert(one.path);
-  for (const auto* client : {"tools/gossipctl", "actors/admin/page"}) {
+  for (const auto* client : {"tools/gossipctl", "actors/cluster/admin/page"}) {
     const auto asked = found_in(client, std::regex{"[\"`](/[^\"`?$]*)"});
     BOOST_TEST(asked.size() > 4U, client);
     for (const auto& path : asked)

@@ -20,7 +20,7 @@
 #include <caf/scoped_actor.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/common/actor_thread.hpp"
+#include "actors/cluster/common/actor_thread.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"

@@ -7,7 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/admin/admin_endpoint.hpp"
+#include "actors/cluster/admin/admin_endpoint.hpp"
 
 namespace caf_gossip::test {
 

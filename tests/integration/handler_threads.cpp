@@ -17,12 +17,12 @@
 #include <caf/logger.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/common/error_number.hpp"
-#include "actors/common/messages/topic_messages.hpp"
-#include "actors/module/threading.hpp"
+#include "actors/cluster/common/error_number.hpp"
 #include "actors/remoting/links/flush_soon.hpp"
 #include "actors/remoting/links/inline_dispatcher.hpp"
 #include "actors/remoting/links/remoting.hpp"
+#include "actors/remoting/messages/topic_messages.hpp"
+#include "actors/remoting/module/threading.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
 #include "seam/errors.hpp"

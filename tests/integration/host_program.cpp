@@ -18,11 +18,11 @@
 #include <caf/scoped_actor.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/admin/entity_json.hpp"
-#include "actors/admin/entity_metrics.hpp"
-#include "actors/admin/lines/readable_value.hpp"
-#include "actors/common/duration_histogram.hpp"
-#include "actors/common/serialization/long_double_text.hpp"
+#include "actors/cluster/admin/lines/readable_value.hpp"
+#include "actors/cluster/common/duration_histogram.hpp"
+#include "actors/cluster/common/serialization/long_double_text.hpp"
+#include "actors/entities/admin/entity_json.hpp"
+#include "actors/entities/admin/entity_metrics.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "seam/sending.hpp"
 #include "tests/integration/host.hpp"

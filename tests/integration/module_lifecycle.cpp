@@ -17,8 +17,8 @@
 #include <caf/io/middleman.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/module/module.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/remote.hpp"
 #include "seam/errors.hpp"

@@ -19,8 +19,8 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/common/messages.hpp"
-#include "actors/module/module.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/leaving.hpp"

@@ -13,7 +13,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/admin/entity_metrics.hpp"
+#include "actors/entities/admin/entity_metrics.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/main.hpp"

@@ -8,9 +8,9 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/stateful_actor.hpp>
 
+#include "actors/cluster/module/module.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
-#include "actors/module/module.hpp"
 #include "caf_gossip/entities.hpp"
 #include "seam/sending.hpp"
 #include "tests/integration/host.hpp"

@@ -10,8 +10,8 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/module/module.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/asio_transport.hpp"

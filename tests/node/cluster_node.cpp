@@ -24,7 +24,7 @@
 #include <caf/event_based_actor.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/admin/lines/event_lines.hpp"
+#include "actors/cluster/admin/lines/event_lines.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/module/options.hpp"
 #include "seam/runtime.hpp"

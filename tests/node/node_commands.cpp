@@ -8,7 +8,7 @@
 #include <sstream>
 #include <string_view>
 
-#include "actors/admin/lines/readable_value.hpp"
+#include "actors/cluster/admin/lines/readable_value.hpp"
 #include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {

@@ -12,7 +12,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/serialization/json_builder.hpp"
+#include "actors/entities/serialization/json_builder.hpp"
 #include "actors/stores/json_backfill.hpp"
 #include "caf_gossip/json_store.hpp"
 #include "tests/support/conditional_stores.hpp"

@@ -26,13 +26,13 @@
 #include <caf/event_based_actor.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/admin/lines/event_lines.hpp"
-#include "actors/admin/lines/readable_value.hpp"
-#include "actors/admin/log/line_output.hpp"
-#include "actors/module/config_file.hpp"
-#include "actors/module/exit_watchdog.hpp"
-#include "actors/module/module.hpp"
-#include "actors/module/options.hpp"
+#include "actors/cluster/admin/lines/event_lines.hpp"
+#include "actors/cluster/admin/lines/readable_value.hpp"
+#include "actors/cluster/admin/log/line_output.hpp"
+#include "actors/cluster/module/config_file.hpp"
+#include "actors/cluster/module/exit_watchdog.hpp"
+#include "actors/cluster/module/module.hpp"
+#include "actors/cluster/module/options.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/leaving.hpp"

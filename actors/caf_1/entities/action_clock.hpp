@@ -3,7 +3,7 @@
 
 #include <caf/actor_clock.hpp>
 
-#include "actors/entities/observed_clock.hpp"
+#include "actors/cluster/common/timers/observed_clock.hpp"
 
 namespace caf_gossip {
 

@@ -12,7 +12,7 @@
 #include <caf/sec.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/common/error_number.hpp"
+#include "actors/cluster/common/error_number.hpp"
 #include "caf_gossip/type_ids.hpp"
 
 namespace caf_gossip::compat {

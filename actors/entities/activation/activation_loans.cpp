@@ -4,10 +4,10 @@
 #include <optional>
 #include <string>
 
-#include "actors/common/serialization/state_codec.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/state_codec.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "seam/actors.hpp"
 

@@ -5,9 +5,8 @@
 
 #include <caf/sec.hpp>
 
-#include "actors/common/ending.hpp"
-#include "actors/common/error.hpp"
-#include "actors/common/tracing/trace_scope.hpp"
+#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/common/error.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/entity_commands.hpp"
 #include "actors/entities/activation/prefetch.hpp"
@@ -15,6 +14,7 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/traced_envelope.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"

@@ -10,14 +10,14 @@
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/messages/activation_signals.hpp"
-#include "actors/common/serialization/reminder_codec.hpp"
-#include "actors/common/type_ids.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"

@@ -13,18 +13,18 @@
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/messages/activation_signals.hpp"
-#include "actors/common/serialization/state_codec.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/last_turn.hpp"
 #include "actors/entities/activation/response_path.hpp"
+#include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/state_codec.hpp"
 #include "actors/remoting/links/remoting.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"

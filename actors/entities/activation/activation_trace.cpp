@@ -6,10 +6,10 @@
 #include <cstddef>
 #include <variant>
 
-#include "actors/common/tracing/trace_data.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
 

@@ -18,11 +18,11 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/common/tracing/trace_scope.hpp"
 #include "actors/entities/spans/entity_span.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
 #include "caf_gossip/entities/turn/activation_input.hpp"
 #include "caf_gossip/entities/turn/turn_result.hpp"
-#include "seam/message_signature.hpp"
+#include "seam/entities/message_signature.hpp"
 
 namespace caf_gossip {
 

@@ -6,15 +6,15 @@
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/messages/activation_signals.hpp"
-#include "actors/common/response_origin.hpp"
-#include "actors/common/tracing/trace_data.hpp"
-#include "actors/common/tracing/trace_scope.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/response_origin.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_control.hpp"
 #include "actors/entities/activation/entity_commands.hpp"
+#include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
 #include "seam/entities/entity_envelope.hpp"
 
 namespace caf_gossip {

@@ -7,10 +7,10 @@
 
 #include <caf/system_messages.hpp>
 
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/timers/observed_clock.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
-#include "actors/entities/observed_clock.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/actors.hpp"

@@ -4,13 +4,13 @@
 
 #include <caf/sec.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/request_port.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/service_actor.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"

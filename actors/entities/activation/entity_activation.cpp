@@ -6,19 +6,19 @@
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/serialization/state_codec.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/request_port.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/event_messages.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/state_codec.hpp"
 #include "actors/remoting/links/remoting.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/errors.hpp"

@@ -23,11 +23,11 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
-#include "actors/common/messages/activation_signals.hpp"
 #include "actors/entities/activation/activation_trace.hpp"
 #include "actors/entities/activation/actor_control.hpp"
 #include "actors/entities/activation/actor_renewal.hpp"
 #include "actors/entities/activation/mailbox_meter.hpp"
+#include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/durable_messages.hpp"
@@ -37,8 +37,8 @@
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn/activation_machine.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
+#include "seam/entities/message_signature.hpp"
 #include "seam/mailbox.hpp"
-#include "seam/message_signature.hpp"
 
 namespace caf_gossip {
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "actors/common/serialization/reminder_codec.hpp"
-#include "actors/common/spawn_blocking.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"

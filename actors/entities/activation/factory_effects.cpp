@@ -8,16 +8,16 @@
 
 #include <caf/actor_system.hpp>
 
-#include "actors/common/messages/activation_signals.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/actor_control.hpp"
+#include "actors/entities/messages/activation_signals.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "seam/entities/entity_envelope.hpp"
+#include "seam/entities/message_signature.hpp"
 #include "seam/entities/unread_messages.hpp"
 #include "seam/mailbox.hpp"
-#include "seam/message_signature.hpp"
 
 namespace caf_gossip {
 

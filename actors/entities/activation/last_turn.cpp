@@ -7,12 +7,12 @@
 #include <caf/behavior.hpp>
 #include <caf/message.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/messages/activation_signals.hpp"
-#include "actors/common/serialization/state_codec.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_control.hpp"
+#include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/state_codec.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 

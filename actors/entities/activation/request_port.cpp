@@ -7,18 +7,18 @@
 #include <string>
 #include <utility>
 
-#include "actors/common/error.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/tracing/trace_data.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/durable_requests.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/turn/durable_calls.hpp"
 

@@ -4,14 +4,14 @@
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/passed_message.hpp"
-#include "actors/common/response_origin.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/tracing/trace_scope.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/response_origin.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
+#include "actors/remoting/links/passed_message.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "seam/actors.hpp"
 #include "seam/errors.hpp"
 #include "seam/type_tests.hpp"

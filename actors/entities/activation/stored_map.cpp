@@ -2,9 +2,9 @@
 
 #include <string_view>
 
-#include "actors/common/serialization/state_schema.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/state_schema.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
 

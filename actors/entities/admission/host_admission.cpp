@@ -4,8 +4,8 @@
 #include <map>
 #include <vector>
 
-#include "actors/common/messages/entity_messages.hpp"
-#include "actors/common/state/shared_gossiper.hpp"
+#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"

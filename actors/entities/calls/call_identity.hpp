@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "actors/common/messages/call_messages.hpp"
-#include "actors/common/serialization/request_hashes.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/messages/call_messages.hpp"
+#include "actors/entities/serialization/request_hashes.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 

@@ -4,16 +4,16 @@
 
 #include <caf/sec.hpp>
 
-#include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/tracing/trace_data.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "actors/remoting/links/remoting.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/messages.hpp"
 
 namespace caf_gossip {

@@ -11,8 +11,8 @@
 #include <string>
 #include <utility>
 
-#include "actors/common/messages/call_messages.hpp"
 #include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/messages/call_messages.hpp"
 #include "actors/entities/service_actor.hpp"
 #include "actors/entities/spans/entity_span.hpp"
 #include "caf_gossip/base/random.hpp"

@@ -5,12 +5,12 @@
 #include <random>
 #include <utility>
 
-#include "actors/common/tracing/trace_data.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip {
 

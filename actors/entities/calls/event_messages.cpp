@@ -2,14 +2,14 @@
 
 #include <utility>
 
-#include "actors/common/serialization/json_writer.hpp"
-#include "actors/common/serialization/state_schema.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/tracing/trace_data.hpp"
-#include "actors/common/tracing/trace_scope.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/id_text.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/json_writer.hpp"
+#include "actors/entities/serialization/state_schema.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/event_format.hpp"

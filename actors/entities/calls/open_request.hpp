@@ -5,8 +5,8 @@
 
 #include <caf/mailbox_element.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/passed_message.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/remoting/links/passed_message.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip {

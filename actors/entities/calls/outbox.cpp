@@ -4,16 +4,16 @@
 #include <cstddef>
 #include <utility>
 
-#include "actors/common/serialization/reminder_codec.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/tracing/trace_data.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/calls/event_messages.hpp"
 #include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/entity_ref.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/spans/traced_handle.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"

@@ -5,19 +5,19 @@
 #include <map>
 #include <set>
 
-#include "actors/common/serialization/added_fields.hpp"
-#include "actors/common/serialization/message_schemas.hpp"
-#include "actors/common/serialization/reminder_codec.hpp"
-#include "actors/common/serialization/state_codec.hpp"
-#include "actors/common/serialization/state_schema.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/tracing/trace_data.hpp"
-#include "actors/common/tracing/trace_scope.hpp"
-#include "actors/common/type_ids.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/added_fields.hpp"
+#include "actors/entities/serialization/message_schemas.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
+#include "actors/entities/serialization/state_codec.hpp"
+#include "actors/entities/serialization/state_schema.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -25,7 +25,7 @@
 #include "caf_gossip/entities/calls/transaction_coordinator.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/token_search.hpp"
-#include "seam/message_signature.hpp"
+#include "seam/entities/message_signature.hpp"
 
 namespace caf_gossip {
 

@@ -12,8 +12,8 @@
 
 #include <caf/message.hpp>
 
-#include "actors/common/messages/call_messages.hpp"
 #include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/messages/call_messages.hpp"
 #include "actors/entities/spans/entity_span.hpp"
 #include "caf_gossip/entities/calls/transaction_batch.hpp"
 #include "caf_gossip/transaction_support.hpp"

@@ -3,8 +3,8 @@
 #include <charconv>
 #include <utility>
 
-#include "actors/common/serialization/reminder_codec.hpp"
 #include "actors/entities/id_text.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"

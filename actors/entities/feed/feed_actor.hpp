@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "actors/common/messages/feed_notice.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/messages/feed_notice.hpp"
 #include "actors/entities/service_actor.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/topics/topic_channel.hpp"

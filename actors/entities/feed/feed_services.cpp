@@ -1,11 +1,11 @@
 #include "actors/entities/feed/feed_services.hpp"
 
-#include "actors/common/serialization/stored_value.hpp"
-#include "actors/common/spawn_blocking.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/entities/feed/event_pages.hpp"
 #include "actors/entities/feed/feed_reader.hpp"
 #include "actors/entities/feed/feed_writer.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/stored_value.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"

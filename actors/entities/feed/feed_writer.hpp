@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "actors/common/spawn_blocking.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
 #include "actors/entities/feed/feed_schedule.hpp"
 

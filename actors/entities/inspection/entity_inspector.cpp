@@ -17,12 +17,12 @@
 #include <caf/response_promise.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/messages.hpp"
-#include "actors/common/messages/inspection_messages.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/page_builder.hpp"
+#include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "actors/common/messages/inbox_messages.hpp"
+#include "actors/entities/messages/inbox_messages.hpp"
 #include "caf_gossip/entities/open_calls.hpp"
 
 namespace caf_gossip::detail {

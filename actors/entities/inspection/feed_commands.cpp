@@ -10,7 +10,7 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/feed/event_pages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"

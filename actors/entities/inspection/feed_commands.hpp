@@ -12,8 +12,8 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/common/messages/feed_messages.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
+#include "actors/entities/messages/feed_messages.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 
 namespace caf_gossip {

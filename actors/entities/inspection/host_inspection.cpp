@@ -8,9 +8,9 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/messages.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/id_text.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/base/text/printable.hpp"

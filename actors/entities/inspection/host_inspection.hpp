@@ -13,13 +13,13 @@
 #include <caf/fwd.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/common/messages/entity_messages.hpp"
-#include "actors/common/messages/inspection_messages.hpp"
 #include "actors/entities/inspection/feed_commands.hpp"
 #include "actors/entities/inspection/inbox_commands.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
 #include "actors/entities/inspection/rollback_repair.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entity_inspection.hpp"

@@ -2,8 +2,8 @@
 /// worker of CAF.
 #pragma once
 
-#include "actors/common/messages/inbox_messages.hpp"
-#include "actors/common/messages/inspection_messages.hpp"
+#include "actors/entities/messages/inbox_messages.hpp"
+#include "actors/entities/messages/inspection_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
 

@@ -11,8 +11,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_reports.hpp"
 #include "actors/entities/region/published_stats.hpp"

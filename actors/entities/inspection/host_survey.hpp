@@ -9,10 +9,10 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/common/messages/entity_messages.hpp"
-#include "actors/common/messages/feed_messages.hpp"
-#include "actors/common/messages/inbox_messages.hpp"
-#include "actors/common/messages/inspection_messages.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/feed_messages.hpp"
+#include "actors/entities/messages/inbox_messages.hpp"
+#include "actors/entities/messages/inspection_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 

@@ -10,11 +10,11 @@
 #include "actors/entities/id_text.hpp"
 #include "actors/entities/inspection/message_pages.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
 

@@ -17,9 +17,9 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/common/messages/inbox_messages.hpp"
 #include "actors/entities/inspection/inbox_hold.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
+#include "actors/entities/messages/inbox_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 
 namespace caf_gossip::detail {

@@ -8,8 +8,8 @@
 #include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/common/messages.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"

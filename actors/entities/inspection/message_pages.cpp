@@ -7,11 +7,11 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/common/serialization/reminder_codec.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/serialization/stored_value.hpp"
 #include "actors/entities/id_text.hpp"
 #include "actors/entities/inspection/entity_waits.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/serialization/stored_value.hpp"
 #include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"

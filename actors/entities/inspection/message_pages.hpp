@@ -12,7 +12,7 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/common/messages/inbox_messages.hpp"
+#include "actors/entities/messages/inbox_messages.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/transactional_store.hpp"

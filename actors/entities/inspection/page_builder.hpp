@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/common/messages/inspection_messages.hpp"
+#include "actors/entities/messages/inspection_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entity_inspection.hpp"

@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/common/serialization/stored_messages.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/stored_call.hpp"

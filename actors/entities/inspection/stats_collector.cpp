@@ -8,11 +8,11 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/common/actor_thread.hpp"
-#include "actors/common/error.hpp"
-#include "actors/common/spawn_blocking.hpp"
-#include "actors/common/type_ids.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/actor_thread.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

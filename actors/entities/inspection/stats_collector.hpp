@@ -14,7 +14,7 @@
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/common/messages/inspection_messages.hpp"
+#include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/remoting/directory/name_index.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"

@@ -10,7 +10,7 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/published_stats.hpp"

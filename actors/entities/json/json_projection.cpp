@@ -9,13 +9,13 @@
 #include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/common/messages.hpp"
-#include "actors/common/serialization/added_fields.hpp"
-#include "actors/common/serialization/json_writer.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/id_text.hpp"
 #include "actors/entities/json/state_json.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/serialization/added_fields.hpp"
+#include "actors/entities/serialization/json_writer.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"

@@ -3,9 +3,9 @@
 #include <memory>
 #include <mutex>
 
-#include "actors/common/serialization/added_fields.hpp"
-#include "actors/common/serialization/json_writer.hpp"
-#include "actors/common/serialization/state_schema.hpp"
+#include "actors/entities/serialization/added_fields.hpp"
+#include "actors/entities/serialization/json_writer.hpp"
+#include "actors/entities/serialization/state_schema.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entities/entity_record.hpp"

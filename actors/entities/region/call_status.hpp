@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/common/messages/inbox_messages.hpp"
+#include "actors/entities/messages/inbox_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "caf_gossip/base/time.hpp"
 

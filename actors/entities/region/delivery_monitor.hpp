@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/common/messages/inbox_messages.hpp"
+#include "actors/entities/messages/inbox_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/sliding_window.hpp"
 #include "caf_gossip/base/time.hpp"

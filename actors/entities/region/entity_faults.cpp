@@ -6,8 +6,8 @@
 #include <numeric>
 #include <utility>
 
-#include "actors/common/tracing/trace_scope.hpp"
 #include "actors/entities/region/region_reports.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {

@@ -19,7 +19,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/trace_context.hpp"
-#include "seam/message_signature.hpp"
+#include "seam/entities/message_signature.hpp"
 
 namespace caf_gossip {
 

@@ -12,10 +12,10 @@
 #include <caf/actor_clock.hpp>
 #include <caf/actor_system.hpp>
 
-#include "actors/common/tracing/trace_scope.hpp"
-#include "actors/common/virtual_time.hpp"
-#include "actors/common/worker_canary.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/common/worker_canary.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {

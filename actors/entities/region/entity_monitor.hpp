@@ -22,7 +22,7 @@
 #include "actors/entities/region/top_sketch.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/census.hpp"
-#include "seam/message_signature.hpp"
+#include "seam/entities/message_signature.hpp"
 
 namespace caf_gossip {
 

@@ -6,8 +6,8 @@
 #include <tuple>
 #include <utility>
 
-#include "actors/common/messages/entity_messages.hpp"
-#include "actors/common/messages/inspection_messages.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/inspection_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state_access.hpp"
 #include "caf_gossip/typed_state.hpp"

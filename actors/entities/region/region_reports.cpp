@@ -6,13 +6,13 @@
 
 #include <caf/actor_system.hpp>
 
-#include "actors/common/events/operator_action.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
-#include "actors/common/tracing/trace_data.hpp"
-#include "actors/common/type_ids.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/events/operator_action.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/id_text.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

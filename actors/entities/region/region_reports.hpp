@@ -16,7 +16,7 @@
 
 #include <caf/actor.hpp>
 
-#include "actors/common/messages.hpp"
+#include "actors/cluster/common/messages.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_config.hpp"

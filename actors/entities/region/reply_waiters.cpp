@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/entities/calls/open_request.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 
 namespace caf_gossip {
 

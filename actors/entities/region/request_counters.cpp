@@ -1,7 +1,7 @@
 #include "actors/entities/region/request_counters.hpp"
 
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/calls/retry_schedule.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip {
 

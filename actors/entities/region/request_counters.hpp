@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "actors/common/duration_histogram.hpp"
+#include "actors/cluster/common/duration_histogram.hpp"
 #include "caf_gossip/base/errc.hpp"
 
 namespace caf_gossip {

@@ -31,14 +31,14 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/common/messages.hpp"
-#include "actors/common/serialization/initial_states.hpp"
+#include "actors/cluster/common/messages.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/entity_subscriptions.hpp"
 #include "actors/entities/region/region_reports.hpp"
 #include "actors/entities/region/region_store.hpp"
 #include "actors/entities/region/reply_waiters.hpp"
 #include "actors/entities/region/route_table.hpp"
+#include "actors/entities/serialization/initial_states.hpp"
 #include "actors/remoting/directory/name_index.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities/activation/local_keys.hpp"

@@ -2,7 +2,7 @@
 
 #include <variant>
 
-#include "actors/common/error.hpp"
+#include "actors/cluster/common/error.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/service_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"

@@ -3,15 +3,15 @@
 
 #include <stdexcept>
 
-#include "actors/common/spawn_blocking.hpp"
-#include "actors/common/tracing/trace_scope.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/service_actor.hpp"
 #include "actors/entities/services/actor_provider.hpp"
 #include "actors/entities/services/blocking_pool.hpp"
 #include "actors/entities/services/service_provider.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"

@@ -1,6 +1,6 @@
 #include "actors/entities/shares/own_share.hpp"
 
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/cluster.hpp"

@@ -3,10 +3,10 @@
 #include <atomic>
 #include <utility>
 
-#include "actors/common/tracing/tracer.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/id_text.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/tracing/tracer.hpp"
 
 namespace caf_gossip {
 

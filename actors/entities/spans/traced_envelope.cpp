@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "actors/common/tracing/trace_data.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/entity_span.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"

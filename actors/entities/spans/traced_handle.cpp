@@ -9,10 +9,10 @@
 #include <caf/local_actor.hpp>
 #include <caf/make_actor.hpp>
 
-#include "actors/common/tracing/trace_data.hpp"
-#include "actors/common/tracing/trace_scope.hpp"
 #include "actors/entities/entity_ref.hpp"
 #include "actors/entities/spans/entity_span.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
+#include "actors/entities/tracing/trace_scope.hpp"
 #include "seam/actors.hpp"
 #include "seam/mailbox.hpp"
 

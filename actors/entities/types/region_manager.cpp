@@ -6,7 +6,7 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/published_share.hpp"

@@ -11,8 +11,8 @@
 #include <caf/behavior.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/common/actor_thread.hpp"
-#include "actors/common/error.hpp"
+#include "actors/cluster/common/actor_thread.hpp"
+#include "actors/cluster/common/error.hpp"
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/inspection/host_inspection.hpp"
 #include "actors/entities/region/delivery_monitor.hpp"

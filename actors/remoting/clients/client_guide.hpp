@@ -9,8 +9,8 @@
 #include <memory>
 #include <set>
 
-#include "actors/common/state/shared_gossiper.hpp"
-#include "actors/membership/shared_view.hpp"
+#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/membership/shared_view.hpp"
 #include "actors/remoting/clients/notes.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "actors/remoting/links/remoting.hpp"

@@ -16,8 +16,8 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/common/messages/topic_messages.hpp"
 #include "actors/remoting/directory/name_index.hpp"
+#include "actors/remoting/messages/topic_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/net/letter_stream.hpp"

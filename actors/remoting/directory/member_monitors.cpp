@@ -3,8 +3,8 @@
 #include <string>
 #include <utility>
 
-#include "actors/common/ending.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/membership/shared_view.hpp"
+#include "actors/cluster/membership/shared_view.hpp"
 #include "actors/remoting/directory/name_index.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 

@@ -19,7 +19,7 @@
 #include <caf/fwd.hpp>
 #include <caf/node_id.hpp>
 
-#include "actors/common/serialization/node_identity.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/remoting/links/byte_count.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 #include "seam/links/counted_message.hpp"

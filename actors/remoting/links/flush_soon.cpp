@@ -8,7 +8,7 @@
 #include <caf/ref_counted.hpp>
 #include <caf/resumable.hpp>
 
-#include "actors/common/actor_thread.hpp"
+#include "actors/cluster/common/actor_thread.hpp"
 #include "actors/remoting/links/inline_dispatcher.hpp"
 #include "seam/runtime.hpp"
 

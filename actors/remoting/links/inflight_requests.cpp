@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "actors/common/ending.hpp"
+#include "actors/cluster/common/ending.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "seam/mailbox.hpp"
 

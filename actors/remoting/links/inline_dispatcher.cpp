@@ -13,7 +13,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/resumable.hpp>
 
-#include "actors/common/actor_thread.hpp"
+#include "actors/cluster/common/actor_thread.hpp"
 #include "seam/runtime.hpp"
 
 namespace caf_gossip {

@@ -7,13 +7,13 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/common/ending.hpp"
-#include "actors/common/error.hpp"
-#include "actors/common/passed_message.hpp"
-#include "actors/common/response_origin.hpp"
-#include "actors/common/serialization/node_identity.hpp"
+#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/response_origin.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/remoting/links/byte_count.hpp"
 #include "actors/remoting/links/message_codec.hpp"
+#include "actors/remoting/links/passed_message.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "actors/remoting/links/peer_table.hpp"
 #include "actors/remoting/links/proxy_table.hpp"

@@ -11,7 +11,7 @@
 #include <caf/exit_reason.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/common/ending.hpp"
+#include "actors/cluster/common/ending.hpp"
 #include "actors/remoting/links/observer_of.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

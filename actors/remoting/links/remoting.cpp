@@ -9,10 +9,10 @@
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/messages/feed_notice.hpp"
-#include "actors/common/passed_message.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/entities/messages/feed_notice.hpp"
 #include "actors/remoting/links/inline_dispatcher.hpp"
+#include "actors/remoting/links/passed_message.hpp"
 #include "actors/remoting/links/relay/relay_frame.hpp"
 #include "actors/remoting/links/relay/relay_router.hpp"
 #include "actors/remoting/links/remote_proxy.hpp"

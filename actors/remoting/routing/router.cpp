@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "actors/common/error.hpp"
-#include "actors/common/passed_message.hpp"
-#include "actors/common/virtual_time.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/remoting/links/passed_message.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "seam/actors.hpp"

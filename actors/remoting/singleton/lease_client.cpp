@@ -6,8 +6,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/behavior.hpp>
 
-#include "actors/common/messages.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/stores/storage_worker.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

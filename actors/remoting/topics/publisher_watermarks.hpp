@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <map>
 
-#include "actors/common/messages/topic_messages.hpp"
+#include "actors/remoting/messages/topic_messages.hpp"
 
 namespace caf_gossip {
 

@@ -17,7 +17,7 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
-#include "actors/common/messages/topic_messages.hpp"
+#include "actors/remoting/messages/topic_messages.hpp"
 #include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {

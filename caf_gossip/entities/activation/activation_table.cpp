@@ -6,7 +6,7 @@
 #include <iterator>
 #include <utility>
 
-#include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"
 
 namespace caf_gossip::detail {

@@ -12,8 +12,8 @@
 #include <string>
 #include <utility>
 
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/effects/receipt_table.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
 
 namespace caf_gossip::detail {

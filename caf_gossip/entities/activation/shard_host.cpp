@@ -6,7 +6,7 @@
 #include <utility>
 #include <variant>
 
-#include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 
 namespace caf_gossip::detail {
 

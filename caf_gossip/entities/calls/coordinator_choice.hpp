@@ -6,8 +6,8 @@
 #include <tuple>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/member_ref.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
 

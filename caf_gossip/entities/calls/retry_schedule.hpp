@@ -6,8 +6,8 @@
 #include <cstdint>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/entities/keyed_call.hpp"
 
 namespace caf_gossip::detail {

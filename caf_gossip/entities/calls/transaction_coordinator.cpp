@@ -5,8 +5,8 @@
 #include <iterator>
 #include <variant>
 
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
 

@@ -2,7 +2,7 @@
 
 #include <cassert>
 
-#include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/open_calls.hpp"
 
 namespace caf_gossip::detail {

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
 
 namespace caf_gossip {

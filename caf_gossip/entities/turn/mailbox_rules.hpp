@@ -6,9 +6,9 @@
 #include <string>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
 

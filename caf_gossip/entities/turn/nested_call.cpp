@@ -3,8 +3,8 @@
 #include <cassert>
 #include <utility>
 
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip::detail {

@@ -3,7 +3,7 @@
 #include <cassert>
 #include <utility>
 
-#include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 
 namespace caf_gossip {
 

@@ -1,4 +1,4 @@
-#include "actors/admin/diagnosis.hpp"
+#include "actors/cluster/admin/diagnosis.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -48,7 +48,8 @@ BOOST_AUTO_TEST_SUITE(diagnosis)
 BOOST_AUTO_TEST_CASE(says_nothing_that_the_troubleshooting_page_does_not_explain) {
   const auto page = text_of("docs/operate/troubleshooting.md");
   int found = 0;
-  for (const auto* source : {"actors/admin/diagnosis.cpp", "caf_gossip/membership/readiness.cpp"}) {
+  for (const auto* source :
+       {"actors/cluster/admin/diagnosis.cpp", "caf_gossip/membership/readiness.cpp"}) {
     const auto joined = std::regex_replace(text_of(source), std::regex{"\"\\s*\n\\s*\""}, "");
     const std::regex text{"\"([^\"\n]*)\""};
     for (std::sregex_iterator one{joined.begin(), joined.end(), text}, end; one != end; ++one) {

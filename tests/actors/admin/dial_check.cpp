@@ -1,4 +1,4 @@
-#include "actors/admin/dial_check.hpp"
+#include "actors/remoting/admin/dial_check.hpp"
 
 #include <cstddef>
 #include <functional>

@@ -1,4 +1,4 @@
-#include "actors/admin/doctor_window.hpp"
+#include "actors/cluster/admin/doctor_window.hpp"
 
 #include <chrono>
 #include <cstdint>

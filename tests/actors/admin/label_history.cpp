@@ -1,4 +1,4 @@
-#include "actors/admin/label_history.hpp"
+#include "actors/cluster/admin/label_history.hpp"
 
 #include <cstddef>
 #include <string>

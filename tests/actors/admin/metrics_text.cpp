@@ -1,5 +1,5 @@
 // How long detection and dissemination took, as operators see it in Prometheus.
-#include "actors/admin/metrics_text.hpp"
+#include "actors/cluster/admin/metrics_text.hpp"
 
 #include <chrono>
 #include <string>

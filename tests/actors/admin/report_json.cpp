@@ -1,4 +1,4 @@
-#include "actors/admin/report_json.hpp"
+#include "actors/entities/admin/report_json.hpp"
 
 #include <cstdint>
 #include <string>
@@ -7,7 +7,7 @@
 #include <boost/test/unit_test.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/admin/call_json.hpp"
+#include "actors/entities/admin/call_json.hpp"
 #include "actors/entities/region/request_counters.hpp"
 
 namespace caf_gossip::test {

@@ -12,7 +12,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/gossiper/consensus/consensus_actor.hpp"
+#include "actors/cluster/gossiper/consensus/consensus_actor.hpp"
 #include "seam/sending.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 

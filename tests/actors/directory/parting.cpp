@@ -8,7 +8,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/mailbox.hpp"

@@ -1,4 +1,4 @@
-#include "actors/common/messages/entity_messages.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
 
 #include <cstdint>
 #include <string>

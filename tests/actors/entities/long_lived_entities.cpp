@@ -11,7 +11,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/allowed_unsafe_message_type.hpp>
 
-#include "actors/common/serialization/reminder_codec.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "seam/sending.hpp"

@@ -7,7 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/state/shared_gossiper.hpp"
+#include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/remoting.hpp"

@@ -1,5 +1,5 @@
 // The gossiper as an actor, alone between fakes: its lifecycle, its rhythm, and what it sends.
-#include "actors/gossiper/gossiper_actor.hpp"
+#include "actors/cluster/gossiper/gossiper_actor.hpp"
 
 #include <algorithm>
 #include <functional>

@@ -1,5 +1,5 @@
 // The gossiper as a part of whole nodes: starting, stopping, and the loop.
-#include "actors/gossiper/gossiper_actor.hpp"
+#include "actors/cluster/gossiper/gossiper_actor.hpp"
 
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_registry.hpp>

@@ -1,5 +1,5 @@
 // What people read of events.
-#include "actors/admin/lines/event_lines.hpp"
+#include "actors/cluster/admin/lines/event_lines.hpp"
 
 #include <string>
 

@@ -1,4 +1,4 @@
-#include "actors/admin/lines/readable_value.hpp"
+#include "actors/cluster/admin/lines/readable_value.hpp"
 
 #include <cstdint>
 #include <string>

@@ -27,11 +27,11 @@
 #include <caf/system_messages.hpp>
 #include <caf/typed_actor.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/common/serialization/content.hpp"
-#include "actors/common/serialization/node_identity.hpp"
-#include "actors/common/serialization/reminder_codec.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/exposed_actors.hpp"

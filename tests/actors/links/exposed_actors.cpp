@@ -5,7 +5,7 @@
 
 #include <caf/make_actor.hpp>
 
-#include "actors/common/serialization/content.hpp"
+#include "actors/cluster/common/serialization/content.hpp"
 #include "seam/actors.hpp"
 #include "test_seam/inspection.hpp"
 #include "tests/actors/started_nodes.hpp"

@@ -7,9 +7,9 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/common/ending.hpp"
-#include "actors/module/node/directory_actor.hpp"
+#include "actors/cluster/common/ending.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/node/directory_actor.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"

@@ -1,5 +1,5 @@
 // What the log of a node says of events of any size.
-#include "actors/admin/log/event_writer.hpp"
+#include "actors/cluster/admin/log/event_writer.hpp"
 
 #include <unistd.h>
 
@@ -12,7 +12,7 @@
 #include <caf/actor_system_config.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/virtual_system.hpp"
 

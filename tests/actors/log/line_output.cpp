@@ -1,5 +1,5 @@
 // Lines for a reader that is slow, gone, or a full disk.
-#include "actors/admin/log/line_output.hpp"
+#include "actors/cluster/admin/log/line_output.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -12,7 +12,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/admin/log/event_writer.hpp"
+#include "actors/cluster/admin/log/event_writer.hpp"
 
 namespace caf_gossip::test {
 

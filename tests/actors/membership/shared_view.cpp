@@ -1,5 +1,5 @@
 // What everybody can read of a node without asking it.
-#include "actors/membership/shared_view.hpp"
+#include "actors/cluster/membership/shared_view.hpp"
 
 #include <thread>
 

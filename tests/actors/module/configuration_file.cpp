@@ -9,9 +9,9 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
-#include "actors/module/config_file.hpp"
-#include "actors/module/options.hpp"
-#include "actors/module/settings_audit.hpp"
+#include "actors/cluster/module/config_file.hpp"
+#include "actors/cluster/module/options.hpp"
+#include "actors/cluster/module/settings_audit.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/module/options.hpp"
 #include "seam/runtime.hpp"

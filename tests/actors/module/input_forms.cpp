@@ -8,7 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/module/syntax_hint.hpp"
+#include "actors/cluster/module/syntax_hint.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "seam/module/options.hpp"
 #include "test_seam/caf_syntax.hpp"

@@ -1,5 +1,5 @@
 // The module inside its actor system: from loading it to the end of the system.
-#include "actors/module/module.hpp"
+#include "actors/cluster/module/module.hpp"
 
 #include <boost/test/unit_test.hpp>
 

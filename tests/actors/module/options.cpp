@@ -1,5 +1,5 @@
 // Settings from the command line, from a file and from code, and what is wrong with them.
-#include "actors/module/options.hpp"
+#include "actors/cluster/module/options.hpp"
 
 #include <limits>
 #include <map>

@@ -1,5 +1,5 @@
 // What a node finds again in its folder, and what it does when that is of no use.
-#include "actors/membership/saved_state/saved_state.hpp"
+#include "actors/cluster/membership/saved_state/saved_state.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -9,8 +9,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/clocks.hpp"
-#include "actors/membership/security/security_watch.hpp"
+#include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/membership/security/security_watch.hpp"
 
 namespace caf_gossip::test {
 

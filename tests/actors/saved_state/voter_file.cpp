@@ -1,4 +1,4 @@
-#include "actors/membership/saved_state/voter_file.hpp"
+#include "actors/cluster/membership/saved_state/voter_file.hpp"
 
 #include <filesystem>
 #include <memory>

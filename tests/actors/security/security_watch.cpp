@@ -1,5 +1,5 @@
 // What a node says about its protection.
-#include "actors/membership/security/security_watch.hpp"
+#include "actors/cluster/membership/security/security_watch.hpp"
 
 #include <boost/test/unit_test.hpp>
 

@@ -1,5 +1,5 @@
 /// A state that a constructor or an upgrade has filled is saved, and a constant default is not.
-#include "actors/common/serialization/initial_states.hpp"
+#include "actors/entities/serialization/initial_states.hpp"
 
 #include <cstdint>
 #include <map>

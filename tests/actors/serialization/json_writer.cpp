@@ -1,4 +1,4 @@
-#include "actors/common/serialization/json_writer.hpp"
+#include "actors/entities/serialization/json_writer.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +12,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/serializer.hpp>
 
-#include "actors/common/serialization/json_builder.hpp"
+#include "actors/entities/serialization/json_builder.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/std_optional.hpp"
 #include "test_seam/types.hpp"

@@ -1,5 +1,5 @@
 // Versions, fingerprints and conversions of states, and states that CAF alone would change.
-#include "actors/common/serialization/state_schema.hpp"
+#include "actors/entities/serialization/state_schema.hpp"
 
 #include <any>
 #include <cmath>

@@ -1,5 +1,5 @@
 // The facade's calls for state: typed values, waiting, and being called from everywhere.
-#include "actors/module/module.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 

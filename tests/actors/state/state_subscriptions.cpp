@@ -1,5 +1,5 @@
 // Subscriptions to keys: who gets which updates, how often, and in which order.
-#include "actors/common/events/state_subscriptions.hpp"
+#include "actors/cluster/common/events/state_subscriptions.hpp"
 
 #include "caf_gossip/typed_state.hpp"
 #include "seam/sending.hpp"

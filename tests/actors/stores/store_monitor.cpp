@@ -6,7 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/admin/entity_metrics.hpp"
+#include "actors/entities/admin/entity_metrics.hpp"
 
 namespace caf_gossip::test {
 

@@ -9,8 +9,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/timers/action_schedule.hpp"
-#include "actors/common/timers/request_timeouts.hpp"
+#include "actors/cluster/common/timers/action_schedule.hpp"
+#include "actors/cluster/common/timers/request_timeouts.hpp"
 #include "caf_gossip/base/random.hpp"
 
 namespace caf_gossip::test {

@@ -5,7 +5,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/tracing/otel_settings.hpp"
+#include "actors/entities/tracing/otel_settings.hpp"
 
 namespace caf_gossip::test {
 

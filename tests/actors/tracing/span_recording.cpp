@@ -8,9 +8,9 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/tracing/span_queue.hpp"
-#include "actors/common/tracing/tracer.hpp"
-#include "actors/common/tracing/tracer_setup.hpp"
+#include "actors/entities/tracing/span_queue.hpp"
+#include "actors/entities/tracing/tracer.hpp"
+#include "actors/entities/tracing/tracer_setup.hpp"
 #include "tests/support/net/eventually.hpp"
 
 namespace caf_gossip::test {

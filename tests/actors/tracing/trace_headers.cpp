@@ -3,7 +3,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/tracing/trace_data.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
 
 namespace caf_gossip::test {
 

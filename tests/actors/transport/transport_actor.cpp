@@ -1,5 +1,5 @@
 // How the transport is opened and closed.
-#include "actors/transport/transport_actor.hpp"
+#include "actors/cluster/transport/transport_actor.hpp"
 
 #include <boost/test/unit_test.hpp>
 

@@ -1,5 +1,5 @@
 // Only real handles are rewritten, whatever data stands beside the id of a node.
-#include "actors/caf_0_17/links/handle_probe.hpp"
+#include "actors/caf_0_17/remoting/links/handle_probe.hpp"
 
 #include <cstdint>
 #include <map>
@@ -9,7 +9,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/meta/load_callback.hpp>
 
-#include "actors/common/serialization/node_identity.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {

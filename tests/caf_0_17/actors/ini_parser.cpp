@@ -7,8 +7,8 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_system_config.hpp>
 
-#include "actors/module/options.hpp"
-#include "actors/module/settings_audit.hpp"
+#include "actors/cluster/module/options.hpp"
+#include "actors/cluster/module/settings_audit.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {

@@ -8,7 +8,7 @@
 #include <caf/group_manager.hpp>
 #include <caf/send.hpp>
 
-#include "actors/caf_0_17/topics/topic_group.hpp"
+#include "actors/caf_0_17/remoting/topics/topic_group.hpp"
 #include "caf_gossip/topic.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/captured_stderr.hpp"

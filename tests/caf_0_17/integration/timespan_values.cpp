@@ -7,7 +7,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/timespan.hpp>
 
-#include "actors/common/serialization/content.hpp"
+#include "actors/cluster/common/serialization/content.hpp"
 #include "actors/remoting/links/exposed_actors.hpp"
 #include "seam/messages.hpp"
 

@@ -5,7 +5,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/telemetry/collector/prometheus.hpp>
 
-#include "actors/caf_1/module/metrics_export.hpp"
+#include "actors/caf_1/cluster/module/metrics_export.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "tests/support/net/eventually.hpp"
 

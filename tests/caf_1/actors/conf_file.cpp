@@ -8,7 +8,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_system_config.hpp>
 
-#include "actors/module/options.hpp"
+#include "actors/cluster/module/options.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "tests/support/actors/command_line.hpp"
 #include "tests/support/actors/program_start.hpp"

@@ -7,11 +7,11 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/caf_1/message_layout.hpp"
-#include "actors/common/error_number.hpp"
-#include "actors/common/serialization/content_bytes.hpp"
-#include "actors/common/serialization/reminder_codec.hpp"
-#include "actors/common/serialization/state_codec.hpp"
+#include "actors/caf_1/cluster/serialization/message_layout.hpp"
+#include "actors/cluster/common/error_number.hpp"
+#include "actors/cluster/common/serialization/content_bytes.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
+#include "actors/entities/serialization/state_codec.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/links/two_programs.hpp"

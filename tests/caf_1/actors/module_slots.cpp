@@ -9,7 +9,7 @@
 #include <caf/actor_system_module.hpp>
 #include <caf/message.hpp>
 
-#include "actors/module/module.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 

@@ -7,7 +7,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/exit_reason.hpp>
 
-#include "actors/common/serialization/json_writer.hpp"
+#include "actors/entities/serialization/json_writer.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/typed_state.hpp"
 

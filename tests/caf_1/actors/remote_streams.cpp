@@ -11,7 +11,7 @@
 #include <caf/scheduled_actor/flow.hpp>
 #include <caf/stateful_actor.hpp>
 
-#include "actors/caf_1/stream_messages.hpp"
+#include "actors/caf_1/remoting/links/stream_messages.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/entities.hpp"

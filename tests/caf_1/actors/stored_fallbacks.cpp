@@ -8,8 +8,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/serialization/content.hpp"
-#include "actors/common/serialization/state_format.hpp"
+#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/entities/serialization/state_format.hpp"
 #include "caf_gossip/state_class.hpp"
 #include "caf_gossip/typed_state.hpp"
 

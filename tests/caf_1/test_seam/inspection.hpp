@@ -14,7 +14,7 @@
 #include <caf/result.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/caf_1/links/content_writer.hpp"
+#include "actors/caf_1/cluster/serialization/content_writer.hpp"
 
 namespace caf_gossip::test {
 

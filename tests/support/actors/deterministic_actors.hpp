@@ -20,8 +20,8 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/message.hpp>
 
-#include "actors/common/error.hpp"
-#include "actors/module/module.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "actors/test_kit/virtual_world.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/messages.hpp"

@@ -8,8 +8,8 @@
 
 #include <caf/actor_system_config.hpp>
 
-#include "actors/module/options.hpp"
-#include "actors/module/settings_audit.hpp"
+#include "actors/cluster/module/options.hpp"
+#include "actors/cluster/module/settings_audit.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "tests/support/actors/command_line.hpp"
 #include "tests/support/temporary_folder.hpp"

@@ -15,10 +15,10 @@
 #include <caf/type_erased_tuple.hpp>
 #include <caf/type_nr.hpp>
 
-#include "actors/common/messages/activation_signals.hpp"
-#include "actors/common/messages/entity_messages.hpp"
-#include "actors/common/recycled.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/recycled.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/activation_signals.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"

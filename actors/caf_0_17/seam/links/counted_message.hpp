@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "actors/common/recycled.hpp"
+#include "actors/cluster/common/recycled.hpp"
 #include "actors/remoting/links/byte_count.hpp"
 #include "seam/mailbox.hpp"
 

@@ -13,11 +13,11 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
-#include "actors/common/messages.hpp"
-#include "actors/common/messages/activation_signals.hpp"
-#include "actors/common/messages/entity_messages.hpp"
-#include "actors/common/recycled.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/recycled.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/activation_signals.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"

@@ -6,7 +6,7 @@
 
 #include <caf/message.hpp>
 
-#include "actors/common/serialization/node_identity.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "actors/remoting/links/remoting.hpp"
 

@@ -15,10 +15,10 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/serialization/reminder_codec.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/region/reply_waiters.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/service.hpp"

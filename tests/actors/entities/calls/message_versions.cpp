@@ -8,11 +8,11 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/messages/call_messages.hpp"
-#include "actors/common/serialization/message_schemas.hpp"
-#include "actors/common/serialization/reminder_codec.hpp"
-#include "actors/common/serialization/request_hashes.hpp"
-#include "actors/common/serialization/stored_messages.hpp"
+#include "actors/entities/messages/call_messages.hpp"
+#include "actors/entities/serialization/message_schemas.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
+#include "actors/entities/serialization/request_hashes.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
 #include "caf_gossip/portable.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"

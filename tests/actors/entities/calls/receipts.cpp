@@ -11,8 +11,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/serialization/reminder_codec.hpp"
 #include "actors/entities/calls/call_identity.hpp"
+#include "actors/entities/serialization/reminder_codec.hpp"
 #include "caf_gossip/added_field.hpp"
 #include "caf_gossip/transactional_store.hpp"
 #include "test_seam/types.hpp"

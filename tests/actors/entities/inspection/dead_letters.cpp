@@ -15,13 +15,13 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/admin/delivery_summary.hpp"
-#include "actors/common/serialization/json_writer.hpp"
-#include "actors/common/serialization/stored_value.hpp"
-#include "actors/common/state/shared_gossiper.hpp"
+#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/entities/admin/delivery_summary.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/serialization/json_writer.hpp"
+#include "actors/entities/serialization/stored_value.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/reminders.hpp"

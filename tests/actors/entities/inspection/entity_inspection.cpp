@@ -14,8 +14,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/messages/entity_messages.hpp"
-#include "actors/common/messages/inspection_messages.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/entities.hpp"

@@ -8,9 +8,9 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/admin/entity_metrics.hpp"
-#include "actors/common/messages/entity_messages.hpp"
+#include "actors/entities/admin/entity_metrics.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

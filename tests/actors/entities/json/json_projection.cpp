@@ -4,9 +4,9 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/common/messages/entity_messages.hpp"
-#include "actors/common/serialization/json_writer.hpp"
-#include "actors/common/type_ids.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/serialization/json_writer.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
 namespace caf_gossip::test {

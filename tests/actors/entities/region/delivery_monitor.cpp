@@ -8,7 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/admin/delivery_summary.hpp"
+#include "actors/entities/admin/delivery_summary.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {

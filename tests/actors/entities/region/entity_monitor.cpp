@@ -9,11 +9,11 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/admin/diagnosis.hpp"
-#include "actors/admin/entity_metrics.hpp"
+#include "actors/cluster/admin/diagnosis.hpp"
+#include "actors/entities/admin/entity_metrics.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/region_reports.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "seam/mailbox.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"

@@ -1,0 +1,380 @@
+#include "actors/cluster/admin/diagnosis.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <cstdlib>
+#include <map>
+#include <numeric>
+#include <utility>
+
+#include "actors/cluster/admin/lines/event_lines.hpp"
+#include "actors/cluster/common/clocks.hpp"
+#include "actors/entities/admin/delivery_summary.hpp"
+#include "actors/entities/inspection/feed_commands.hpp"
+#include "actors/entities/inspection/unhosted_watch.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/membership/members/vote.hpp"
+#include "caf_gossip/membership/partition_rule.hpp"
+#include "caf_gossip/net/transport.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+using findings = std::vector<finding>;
+
+/// Lifeguard's multiplier, which goes up to 8.
+constexpr std::uint64_t bad_health = 4;
+/// A member that is suspected so often, but is there, may have a bad link to somebody.
+constexpr int many_suspicions = 3;
+/// Older events say nothing about how it is now.
+constexpr std::chrono::minutes suspicions_count_for{10};
+constexpr std::chrono::minutes refusals_count_for{1};
+/// With fewer seeds, new nodes may find nobody while one of them is away.
+constexpr std::ptrdiff_t enough_seeds = 2;
+
+/// Returns the events of one type that are not older than `span`.
+template <class Event>
+std::vector<Event> recent(const event_log& events, std::chrono::milliseconds span) {
+  auto result = events.all<Event>();
+  std::erase_if(result, [since = time_of_day() - span](const Event& one) {
+    return one.stamp.observed_at < since;
+  });
+  return result;
+}
+
+void check_members(const membership_snapshot& now, const event_log& events, findings& to) {
+  std::map<node_id, std::pair<int, std::string>> suspicions;
+  for (const auto& change : recent<member_status_changed>(events, suspicions_count_for))
+    if (change.to == member_status::suspect) {
+      auto& [count, by] = suspicions[change.member.id];
+      ++count;
+      by = change.why.informant.empty() ? now.self.id : change.why.informant;
+    }
+  for (const auto& member : now.members) {
+    const auto& id = member.rec.id;
+    if (member.rec.status == member_status::suspect)
+      to.push_back({id + " is not responding",
+                    "run `gossipctl member` to see which member suspects it, and why"});
+    else if (const auto& [count, by] = suspicions[id]; count >= many_suspicions) {
+      auto text = id + " was suspected " + std::to_string(count) + " times, most recently by ";
+      to.push_back(
+          {text.append(by), "check the network between the two nodes, and the load on both"});
+    }
+  }
+}
+
+/// Whoever has the name of a member asks to come in again and again.
+void check_names(const membership_snapshot& now, const event_log& events, findings& to) {
+  std::map<node_id, authority> namesakes;
+  for (const auto& refusal : recent<rejoin_refused>(events, refusals_count_for))
+    namesakes[refusal.member.id] = refusal.member.address;
+  for (const auto& member : now.members)
+    if (const auto found = namesakes.find(member.rec.id);
+        found != namesakes.end() && found->second != member.rec.address)
+      to.push_back(
+          {"the node at " + to_string(found->second) + " uses the node id of " + member.rec.id,
+           "give each node a unique gossip.node-id; if its gossip.state-dir was copied, empty the "
+           "copy"});
+}
+
+/// Seeds with names are left out, because members tell their addresses.
+void check_seeds(const membership_snapshot& now, const config& cfg, findings& to) {
+  if (now.joined && !now.seeds_missing.empty())
+    to.push_back({"cannot resolve a seed: " + now.seeds_missing,
+                  "check gossip.seeds and this host's DNS; new nodes may be unable to join"});
+  std::vector<std::string> missing;
+  std::ptrdiff_t found = 0;
+  for (const auto& seed : cfg.seeds) {
+    const auto where = parse_authority(seed);
+    if (!where || where->host.find_first_not_of("0123456789.:") != std::string::npos)
+      continue;
+    if (std::any_of(now.members.begin(), now.members.end(),
+                    [&](const auto& one) { return one.rec.address == *where; }))
+      ++found;
+    else
+      missing.push_back(seed);
+  }
+  if (found < enough_seeds)
+    for (const auto& seed : missing)
+      to.push_back({"seed " + seed + " is not a member",
+                    "start the seed, or remove it from gossip.seeds; with too few seeds, new nodes "
+                    "may be unable to join"});
+}
+
+std::uint64_t unreadable(const net::transport_stats& counted) {
+  return std::accumulate(counted.decode_errors.begin(), counted.decode_errors.end(),
+                         std::uint64_t{0});
+}
+
+void check_network(const net::transport_stats& now, const net::transport_stats& before,
+                   findings& to) {
+  const auto check = [&](std::uint64_t count, std::uint64_t old, const std::string& what,
+                         const std::string& advice) {
+    if (count > old)
+      to.push_back({std::to_string(count - old) + " " + what + " since the last check", advice});
+  };
+  check(now.wrong_key, before.wrong_key, "messages used an unknown key",
+        "a node has outdated keys, or an unauthenticated peer is connecting; see "
+        "docs/operate/security.md");
+  check(now.wrong_cluster, before.wrong_cluster, "messages were for another cluster",
+        "check gossip.cluster-name and the seeds of the other cluster");
+  check(unreadable(now), unreadable(before), "messages could not be decoded",
+        "another program is sending to this port, or only some nodes have keys");
+  check(now.inbound_dropped + now.sends_refused, before.inbound_dropped + before.sends_refused,
+        "messages were dropped because a queue was full",
+        "the process is overloaded, or gossip.network-bytes-max is too low");
+  check(now.connections_refused, before.connections_refused,
+        "connections were refused at the connection limit",
+        "check what connects to this port; members need only a few connections");
+}
+
+/// A member that was declared dead may run, and wait until it is let in again.
+void check_deaths(const cluster& node, const std::vector<member_status_changed>& lost,
+                  findings& to) {
+  if (lost.empty())
+    return;
+  const auto kept_out = node.quarantined().value_or(std::vector<quarantine_view>{});
+  for (const auto& death : lost) {
+    const auto text = without_controls(lines::to_sentence(death));
+    if (std::any_of(kept_out.begin(), kept_out.end(), [&](const auto& one) {
+          return one.id == death.member.id || one.address == death.member.address;
+        }))
+      to.push_back(
+          {text, "the member is quarantined and, if it is running, rejoins afterwards; `gossipctl "
+                 "quarantined` shows the expiry, and `gossipctl release` lifts the quarantine"});
+    else if (death.why.kind != cause_kind::downed)
+      to.push_back(
+          {text,
+           "check whether the process is running; if not, restart or replace it, or run `gossipctl "
+           "down` to mark it permanently down. `gossipctl member` shows its history"});
+  }
+}
+
+/// Whom an operator keeps out. Others come back by themselves.
+void check_exclusions(const cluster& node, findings& to) {
+  for (const auto& one : node.blocks())
+    if (one.reason == block_reason::requested)
+      to.push_back({"state exchange is blocked with " + one.id,
+                    "an operator blocked the member; run `gossipctl unblock` to resume"});
+}
+
+void check_limits(const cluster& node, const config& cfg, findings& to) {
+  const auto state = node.state_metrics();
+  if (state.bytes > std::size_t{cfg.state_bytes_max} * 8 / 10)
+    to.push_back({"the shared state uses " + std::to_string(state.bytes) + " of "
+                      + std::to_string(cfg.state_bytes_max) + " bytes",
+                  "raise gossip.state-bytes-max on all nodes, or publish less"});
+  if (const auto membership = node.metrics(); membership && membership->local_health >= bad_health)
+    to.push_back(
+        {"this node is overloaded or has poor connectivity",
+         "check the load on this host; until it recovers, this node detects failures more slowly"});
+}
+
+void check_unhosted_types(const cluster& node, findings& to) {
+  for (const auto& backlog : detail::published_unhosted_types(node)) {
+    const auto type = printable(backlog.kind);
+    to.push_back({"entity type " + type + " has no host, but at least these durable messages"
+                      + detail::backlog_figures(backlog),
+                  "start a host of the type, or discard the messages; see `gossipctl messages list "
+                      + type + "`"});
+  }
+}
+
+void check_feed(const detail::feed_report& feed, findings& to) {
+  if (feed.unnumbered_seconds >= detail::feed_report::late_seconds)
+    to.push_back({"the feed in the database of " + printable(feed.type)
+                      + " has not numbered an event for " + std::to_string(feed.unnumbered_seconds)
+                      + " s, so no reader gets it",
+                  "see the hosts' logs, and check the locks and privileges of the feed's tables"});
+  for (const auto& follower : feed.followers) {
+    if (follower.lag_seconds < detail::feed_report::late_seconds)
+      continue;
+    const auto target = printable(follower.target_type);
+    const auto check =
+        target.empty() ? "check that its SQL consumer runs"
+        : follower.waiting + follower.parked > 0
+            ? "unless it is catching up, see `gossipctl messages list " + target + "`"
+            : "check that the hosts of " + target + " call follow, and see their logs";
+    to.push_back({"follower " + in_quotes(follower.name) + " lags by "
+                      + std::to_string(feed.head - follower.position) + " events and "
+                      + std::to_string(follower.lag_seconds)
+                      + " s, which holds back expiry and erasure",
+                  check + "; if it is retired, run `gossipctl feed drop`"});
+  }
+}
+
+/// The count does not say which entities are late, so parked entities are only a possible cause.
+finding overdue_finding(const entity_stats& host, const findings& published) {
+  const auto label = host_label(host.kind, host.member);
+  const auto has_published = [&](const char* advice) {
+    return std::ranges::any_of(published, [&](const finding& candidate) {
+      return candidate.advice == advice && candidate.what.starts_with(label);
+    });
+  };
+  const auto text = label + std::to_string(host.overdue_reminders) + " reminders are overdue";
+  if (has_published(paused_wakeups_advice))
+    return {text + ", because wakeups are paused", paused_wakeups_advice};
+  const std::string advice =
+      "check the store, the load of that host, and its log for entities that fail";
+  if (has_published(parked_entity_advice))
+    return {text + ", and entities are parked",
+            "see `gossipctl entities parked`; if reminders stay overdue after the resume, "
+                + advice};
+  return {text, advice};
+}
+
+/// `before` is what the host had counted at the last look.
+void check_entity_host(const entity_stats& host, const entity_stats& before,
+                       const findings& published, findings& to) {
+  const auto report = [&](const std::string& text, const std::string& advice) {
+    to.push_back({host_label(host.kind, host.member) + without_controls(text), advice});
+  };
+  const auto report_count = [&](std::uint64_t count, const char* text, const char* advice) {
+    if (count > 0)
+      report(std::to_string(count) + " " + text, advice);
+  };
+  const auto growth = [&](std::uint64_t entity_stats::*counter) {
+    // A counter that has fallen belongs to a new process.
+    return host.*counter - (host.*counter >= before.*counter ? before.*counter : 0);
+  };
+  const auto unsaved =
+      host.unsaved > 0 ? "; " + std::to_string(host.unsaved) + " states are not saved" : "";
+  if (!host.problem.empty())
+    report(host.problem + unsaved,
+           "see that host's log, and compare the hosts with `gossipctl entities`");
+  else
+    report_count(growth(&entity_stats::store_failures),
+                 "store calls or rows failed since the last check",
+                 "see that host's log, and the log of the database");
+  if (host.store_failing > 0)
+    report("this host cannot use the store",
+           "if other hosts can, check this host's connection string and network; otherwise check "
+           "the database");
+  if (host.store_delay_ms > 0)
+    report("a call to the store takes " + std::to_string(host.store_delay_ms / 1000) + " s or more"
+               + unsaved,
+           "check the load and the locks of the database, and the network to it");
+  report_count(
+      growth(&entity_stats::store_conflicts), "write conflicts since the last check",
+      "two hosts activated the same entity (after a pause or partition), a running durable "
+      "message was discarded, or another program writes to the store");
+  report_count(host.unreadable, "states cannot be read",
+               "that host's log names ids and versions; add an upgrade function, finish the "
+               "upgrade, or run `gossipctl entities delete`");
+  if (host.overdue_reminders > 0)
+    to.push_back(overdue_finding(host, published));
+  report_count(host.stalled_shards, "shards are stalled",
+               "look for a member that does not respond, a handler that does not return, or a "
+               "shard that is too large to migrate");
+  report_count(growth(&entity_stats::dropped), "messages were dropped since the last check",
+               "see that host's log for the cause; use requests if the sender must detect a loss");
+}
+
+} // namespace
+
+std::vector<finding> told_by_events(const membership_snapshot& now, const event_log& events) {
+  findings result;
+  check_members(now, events, result);
+  check_names(now, events, result);
+  return result;
+}
+
+std::vector<finding> bootstrap_findings(const membership_snapshot& now, const config& cfg) {
+  if (now.mode != node_mode::member)
+    return {};
+  if (now.joined && partition_rule{partition_policy::everybody}.awaits_bootstrap(now))
+    return {{"no entities or singletons run yet: this new cluster has "
+                 + std::to_string(now.members.size())
+                 + " members, fewer than gossip.bootstrap-expect",
+             "start the other members; if they run, check the network and gossip.seeds"}};
+  const bool uses_majority = policy_of(cfg, false) == partition_policy::majority
+                             || std::ranges::any_of(now.members, [](const member_view& member) {
+                                  return vote_of(member.rec).has_value();
+                                });
+  const bool has_minimum = cfg.bootstrap_expect > now.members.size() / 2;
+  if (!uses_majority || has_minimum || !cfg.state_dir.empty())
+    return {};
+  return {{"this node can found a second majority if it restarts during a partition",
+           "set gossip.state-dir, or gossip.bootstrap-expect to more than half of the members"}};
+}
+
+std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit) {
+  if (used <= limit * 9 / 10)
+    return std::nullopt;
+  return finding{"this node uses " + std::to_string(used) + " of " + std::to_string(limit)
+                     + " state keys",
+                 "raise gossip.state-keys-max on all nodes; at the limit, new actor names, topics, "
+                 "singletons and entity types cannot be published"};
+}
+
+finding stuck_workers_finding() {
+  return {"all CAF workers of this node have been stuck for 10 s or more",
+          "find the handlers with `gossipctl top` or a debugger, and restart the process"};
+}
+
+std::vector<finding> wrong_clocks(const membership_snapshot& now) {
+  const std::string advice = "synchronize the clocks of the hosts (NTP)";
+  const auto text = [](const std::string& whose, std::chrono::milliseconds ahead,
+                       const std::string& than) {
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(ahead).count();
+    return "the clock of " + whose + " is " + std::to_string(std::abs(seconds)) + " s "
+           + (seconds < 0 ? "behind " : "ahead of ") + than;
+  };
+  std::vector<std::chrono::milliseconds> differences;
+  differences.reserve(now.clocks_off.size());
+  for (const auto& [id, ahead] : now.clocks_off)
+    differences.push_back(ahead);
+  std::sort(differences.begin(), differences.end());
+  // When most of the others are wrong in the same way, they are right.
+  const bool is_own = differences.size() > 1 && 2 * differences.size() >= now.members.size()
+                      && (differences.front().count() < 0) == (differences.back().count() < 0);
+  if (is_own)
+    return {{text("this host", -differences[differences.size() / 2], "most members"), advice}};
+  findings result;
+  for (const auto& [id, ahead] : now.clocks_off)
+    result.push_back({text(id, ahead, "this host"), advice});
+  return result;
+}
+
+std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
+                                     const std::vector<entity_stats>& before,
+                                     const std::vector<finding>& published) {
+  std::map<std::pair<std::string, node_id>, entity_stats> earlier;
+  for (const auto& host : before)
+    earlier[{host.kind, host.member}] = host;
+  findings result;
+  for (const auto& host : hosts)
+    check_entity_host(host, earlier[{host.kind, host.member}], published, result);
+  return result;
+}
+
+std::vector<finding> diagnose(const cluster& node, const config& cfg, const event_log& events,
+                              doctor_baseline& before) {
+  findings result;
+  const auto now = node.snapshot();
+  if (auto hindrance = node.why_not_ready())
+    result.push_back({std::move(hindrance->what), std::move(hindrance->advice)});
+  for (const auto& some :
+       {told_by_events(*now, events), wrong_clocks(*now), bootstrap_findings(*now, cfg)})
+    result.insert(result.end(), some.begin(), some.end());
+  check_seeds(*now, cfg, result);
+  check_deaths(node, events.lost(*now, time_of_day()), result);
+  check_exclusions(node, result);
+  if (const auto counted = node.network())
+    check_network(*counted, std::exchange(before.network, *counted), result);
+  check_limits(node, cfg, result);
+  check_unhosted_types(node, result);
+  for (const auto& [host, feed] : detail::published_feeds(node))
+    check_feed(feed, result);
+  const auto hosts = node.entities_of().value_or(std::vector<entity_stats>{});
+  const auto published = published_entity_findings(node);
+  for (const auto& some : {entity_findings(hosts, std::exchange(before.entities, hosts), published),
+                           detail::summarize_deliveries(published, hosts)})
+    result.insert(result.end(), some.begin(), some.end());
+  return result;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,144 @@
+#include "actors/cluster/admin/lines/readable_value.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <cstdint>
+#include <cstdio>
+#include <optional>
+
+#include <nlohmann/json.hpp>
+
+#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
+#include "caf_gossip/base/text/decimal_text.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/state/store/key.hpp"
+#include "caf_gossip/state/store/map_codec.hpp"
+#include "caf_gossip/typed_state.hpp"
+
+namespace caf_gossip::lines {
+
+using nlohmann::json;
+
+namespace {
+
+constexpr std::uint8_t first_printable = 0x20;
+
+std::string digits_of(std::uint8_t byte) {
+  char text[3] = {};
+  std::snprintf(text, sizeof text, "%02x", unsigned{byte});
+  return text;
+}
+
+std::string hex(const byte_buffer& value) {
+  std::string result = "0x";
+  for (const auto byte : value)
+    result += digits_of(byte);
+  return result;
+}
+
+/// CAF writes numbers with the greatest byte first.
+std::optional<std::string> as_number(const byte_buffer& value) {
+  constexpr auto exact_integers_max = std::int64_t{1} << 53U;
+  std::uint64_t bits = 0;
+  for (const auto byte : value)
+    bits = bits << 8U | byte;
+  switch (value.size()) {
+    case 1:
+      return std::to_string(static_cast<std::int8_t>(bits));
+    case 2:
+      return std::to_string(static_cast<std::int16_t>(bits));
+    case 4:
+      return std::to_string(static_cast<std::int32_t>(bits));
+    case 8: {
+      const auto number = static_cast<std::int64_t>(bits);
+      const auto real = std::bit_cast<double>(bits);
+      const bool is_real = (number > exact_integers_max || number < -exact_integers_max)
+                           && std::isfinite(real) && std::abs(real) > 1e-9 && std::abs(real) < 1e18;
+      return is_real ? decimal_text(real) : std::to_string(number);
+    }
+    default:
+      return std::nullopt;
+  }
+}
+
+/// Shows texts within the bytes, such as the strings of a struct.
+std::string with_texts(const byte_buffer& value) {
+  constexpr std::ptrdiff_t text_bytes_min = 3;
+  const auto is_printable = [](auto c) { return c >= first_printable && c < 0x7f; };
+  std::string result;
+  bool is_in_bytes = false;
+  for (auto at = value.begin(); at != value.end();) {
+    const auto end = std::find_if_not(at, value.end(), is_printable);
+    const bool has_text = end - at >= text_bytes_min;
+    if (has_text || !is_in_bytes)
+      result.append(result.empty() ? "" : " ").append(has_text ? "" : "0x");
+    is_in_bytes = !has_text;
+    if (has_text) {
+      result.append("\"").append(at, end).append("\"");
+      at = end;
+    } else {
+      result += digits_of(*at++);
+    }
+  }
+  return result;
+}
+
+} // namespace
+
+std::string to_text(const json& what) {
+  return escape_unicode_controls(what.dump(-1, ' ', false, json::error_handler_t::replace));
+}
+
+bool is_text(const byte_buffer& value) {
+  return std::all_of(value.begin(), value.end(), [](auto byte) { return byte >= first_printable; })
+         && is_utf8({reinterpret_cast<const char*>(value.data()), value.size()});
+}
+
+json value_to_json(const byte_buffer& value, int depth) {
+  if (const auto map = depth > 0 ? decode_map(value) : std::nullopt) {
+    json result = json::object();
+    for (const auto& [key, entry] : *map)
+      result[key] = value_to_json(entry, depth - 1);
+    return result;
+  }
+  return is_text(value) ? json(std::string{value.begin(), value.end()}) : json(hex(value));
+}
+
+std::string readable_bytes(const byte_buffer& value) {
+  if (const auto shown = value_to_json(value); shown.is_object())
+    return to_text(shown);
+  if (is_text(value))
+    return {value.begin(), value.end()};
+  // CAF writes a text behind its length.
+  if (value.size() > 1 && value.front() == value.size() - 1
+      && is_text({value.begin() + 1, value.end()}))
+    return {value.begin() + 1, value.end()};
+  return as_number(value).value_or(with_texts(value));
+}
+
+std::string readable_value(const gossip_update& what) {
+  if (what.key == actors_key)
+    if (const auto actor = from_bytes<published_actor>(what.value))
+      return actor->name;
+  if (what.key == entity_stats_key)
+    if (const auto census = from_bytes<entity_census>(what.value))
+      return std::to_string(census->running) + " active entities";
+  if (what.key == entity_health_key)
+    if (const auto text = health_text(what.value))
+      return without_controls(*text);
+  if (what.key == entity_faults_key)
+    if (const auto findings = findings_in(what.value))
+      return std::to_string(findings->size()) + " findings";
+  if (what.key == host_profile_key || what.key == required_profile_key
+      || what.key == candidate_profile_key)
+    if (const auto profile = from_bytes<host_profile>(what.value))
+      return without_controls(
+          "key type " + profile->key_type
+          + (profile->store == store_kind::none ? "" : ", " + profile->store_name));
+  return readable_bytes(what.value);
+}
+
+} // namespace caf_gossip::lines

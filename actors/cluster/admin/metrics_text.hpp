@@ -1,0 +1,56 @@
+/// The metrics of a node in the text format of Prometheus (version 0.0.4).
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include "actors/cluster/common/duration_histogram.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/membership/event.hpp"
+
+namespace caf_gossip {
+
+struct link_counters;
+
+/// What is counted beside the node.
+struct process_counters {
+  std::uint64_t actors_uncounted = 0;
+  std::uint64_t admin_refused = 0;
+  /// Null if this node has no remoting.
+  const link_counters* remote_messages = nullptr;
+  bool are_workers_stuck = false;
+};
+
+[[nodiscard]] std::string metrics_text(const cluster& node, const process_counters& more);
+
+/// How long it takes until a cluster notices and knows something, measured by its events.
+/// Thread-safe.
+class event_durations {
+public:
+  /// Members whose suspicion is timed at once; further ones are left out.
+  static constexpr std::size_t suspects_max = 4096;
+
+  void add(const member_status_changed& what);
+  /// All peers know the members as this node does.
+  void converged(unix_time now);
+
+  [[nodiscard]] std::string text() const;
+
+private:
+  static constexpr std::array<double, 12> bounds{0.01, 0.025, 0.05, 0.1, 0.25, 0.5,
+                                                 1,    2.5,   5,    10,  30,   60};
+
+  mutable std::mutex mutex_;
+  /// When the suspects were heard last.
+  std::map<node_id, unix_time> silent_since_;
+  std::optional<unix_time> changed_at_;
+  duration_histogram detection_{bounds};
+  duration_histogram dissemination_{bounds};
+};
+
+} // namespace caf_gossip

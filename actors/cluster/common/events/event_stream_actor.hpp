@@ -1,0 +1,110 @@
+/// The one publisher of the group that carries this node's events.
+///
+/// A CAF group orders messages only per publisher and replays nothing. Therefore everything goes
+/// through this actor: it numbers the events, keeps the last ones, and publishes them. A subscriber
+/// that it adds itself gets what was kept and what comes, in order and each event once. Updates of
+/// state go to those only who have subscribed to their keys, and every other event to everybody
+/// else; both learn of the shutdown. Subscribers to some types of events get these from it
+/// directly.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+
+#include <caf/message.hpp>
+#include <caf/typed_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
+
+#include "actors/cluster/common/actor_thread.hpp"
+#include "actors/cluster/common/events/state_subscriptions.hpp"
+#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/common/type_ids.hpp"
+#include "seam/event_group.hpp"
+
+namespace caf_gossip {
+
+/// Events that are kept for replay.
+inline constexpr std::size_t events_kept_max = 256;
+
+/// The handle of users, and what the actors of this library publish.
+using event_stream_actor_handle = event_stream_handle::extend<
+    compat::signature<publish_events>, compat::signature<subscribe_decoded_state>,
+    compat::signature<directory_call>, compat::signature<dismiss_subscribers>>;
+
+class event_stream_actor : public apart<event_stream_actor_handle::base> {
+public:
+  /// `state` is read for snapshots of state; without it they are empty.
+  event_stream_actor(caf::actor_config& cfg, compat::event_group events,
+                     std::shared_ptr<shared_gossiper> state = nullptr,
+                     std::shared_ptr<actor_thread> thread = nullptr);
+
+  void on_exit() override;
+
+protected:
+  behavior_type make_behavior() override;
+
+private:
+  void publish(cluster_event event);
+  unix_time observed(unix_time at);
+  std::uint64_t replay(std::uint64_t after, const caf::strong_actor_ptr& to,
+                       const event_selection& which = {}) const;
+  void snapshot(const caf::strong_actor_ptr& to) const;
+  std::uint64_t add(const subscribe_events& what);
+  caf::result<void> add(const subscribe_state& what, update_decoder decode);
+  expected<void> add_state(const subscribe_state& what, update_decoder decode);
+  void send_update(const gossip_update& what, const caf::actor_addr& to,
+                   update_decoder decode) const;
+  void pass_on(const gossip_update& what) const;
+  void pass_on(const shutdown& what) const;
+  void remove_events(const caf::actor_addr& who);
+  void remove_state(const caf::actor_addr& who);
+  void dismiss_all(const std::vector<caf::strong_actor_ptr>& except);
+
+  struct subscriber {
+    /// It lives until it ends itself, also if nobody else knows it.
+    caf::strong_actor_ptr who;
+    /// Who wants everything gets it by the group. Nothing = it only follows keys of the state.
+    event_selection which{0};
+    /// It has had a shutdown since it subscribed.
+    bool is_told = false;
+  };
+
+  /// Returns what is known of a subscriber, who may be new.
+  subscriber& hold(const caf::strong_actor_ptr& who);
+  /// Something has been added: whoever subscribes after the end of the program is dismissed.
+  void subscribed(subscriber& whom);
+  /// Lets go of an actor that has no subscription any more.
+  void release(const caf::actor_addr& who);
+  /// Sends the shutdown that this subscriber has not had, and lets it end.
+  void dismiss_one(subscriber& whom) const;
+
+  struct kept_event {
+    std::uint64_t sequence = 0;
+    std::size_t type = 0;
+    caf::message message;
+  };
+
+  compat::event_group events_;
+  std::shared_ptr<shared_gossiper> state_;
+  unix_clock clock_;
+  std::deque<kept_event> kept_;
+  topology_updated last_topology_;
+  std::uint64_t sequence_ = 0;
+  unix_time last_observed_{};
+  std::map<caf::actor_addr, subscriber> subscribers_;
+  state_subscriptions state_subscriptions_;
+  std::uint64_t subscriptions_refused_ = 0;
+  bool is_dismissed_ = false;
+};
+
+/// Tells whether an event is kept for replay. Updates of state and reports on the progress of the
+/// gossip are not: on a busy cluster they would push everything else out.
+[[nodiscard]] bool is_kept(const cluster_event& event);
+
+/// Lets every subscriber to events get updates of state too, as programs of an earlier version
+/// expect. Their header (deprecated/) calls it before `main`. Returns true.
+bool publish_updates_as_events();
+
+} // namespace caf_gossip

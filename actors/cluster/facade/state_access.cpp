@@ -1,0 +1,213 @@
+#include "caf_gossip/state_access.hpp"
+
+#include <type_traits>
+
+#include <caf/actor.hpp>
+#include <caf/actor_cast.hpp>
+
+#include "actors/cluster/common/value_search.hpp"
+#include "actors/cluster/module/module.hpp"
+#include "caf_gossip/messages.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+expected<void> state_access::require_module() const {
+  if (module_ == nullptr)
+    return fail(errc::not_started, "the module is not loaded; call caf_gossip::load(cfg) first");
+  if (!module_->status())
+    return fail(module_->status().error().code, module_->status().error().text);
+  return {};
+}
+
+expected<void> state_access::require_no_message(const value_writer& write) const {
+  if (holds_message(system(), write))
+    return fail(errc::invalid_argument, std::string{"the value"} + holds_message_text
+                                            + "set its values or its text instead");
+  return {};
+}
+
+shared_gossiper* state_access::shared() const {
+  return module_ == nullptr ? nullptr : module_->state().get();
+}
+
+namespace {
+
+/// Lets `call` change the core, unless there is none.
+template <class Call>
+auto change(const expected<void>& loaded, shared_gossiper* state, Call call)
+    -> std::invoke_result_t<Call, gossiper&, time_point> {
+  if (!loaded)
+    return tl::unexpected<error>{loaded.error()};
+  return state->with(call);
+}
+
+template <class Call>
+auto read(const expected<void>& loaded, const shared_gossiper* state, Call call)
+    -> std::invoke_result_t<Call, const gossiper&> {
+  if (!loaded)
+    return tl::unexpected<error>{loaded.error()};
+  return state->read(call);
+}
+
+} // namespace
+
+// -- values ---------------------------------------------------------------------------------------
+
+expected<gossip_values> state_access::get_state(std::string_view key) const {
+  return read(require_module(), shared(),
+              [&](const gossiper& core) { return core.get_state(key); });
+}
+
+expected<gossip_key_value> state_access::get_state(const node_id& member,
+                                                   std::string_view key) const {
+  return read(require_module(), shared(),
+              [&](const gossiper& core) { return core.get_state(member, key); });
+}
+
+expected<void> state_access::set_state(std::string_view key, byte_buffer value) {
+  return change(require_module(), shared(), [&](gossiper& core, time_point now) {
+    return core.set_state(key, std::move(value), now);
+  });
+}
+
+expected<void> state_access::set_state(std::string_view key, byte_buffer value,
+                                       std::chrono::milliseconds ttl) {
+  return change(require_module(), shared(), [&](gossiper& core, time_point now) {
+    return core.set_state(key, std::move(value), now, ttl);
+  });
+}
+
+expected<void> state_access::set_state_request(std::string_view key, byte_buffer value) {
+  if (auto loaded = require_module(); !loaded)
+    return loaded;
+  const auto set = [&](gossiper& core, time_point now) {
+    return core.set_state(key, std::move(value), now);
+  };
+  return shared()->try_with(set, module_->status()->gossip_request_timeout);
+}
+
+expected<void> state_access::remove_state(std::string_view key) {
+  return change(require_module(), shared(),
+                [&](gossiper& core, time_point now) { return core.remove_state(key, now); });
+}
+
+// -- maps -----------------------------------------------------------------------------------------
+
+expected<void> state_access::set_map_state(std::string_view key, std::string_view map_key,
+                                           byte_buffer value) {
+  return change(require_module(), shared(), [&](gossiper& core, time_point now) {
+    return core.set_map_state(key, map_key, std::move(value), now);
+  });
+}
+
+expected<std::optional<byte_buffer>> state_access::get_map_state(std::string_view key,
+                                                                 std::string_view map_key) const {
+  return read(require_module(), shared(),
+              [&](const gossiper& core) { return core.get_map_state(key, map_key); });
+}
+
+expected<void> state_access::remove_map_state(std::string_view key, std::string_view map_key) {
+  return change(require_module(), shared(), [&](gossiper& core, time_point now) {
+    return core.remove_map_state(key, map_key, now);
+  });
+}
+
+expected<std::vector<std::string>> state_access::get_map_keys(std::string_view key) const {
+  return require_module().and_then(
+      [&] { return shared()->copy([&](const gossiper& core) { return core.get_map_keys(key); }); });
+}
+
+expected<merged_map> state_access::get_merged_map_state(std::string_view key) const {
+  return require_module().and_then([&] {
+    return shared()->copy([&](const gossiper& core) { return core.get_merged_map(key); });
+  });
+}
+
+expected<merged_map> state_access::get_merged_map_state(std::string_view key,
+                                                        std::string_view map_key) const {
+  return read(require_module(), shared(),
+              [&](const gossiper& core) { return core.get_merged_map(key, map_key); });
+}
+
+// -- blocking -------------------------------------------------------------------------------------
+
+expected<std::vector<node_id>> state_access::get_blocked_members() const {
+  return read(require_module(), shared(),
+              [](const gossiper& core) { return core.blocked_members(); });
+}
+
+expected<void> state_access::block_members(const std::vector<node_id>& ids) {
+  return change(require_module(), shared(),
+                [&](gossiper& core, time_point now) { return core.block_members(ids, now); });
+}
+
+expected<void> state_access::unblock_member(const node_id& id) {
+  return change(require_module(), shared(),
+                [&](gossiper& core, time_point now) { return core.unblock_member(id, now); });
+}
+
+std::vector<blocked_view> state_access::blocks() const {
+  return shared() == nullptr ? std::vector<blocked_view>{} : shared()->blocks();
+}
+
+// -- reading -------------------------------------------------------------------------------------
+
+caf_gossip::state_metrics state_access::state_metrics() const {
+  return shared() == nullptr ? caf_gossip::state_metrics{}
+                             : shared()->read([](const gossiper& core) { return core.metrics(); });
+}
+
+std::uint64_t state_access::own_sequence() const {
+  return shared() == nullptr
+             ? 0
+             : shared()->read([](const gossiper& core) { return core.own_sequence(); });
+}
+
+caf_gossip::state_holders state_access::state_holders() const {
+  if (shared() == nullptr)
+    return {};
+  // Each call of `with` wakes the waiting callers, which then call this function again.
+  if (!shared()->read([](const gossiper& core) { return core.confirms_host_entries(); }))
+    shared()->with([](gossiper& core, time_point) { core.confirm_host_entries(); });
+  return shared()->read([](const gossiper& core) { return core.holders(); });
+}
+
+std::uint64_t state_access::undecodable() const {
+  return shared() == nullptr ? 0 : shared()->undecodable();
+}
+
+void state_access::count_undecodable() const {
+  if (shared() != nullptr)
+    shared()->count_undecodable();
+}
+
+// -- actors ---------------------------------------------------------------------------------------
+
+void state_access::set_actor_counter(std::function<member_heartbeat()> from) {
+  if (module_ != nullptr)
+    module_->counter()->replace(std::move(from));
+}
+
+expected<void> state_access::subscribe_to(const any_actor& who, std::string key, bool is_prefix,
+                                          start_with first, update_decoder decoder) const {
+  if (auto loaded = require_module(); !loaded)
+    return loaded;
+  if (first == start_with::replay)
+    return fail(
+        errc::invalid_argument,
+        "state updates cannot be replayed; expected start_with::live or start_with::snapshot");
+  caf_gossip::subscribe_state what{who.get(), std::move(key), is_prefix, first};
+  if (decoder == nullptr)
+    compat::tell(module_->event_stream(), std::move(what));
+  else
+    compat::tell(module_->event_stream(), subscribe_decoded_state{std::move(what), decoder});
+  return {};
+}
+
+void state_access::unsubscribe_state(const any_actor& who) const {
+  if (module_ != nullptr)
+    compat::tell(module_->event_stream(), caf_gossip::unsubscribe_state{who.get()});
+}
+
+} // namespace caf_gossip

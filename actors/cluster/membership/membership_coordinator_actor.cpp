@@ -1,0 +1,246 @@
+#include "actors/cluster/membership/membership_coordinator_actor.hpp"
+
+#include <utility>
+#include <variant>
+
+#include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/notify.hpp"
+#include "actors/cluster/transport/transport_actor.hpp"
+#include "caf_gossip/base/config/settings.hpp"
+#include "caf_gossip/membership/node/member_registry.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+membership_coordinator_actor::membership_coordinator_actor(caf::actor_config& cfg,
+                                                           membership_context context)
+    : apart(cfg, context.thread),
+      context_(std::move(context)),
+      clock_(context_.state->clock()),
+      core_(context_.state->node().membership()),
+      driver_(context_.state->node(), *context_.network) {
+  if (context_.voters)
+    core_.persist_voters(context_.voters->last);
+  if (context_.has_actors)
+    core_.announce_actors();
+  driver_.on_outcome = [this](node_outcome what) { carry_out(std::move(what)); };
+  context_.network->on_arrival(net::inbox::membership,
+                               notify<membership_actor_handle, frames_arrived>(ctrl()));
+}
+
+void membership_coordinator_actor::on_exit() {
+  context_.network = nullptr;
+  context_.events = nullptr;
+  context_.voters.reset();
+  fail_leavers("the membership actor has terminated");
+}
+
+template <class Input>
+caf::result<void> membership_coordinator_actor::drive(Input&& input) {
+  const auto now = clock().now();
+  expected<void> answer;
+  core_.set_host_clock(wall_clock(now));
+  (void)driver_.step(now, [&](membership_coordinator& core) { answer = input(core, now); });
+  wake_at(context_.state->node().next_deadline(planes::membership), core_tick{});
+  if (!answer)
+    return to_caf(answer.error());
+  return {};
+}
+
+void membership_coordinator_actor::drive() {
+  (void)drive([](membership_coordinator&, time_point) { return expected<void>{}; });
+}
+
+void membership_coordinator_actor::drive_after(void (membership_coordinator::*input)(time_point)) {
+  (core_.*input)(clock().now());
+  drive();
+}
+
+membership_coordinator_actor::behavior_type membership_coordinator_actor::make_behavior() {
+  return {
+      [this](const start_membership& what) { return start(what); },
+      [this](const shut_down_membership&) { return shut_down(); },
+      [this](const join_member& what) {
+        return drive([&](auto& core, time_point now) { return core.join(what.newcomer, now); });
+      },
+      [this](const join_through& what) {
+        return drive([&](auto& core, time_point now) { return core.join_through(what.who, now); });
+      },
+      [this](const leave_member& what) {
+        return drive([&](auto& core, time_point now) { return core.leave(what.who, now); });
+      },
+      [this](const down_member& what) {
+        return drive([&](auto& core, time_point now) { return core.down(what.who, now); });
+      },
+      [this](const heard_member& what) {
+        return drive([&](auto& core, time_point now) { return core.heard(what.who, now); });
+      },
+      [this](const quarantine_member& what) {
+        return drive([&](auto& core, time_point now) {
+          return core.quarantine_authority(what.who, what.reason, what.ttl, now);
+        });
+      },
+      [this](const clear_quarantine& what) {
+        return drive(
+            [&](auto& core, time_point now) { return core.clear_quarantine(what.who, now); });
+      },
+      [this](const change_setting& what) {
+        return drive([&](auto& core, time_point now) {
+          return context_.with_setting(core.settings(), what.name, what.value)
+              .and_then([&](const auto& wanted) { return core.change_settings(wanted, now); });
+        });
+      },
+      [this](const get_settings&) { return setting_values{show_all(core_.settings())}; },
+      [this](const leave_cluster&) { return leave(); },
+      [this](const get_membership&) { return core_.snapshot(); },
+      [this](const get_quarantine&) { return quarantined(); },
+      [this](const get_membership_metrics&) { return metrics(); },
+      [this](const apply_topology& what) { return apply_foreign(what.update); },
+      [this](const seeds_looked_up& what) {
+        (void)drive([&](auto& core, time_point now) { return core.looked_up(what.answers, now); });
+      },
+      [this](const follow_guide& what) {
+        return drive(
+            [&](auto& core, time_point now) { return core.follow(what.guide, what.members, now); });
+      },
+      [this](const client_refused& what) {
+        core_.rejected(0, what.by, {what.why.code, what.why.text, 0, {}}, clock().now());
+        drive();
+      },
+      [this](const frames_arrived&) { drive(); },
+      [this](const run_round&) { drive(); },
+      [this](const core_tick&) { drive(); },
+      [this](enable_voting) { drive_after(&membership_coordinator::enable_voting); },
+      [this](flush_topology) { drive_after(&membership_coordinator::flush_topology); },
+      [this](const remove_voter_seat& msg) { return remove_voter(msg.address); },
+      [](const directory_call& call) { call.what(); },
+  };
+}
+
+caf::result<void> membership_coordinator_actor::remove_voter(const authority& address) {
+  return drive([&](auto& core, time_point now) { return core.remove_voter(address, now); });
+}
+
+caf::result<membership_metrics> membership_coordinator_actor::metrics() {
+  const auto result = core_.metrics();
+  if (!result)
+    return to_caf(result.error());
+  return *result;
+}
+
+caf::result<void> membership_coordinator_actor::start(const start_membership& what) {
+  // Before the step, because the step may bring the first topology.
+  context_.view->start();
+  auto answer = drive([&](membership_coordinator&, time_point now) {
+    return context_.state->node().enter(what, now);
+  });
+  if (core_.mode() == node_mode::stopped)
+    context_.view->stop();
+  return answer;
+}
+
+caf::result<void> membership_coordinator_actor::shut_down() {
+  auto answer =
+      drive([](membership_coordinator& core, time_point now) { return core.shut_down(now); });
+  context_.view->stop();
+  fail_leavers("the membership was shut down");
+  return answer;
+}
+
+void membership_coordinator_actor::carry_out(node_outcome what) {
+  if (what.wakes_other_plane)
+    context_.state->wake();
+  if (what.membership.voters_to_save)
+    save_voters(std::move(*what.membership.voters_to_save));
+  // Whoever gets an event can read already what it is about.
+  auto& events = what.membership.events;
+  for (auto& event : events) {
+    context_.view->learn(event);
+    // After this event, writes must fail, even if the gossiper actor has not run yet.
+    if (const auto* conflict = std::get_if<conflict_detected>(&event);
+        conflict != nullptr && conflict->refused == core_.self().address)
+      context_.state->with(
+          [this](gossiper&, time_point now) { (void)context_.state->node().informed_state(now); });
+  }
+  std::vector<member_view> changed;
+  changed.reserve(what.membership.changed.size());
+  for (const auto& entry : what.membership.changed)
+    changed.push_back(view_of(entry, clock_));
+  context_.view->update(core_.summary(), std::move(changed));
+  if (!events.empty())
+    compat::send(this, context_.events, publish_events{to_cluster_events(std::move(events))});
+  for (const auto& left : what.membership.replies)
+    for (auto& promise : std::exchange(leavers_, {}))
+      promise.deliver(left);
+}
+
+void membership_coordinator_actor::save_voters(detail::saved_voters voters) {
+  // The process may exit as soon as its leave is acknowledged, so this one write blocks.
+  if (voters.has_left && !core_.is_joined()) {
+    unsaved_voters_.reset();
+    return context_.voters->save(++voter_writes_, voters);
+  }
+  unsaved_voters_ = std::move(voters);
+  write_unsaved_voters();
+}
+
+void membership_coordinator_actor::write_unsaved_voters() {
+  if (!unsaved_voters_ || std::exchange(is_saving_voters_, true))
+    return;
+  const auto voters =
+      std::make_shared<const detail::saved_voters>(*std::exchange(unsaved_voters_, std::nullopt));
+  const auto finish = [this, voters] {
+    is_saving_voters_ = false;
+    core_.voters_saved(*voters, clock().now());
+    drive();
+    write_unsaved_voters();
+  };
+  const auto write = [voters, finish, number = ++voter_writes_, save = context_.voters->save,
+                      run_here = notify<membership_actor_handle, directory_call>(ctrl())] {
+    save(number, *voters);
+    run_here(finish);
+  };
+  compat::tell(context_.voters->worker, directory_call{write});
+}
+
+/// An update from elsewhere is applied, not published again, so that it cannot go in circles.
+caf::result<void> membership_coordinator_actor::apply_foreign(const topology& update) {
+  const auto observed_at = clock_.at(clock().now());
+  const auto applied = context_.view->apply(update, observed_at);
+  if (applied)
+    return {};
+  compat::send(this, context_.events,
+               publish_events{{topology_apply_failed{{0, observed_at}, applied.error().text}}});
+  return to_caf(applied.error());
+}
+
+caf::result<leave_finished> membership_coordinator_actor::leave() {
+  auto promise = make_response_promise<leave_finished>();
+  leavers_.push_back(promise);
+  const auto waiting = leavers_.size();
+  auto answer = expected<void>{};
+  (void)drive([&](membership_coordinator& core, time_point now) {
+    answer = core.leave_cluster(now);
+    return answer;
+  });
+  if (!answer && leavers_.size() == waiting) {
+    leavers_.pop_back();
+    promise.deliver(to_caf(answer.error()));
+  }
+  return promise;
+}
+
+void membership_coordinator_actor::fail_leavers(const char* reason) {
+  for (auto& promise : std::exchange(leavers_, {}))
+    promise.deliver(to_caf({errc::already_stopped, reason}));
+}
+
+std::vector<quarantine_view> membership_coordinator_actor::quarantined() {
+  std::vector<quarantine_view> result;
+  for (const auto& entry : core_.quarantined(clock().now()))
+    result.push_back({entry.id, entry.address, entry.reason, clock_.at(entry.expires_at)});
+  return result;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,108 @@
+#include "actors/cluster/membership/shared_view.hpp"
+
+#include <utility>
+#include <variant>
+
+#include "actors/cluster/common/clocks.hpp"
+
+namespace caf_gossip {
+
+void shared_view::update(membership_snapshot now, std::vector<member_view> changed) {
+  {
+    const std::lock_guard guard{mutex_};
+    if (changed.empty() && now == summary_)
+      return;
+    for (auto& one : changed) {
+      const auto id = one.rec.id;
+      if (is_final(one.rec.status))
+        members_.erase(id);
+      else
+        members_.insert_or_assign(id, std::move(one));
+    }
+    if (now.mode == node_mode::stopped)
+      members_.clear();
+    summary_ = std::move(now);
+    snapshot_.reset();
+  }
+  changed_.notify_all();
+}
+
+membership_snapshot shared_view::summary() const {
+  const std::lock_guard guard{mutex_};
+  return summary_;
+}
+
+shared_view::snapshot_ptr shared_view::snapshot() const {
+  const std::lock_guard guard{mutex_};
+  if (!snapshot_) {
+    auto fresh = summary_;
+    fresh.members.reserve(members_.size());
+    for (const auto& [id, member] : members_)
+      fresh.members.push_back(member);
+    snapshot_ = std::make_shared<const membership_snapshot>(std::move(fresh));
+  }
+  return snapshot_;
+}
+
+std::optional<bool> shared_view::is_in_zone(const node_id& id, std::string_view zone) const {
+  const std::lock_guard guard{mutex_};
+  const auto found = members_.find(id);
+  if (found == members_.end())
+    return std::nullopt;
+  return zone_of(found->second.rec) == zone;
+}
+
+void shared_view::start() {
+  const std::lock_guard guard{mutex_};
+  view_.start();
+  failures_ = {};
+  id_conflict_ = {};
+}
+
+void shared_view::stop() {
+  const std::lock_guard guard{mutex_};
+  view_.stop();
+}
+
+void shared_view::learn(membership_event& what) {
+  const std::lock_guard guard{mutex_};
+  failures_.learn(what, summary_.joined);
+  id_conflict_.learn(what, summary_.self);
+  if (const auto* changed = std::get_if<topology_updated>(&what))
+    if (auto done = view_.apply(changed->update, changed->stamp.observed_at); !done)
+      what = topology_apply_failed{changed->stamp, done.error().text};
+  if (view_.applied() == 1)
+    changed_.notify_all();
+}
+
+expected<void> shared_view::apply(const topology& update, unix_time at) {
+  const std::lock_guard guard{mutex_};
+  return view_.apply(update, at).map([](bool) {});
+}
+
+std::string shared_view::last_refusal() const {
+  const std::lock_guard guard{mutex_};
+  return failures_.last();
+}
+
+std::optional<hindrance> shared_view::id_conflict() const {
+  const std::lock_guard guard{mutex_};
+  return id_conflict_.current();
+}
+
+topology shared_view::applied() const {
+  const std::lock_guard guard{mutex_};
+  return view_.current();
+}
+
+void shared_view::wait_for_topology(std::chrono::milliseconds limit) const {
+  (void)wait([this](const auto& summary) { return view_.applied() > 0 || !summary.joined; }, limit);
+}
+
+bool shared_view::wait(const std::function<bool(const membership_snapshot&)>& done,
+                       std::chrono::milliseconds limit) const {
+  std::unique_lock guard{mutex_};
+  return changed_.wait_until(guard, deadline_after(limit), [&] { return done(summary_); });
+}
+
+} // namespace caf_gossip

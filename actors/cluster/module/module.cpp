@@ -1,0 +1,576 @@
+#include "actors/cluster/module/module.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdio>
+#include <iostream>
+#include <random>
+#include <string>
+#include <utility>
+
+#include <caf/actor_cast.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/scoped_actor.hpp>
+
+#include "actors/cluster/admin/log/event_writer.hpp"
+#include "actors/cluster/admin/log/loss_output.hpp"
+#include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/gossiper/consensus/consensus_actor.hpp"
+#include "actors/cluster/membership/saved_state/voter_file.hpp"
+#include "actors/cluster/membership/security/security_watch.hpp"
+#include "actors/cluster/membership/seeds/seed_finder.hpp"
+#include "actors/cluster/module/config_file.hpp"
+#include "actors/cluster/module/exit_watchdog.hpp"
+#include "actors/cluster/module/options.hpp"
+#include "actors/cluster/module/settings_audit.hpp"
+#include "actors/entities/module/node_tracer.hpp"
+#include "actors/entities/module/state_key_check.hpp"
+#include "actors/remoting/links/relay/relay_router.hpp"
+#include "actors/remoting/links/remoting.hpp"
+#include "actors/remoting/module/threading.hpp"
+#include "actors/remoting/node/directory_actor.hpp"
+#include "actors/remoting/topics/topic_registry.hpp"
+#include "caf_gossip/base/config/shutdown_budget.hpp"
+#include "caf_gossip/base/incarnation.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/net/asio_transport.hpp"
+#include "caf_gossip/net/end_to_end_session.hpp"
+#include "caf_gossip/net/letter_stream.hpp"
+#include "caf_gossip/wire/compact_envelope.hpp"
+#include "seam/event_group.hpp"
+#include "seam/module/binding.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// Added to the limits that the gossiper keeps itself.
+constexpr std::chrono::seconds stop_grace{5};
+
+/// An actor that does not end within this time is left behind. It can only hang in code of the
+/// application, such as a source of actor counts.
+constexpr std::chrono::seconds end_limit{5};
+/// For the actors after one that was left behind: they may all wait for the same stuck workers.
+constexpr std::chrono::milliseconds end_limit_when_stuck{100};
+
+bool is_killed_by_test(const detail::driven_config* kit) {
+  return kit != nullptr && kit->is_killed;
+}
+
+std::uint64_t random_bits() {
+  std::random_device device;
+  return (std::uint64_t{device()} << 32U) | device();
+}
+
+std::string random_node_id() {
+  std::array<char, 24> text{};
+  const auto length =
+      std::snprintf(text.data(), text.size(), "node-%08x", static_cast<unsigned>(random_bits()));
+  return {text.data(), static_cast<std::size_t>(length)};
+}
+
+/// Microseconds since 1970, but always more than the last time (caf_gossip/base/incarnation.hpp).
+std::function<std::uint64_t()> incarnations(std::uint64_t last) {
+  return [last]() mutable {
+    const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
+        std::chrono::system_clock::now().time_since_epoch());
+    last = incarnation::of_new_process(static_cast<std::uint64_t>(now.count()), last);
+    return last;
+  };
+}
+
+/// `keys` and `actors` may be null.
+expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, remoting* actors) {
+  const auto removed = network.keys_removed();
+  auto done = network.reload_keys();
+  // Who is taken off the list must not stay because another file is bad.
+  if (const auto listed = keys == nullptr ? done : keys->reload(); done)
+    done = listed;
+  if (actors == nullptr)
+    return done;
+  for (const auto& link : actors->peers())
+    link->drop_untrusted();
+  if (network.keys_removed() != removed)
+    actors->connect_again();
+  return done;
+}
+
+/// Gives relayed connections the credentials of direct ones.
+void secure_relaying(remoting& wire, const letters_context& node,
+                     const std::weak_ptr<actor_directory>& directory) {
+  net::node_credentials credentials{node.cfg.cluster_name, node.keys, nullptr};
+  if (const auto* sockets = dynamic_cast<const net::asio_transport*>(node.network.get()))
+    credentials.tls = {node.network, &sockets->tls()};
+  wire.relays().use_credentials(std::move(credentials), [directory](const node_id& id) {
+    const auto found = directory.lock();
+    const auto lookup = [&id](const auto& members) { return members.member(id); };
+    const auto member = found ? found->monitors().ask(lookup) : std::nullopt;
+    return member ? member->address : authority{};
+  });
+}
+
+/// The exit signal takes the way through the event stream, so that it follows the `shutdown` event
+/// for each subscription that the actor has made before.
+actor_directory::terminator terminator_through(const event_stream_actor_handle& stream,
+                                               const std::weak_ptr<exit_watchdog>& watchdog) {
+  return [weak = caf::actor_cast<caf::weak_actor_ptr>(stream),
+          watchdog](const caf::strong_actor_ptr& actor) {
+    const auto terminate = [actor, watchdog] {
+      dismiss(actor);
+      if (const auto found = watchdog.lock())
+        found->probe(actor, exit_watchdog::actor_owner::program);
+    };
+    if (const auto alive = weak.lock(); alive && !has_ended(*alive->get()))
+      compat::tell(alive, directory_call{terminate});
+    else
+      terminate();
+  };
+}
+
+struct voter_writer : caf::event_based_actor {
+  using caf::event_based_actor::event_based_actor;
+
+  caf::behavior make_behavior() override {
+    return {[](const directory_call& call) { call.what(); }};
+  }
+};
+
+/// A node whose disk fails votes like a node without a state directory, and warns.
+voter_storage open_voter_storage(caf::actor_system& sys, const config& cfg,
+                                 const std::shared_ptr<saved_state>& saved,
+                                 const event_stream_actor_handle& events) {
+  const auto file = std::make_shared<voter_file>(
+      std::shared_ptr<const state_folder>{saved, &saved->folder()}, cfg.cluster_name, cfg.node_id);
+  const auto warn = [events](const std::string& reason) {
+    compat::tell(events, publish_events{{security_warning{{}, reason}}});
+  };
+  const auto last = file->load();
+  if (!last)
+    warn("this node starts without its saved voters: " + last.error().text);
+  const auto save = [file, warn](std::uint64_t number, const detail::saved_voters& voters) {
+    if (const auto written = file->save(number, voters); !written)
+      warn("this node cannot save its voters: " + written.error().text);
+  };
+  return {last.value_or(detail::saved_voters{}), save, spawn_blocking<voter_writer>(sys)};
+}
+
+/// Only the middleman can meet a member of another cluster, which may have the same id.
+std::string_view node_id_scope(const caf::actor_system& sys, const config& cfg) {
+  const bool is_needed = sys.has_middleman() && cfg.cluster_name != config{}.cluster_name;
+  return is_needed ? cfg.cluster_name : std::string_view{};
+}
+
+} // namespace
+
+net::transport_config network_settings(const config& cfg) {
+  net::transport_config network;
+  network.cluster_name = cfg.cluster_name;
+  network.keyring_file = cfg.security_keyring_file;
+  network.certificates = {cfg.security_certificate_file, cfg.security_certificate_key_file,
+                          cfg.security_authorities_file};
+  network.insecure = cfg.security_insecure;
+  // What waits to be sent may take half of the memory, and one peer a sixteenth of that.
+  constexpr std::size_t peers_that_fill_it = 16;
+  network.outbound_bytes_max = cfg.network_bytes_max / 2;
+  network.outbound_bytes_per_peer_max = network.outbound_bytes_max / peers_that_fill_it;
+  network.inbound_bytes_max = cfg.network_bytes_max / 4;
+  network.partial_bytes_max = cfg.network_bytes_max / 4;
+  if (cfg.advertise.empty())
+    for (const auto& seed : cfg.seeds)
+      if (auto where = parse_authority(seed))
+        network.others.push_back(std::move(*where));
+  network.request_timeout = cfg.gossip_request_timeout;
+  // The probe waits a little longer for its stream (`widened_probe_time`).
+  network.probe_timeout = 2 * cfg.probe_timeout;
+  // Less than a newcomer has to answer (`admission::ask_next`), so that it learns what takes so
+  // long.
+  network.lookup_timeout = 4 * cfg.probe_timeout;
+  // Joining has a back-off of its own; a longer one here would only add to it.
+  network.backoff_max = std::min(network.backoff_max, cfg.join_retry_max / 2);
+  network.backoff_min = std::min(network.backoff_min, network.backoff_max);
+  return network;
+}
+
+std::shared_ptr<net::transport> make_asio_transport(const config& cfg) {
+  return std::make_shared<net::asio_transport>(network_settings(cfg));
+}
+
+std::shared_ptr<net::letter_network> make_letters(const letters_context& with) {
+  const auto& cfg = with.cfg;
+  net::letter_config how;
+  how.cluster_name = cfg.cluster_name;
+  how.is_encrypted = !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty();
+  how.self = with.self;
+  how.is_client = is_client(cfg);
+  how.signatures = with.keys;
+  how.message_bytes_max = cfg.actors_message_bytes_max;
+  how.all_waiting_bytes_max = cfg.network_bytes_max / 2;
+  how.waiting_bytes_max = cfg.network_bytes_max / 4;
+  if (cfg.security_keyring_file.empty() && !with.keys)
+    how.features |= wire::link_hello::tls_only;
+  how.features |= wire::detail::compact_feature;
+  configure_threads(with.system, cfg, how);
+  return net::make_letter_network(with.network, std::move(how));
+}
+
+void load(caf::actor_system_config& cfg) {
+  load(cfg, make_asio_transport, make_letters);
+}
+
+void module_factory::replace(transport_factory transport, letters_factory letters) {
+  make_transport = std::move(transport);
+  if (letters)
+    make_letters = std::move(letters);
+}
+
+caf::actor_factory_result find_gossiper(caf::actor_system& sys, const caf::message& arguments) {
+  const auto* owner = cluster_module::of(sys);
+  if (owner == nullptr || !arguments.empty() || !owner->gossiper())
+    return {};
+  return {caf::actor_cast<caf::strong_actor_ptr>(owner->gossiper()),
+          sys.message_types<gossiper_handle>()};
+}
+
+// -- as the actor system sees it ------------------------------------------------------------------
+
+compat::module_base* module_factory::operator()(caf::actor_system& sys) const {
+  return new cluster_module(sys, *this);
+}
+
+cluster_module::cluster_module(caf::actor_system& sys, module_factory made_by)
+    : module_base(sys),
+      system_(sys),
+      factory_(std::move(made_by)),
+      settings_(fail(errc::not_started, "the module is not initialized")),
+      view_(std::make_shared<shared_view>()),
+      counter_(std::make_shared<actor_counter>()),
+      topics_(std::make_shared<topic_registry>(sys, random_bits())) {}
+
+cluster_module* cluster_module::of(caf::actor_system& sys) {
+  return static_cast<cluster_module*>(entity_services::of(sys));
+}
+
+void cluster_module::init(caf::actor_system_config& cfg) {
+  bind(cfg, topics_);
+  auto audited = audit_settings(cfg, process_command_line());
+  settings_ = std::move(audited.settings);
+  for (const auto& warning : audited.warnings)
+    std::cerr << "caf_gossip: " << warning << '\n';
+  if (settings_ && !settings_->state_dir.empty())
+    recall_last_run();
+  if (settings_ && settings_->node_id.empty())
+    settings_->node_id = random_node_id();
+  if (settings_ && saved_)
+    open_keys();
+  if (settings_ && settings_->actors_enabled && factory_.make_letters)
+    set_node_id(system_, settings_->node_id, node_id_scope(system_, *settings_));
+}
+
+void cluster_module::recall_last_run() {
+  auto opened = saved_state::open(*settings_, time_of_day());
+  if (!opened) {
+    settings_ = tl::unexpected{opened.error()};
+    return;
+  }
+  saved_ = std::move(*opened);
+  // Waiting for a generated id to become free is pointless: the next start can take a new one.
+  has_generated_id_ = settings_->node_id.empty() && trust_of(*settings_) != trust_kind::listed;
+  settings_->stop_when_replaced = settings_->stop_when_replaced || has_generated_id_;
+  settings_->node_id = saved_->last().id;
+}
+
+void cluster_module::open_keys() {
+  if (auto opened = open_node_keys(*settings_, *saved_, time_of_day()))
+    keys_ = std::move(*opened);
+  else
+    settings_ = tl::unexpected{opened.error()};
+}
+
+void cluster_module::start() {
+  tracer_ = detail::make_node_tracer(system_, settings_.value_or(config{}));
+  compat::set_module_address(system_, static_cast<entity_services*>(this));
+  events_ = compat::event_group{system_};
+  // The test scheduler runs nothing by itself, and its time is virtual.
+  watchdog_ = std::make_shared<exit_watchdog>(settings_ && !is_deterministic(system_) ? *settings_
+                                                                                      : config{});
+  if (settings_)
+    state_ = std::make_shared<shared_gossiper>(
+        *settings_, detail::timing_seed(system_), [this] { return system_.clock().now(); }, keys_);
+  // In tests CAF's clock lets time pass, and everything runs on one thread.
+  if (!is_deterministic(system_))
+    for (auto* thread : {&node_thread_, &events_thread_, &service_thread_})
+      *thread = std::make_shared<actor_thread>(system_);
+  stream_ = system_.spawn<event_stream_actor, caf::hidden>(events_, state_, events_thread_);
+  if (!settings_) {
+    report(settings_.error());
+    return;
+  }
+  if (!settings_->log_file.empty())
+    open_log(*settings_);
+  spawn_actors(*settings_);
+  if (has_generated_id_)
+    add_listener(system_.spawn<caf::hidden>(duplicate_watch, saved_, view_));
+  if (!settings_->admin_address.empty())
+    open_admin(*settings_);
+  on_started();
+  if (settings_->autostart)
+    compat::tell(gossiper_, autostart_gossip{});
+}
+
+void cluster_module::spawn_actors(const config& cfg) {
+  network_ = factory_.make_transport(cfg);
+  network_->use_node_keys(keys_);
+  network_->run_in(node_thread_);
+  transport_ = system_.spawn<transport_actor, caf::hidden>(network_, node_thread_);
+  std::optional<voter_storage> voters;
+  if (saved_)
+    add(voters.emplace(open_voter_storage(system_, cfg, saved_, stream_)).worker);
+  const bool has_actors = cfg.actors_enabled && factory_.make_letters;
+  membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(
+      membership_context{network_, state_, stream_, view_, with_live_setting, node_thread_,
+                         std::move(voters), has_actors});
+  const auto last = saved_ ? saved_->last() : saved_node{};
+  caf::actor finder;
+  if (auto sources = seed_sources(cfg); !sources.empty()) {
+    finder = spawn_blocking(system_, seed_finder, std::move(sources), membership_, view_, network_);
+    add(finder);
+  }
+  std::shared_ptr<remoting> wire;
+  const letters_context node{system_, cfg, network_,
+                             [view = view_] { return view->summary().self; }, keys_};
+  if (has_actors)
+    wire =
+        std::make_shared<remoting>(system_, factory_.make_letters(node), cfg.network_bytes_max / 4,
+                                   cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
+  const auto print = [cfg, kit = detail::test_kit_of(system_)](const std::string& text,
+                                                               bool is_closed) {
+    if ((is_closed || cfg.log_file.empty()) && !is_killed_by_test(kit))
+      detail::write_loss(cfg, text);
+  };
+  directory_ =
+      std::make_shared<actor_directory>(cfg, state_, wire, terminator_through(stream_, watchdog_),
+                                        zone_preference{cfg.node_id, cfg.zone, view_}, print);
+  directory_->local().set_key_claims(
+      [&sys = system_](std::size_t free_keys) { return are_free_keys_claimed(sys, free_keys); });
+  topics_->attach(directory_, cfg.state_keys_max);
+  if (wire)
+    secure_relaying(*wire, node, directory_);
+  directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(directory_context{
+      cfg, directory_, entities_, topics_, state_, stream_, view_,
+      caf::actor_cast<caf::actor>(membership_), node_thread_, counter_, service_thread_});
+  gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
+      gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
+                       incarnations(last.incarnation), last.members, state_, counter_,
+                       caf::actor_cast<caf::actor>(directory_actor_), node_thread_});
+  if (saved_)
+    add(spawn_blocking(system_, state_saver, saved_, view_, stream_, keys_));
+  consensus_ = std::make_shared<consensus_registry>(state_);
+  add_until_finish(
+      caf::actor_cast<caf::actor>(system_.spawn<consensus_actor, caf::hidden>(state_, consensus_)));
+  const std::function reload = [network = network_, keys = keys_, weak = std::weak_ptr{wire}] {
+    return reload_all_keys(*network, keys.get(), weak.lock().get());
+  };
+  auto risks = risks_of(cfg);
+  if (!risks.empty() || !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty()
+      || !cfg.security_nodes_file.empty())
+    add(system_.spawn<caf::hidden>(security_watch, std::move(risks), reload, stream_));
+}
+
+void cluster_module::open_admin(const config& cfg) {
+  admin_ = open_admin_endpoint(system_, cfg, state_, counter_, entities_, directory_->wire());
+  if (!admin_ && cfg.log_file.empty())
+    std::cerr << "caf_gossip: running without the admin endpoint: " << admin_.error().text << '\n';
+  if (!admin_)
+    return report(admin_.error());
+  add_listener(std::exchange(admin_->keeper, nullptr));
+}
+
+void cluster_module::open_log(const config& cfg) {
+  auto opened = line_output::open(cfg.log_file, cfg.log_format == "json");
+  if (!opened) {
+    std::cerr << "caf_gossip: running without a log: " << opened.error().text << '\n';
+    return report(opened.error());
+  }
+  // Not on the service thread: a write to a file blocks while its disk hangs.
+  add_listener(
+      spawn_blocking(system_, event_writer, std::make_shared<line_output>(std::move(*opened))));
+}
+
+void cluster_module::add_listener(const caf::actor& who) {
+  compat::tell(stream_,
+               subscribe_events{caf::actor_cast<caf::strong_actor_ptr>(who), start_with::replay});
+  add(who);
+}
+
+expected<void> cluster_module::reload_keys() const {
+  auto done = reload_all_keys(*network_, keys_.get(), directory_->wire().get());
+  if (!done)
+    compat::tell(stream_, publish_events{{security_warning{{}, done.error().text}}});
+  return done;
+}
+
+void cluster_module::report(const error& why) {
+  compat::tell(stream_, publish_events{{startup_failed{{}, why.code, why.text}}});
+}
+
+void cluster_module::stop() {
+  leave_and_dismiss();
+  topics_->clear();
+  if (admin_)
+    admin_->server.reset();
+  end_all(added_actors());
+  end_all(core_actors());
+  added_.clear();
+  directory_actor_ = nullptr;
+  gossiper_ = nullptr;
+  membership_ = nullptr;
+  transport_ = nullptr;
+  stream_ = nullptr;
+  events_ = {};
+  watchdog_->enter("stopping the library's threads, probably for a handler on a reader thread");
+  if (network_)
+    network_->stop();
+  if (directory_ && directory_->wire())
+    directory_->wire()->stop();
+  for (const auto& thread : {service_thread_, std::exchange(node_thread_, nullptr),
+                             std::exchange(events_thread_, nullptr)})
+    if (thread)
+      thread->stop();
+  if (directory_ && directory_->wire() && !is_killed_by_test(detail::test_kit_of(system_)))
+    if (const auto unreported = directory_->wire()->losses().take())
+      detail::write_loss(*settings_, *unreported);
+  watchdog_->enter("exporting the last spans");
+  tracer_->stop();
+  topics_->detach();
+  compat::set_module_address(system_, nullptr);
+  watchdog_->enter("waiting for a handler or a store call to return");
+}
+
+void cluster_module::finish() {
+  leave_and_dismiss();
+  watchdog_->release();
+}
+
+void cluster_module::leave_and_dismiss() {
+  watchdog_->begin(state_ && state_->status().state != gossiper_state::stopped);
+  watchdog_->enter("leaving the cluster");
+  leave();
+  watchdog_->enter("waiting for actors to terminate");
+  dismiss_users();
+  release_program_objects();
+  // The sink may refer to objects of `main`.
+  watchdog_->enter("waiting for the span sink to return");
+  tracer_->set_sink({});
+  watchdog_->enter("waiting for actors to terminate");
+  watchdog_->probe_workers(system_);
+}
+
+void cluster_module::dismiss_users() {
+  const auto own = actors();
+  compat::tell(stream_, dismiss_subscribers{own});
+  if (directory_)
+    directory_->close(own);
+  const auto terminate = terminator_through(stream_, watchdog_);
+  for (const auto& subscriber : topics_->subscribers())
+    terminate(subscriber);
+  entities_->close();
+  caf::scoped_actor self{system_, true};
+  compat::request(self, stream_, end_limit,
+                  directory_call{[] {}}) // It has sent all exit signals then.
+      .receive([]() {}, [](const caf::error&) {});
+}
+
+void cluster_module::release_program_objects() {
+  counter_->replace({});
+  std::unique_lock guard{mutex_};
+  const auto holders = std::exchange(added_until_finish_, {});
+  guard.unlock();
+  for (const auto& holder : holders)
+    dismiss(holder);
+  if (!directory_actor_)
+    return;
+  auto* const directory =
+      static_cast<class directory_actor*>(caf::actor_cast<caf::abstract_actor*>(directory_actor_));
+  compat::tell(directory_actor_, directory_call{[directory] { directory->dismiss_spawned(); }});
+}
+
+std::chrono::milliseconds cluster_module::shutdown_limit() const {
+  return shutdown_budget_of(*settings_).total() + stop_grace;
+}
+
+void cluster_module::leave() {
+  if (!gossiper_)
+    return;
+  caf::scoped_actor self{system_, true};
+  // A node that never started answers at once.
+  const auto limit = shutdown_limit();
+  const auto await_stop = [&](const caf::error& why) {
+    // No caller gets this error, which names the entity states that did not make the deadline.
+    if (why == errc::invalid_state && settings_->shutdown_timeout.count() > 0
+        && settings_->log_file.empty())
+      std::cerr << "caf_gossip: " << from_caf(why).text << '\n';
+    if (from_caf(why).code == errc::already_stopped) // Somebody else has begun it.
+      (void)state_->wait_until([this] { return state_->status().state == gossiper_state::stopped; },
+                               limit);
+  };
+  compat::request(self, gossiper_, limit, stop_gossip{}).receive([]() {}, await_stop);
+}
+
+void cluster_module::add(caf::actor who) {
+  const std::lock_guard guard{mutex_};
+  added_.push_back(caf::actor_cast<caf::strong_actor_ptr>(std::move(who)));
+}
+
+void cluster_module::add_until_finish(const caf::actor& actor) {
+  add(actor);
+  const std::lock_guard guard{mutex_};
+  added_until_finish_.push_back(caf::actor_cast<caf::strong_actor_ptr>(actor));
+}
+
+std::vector<caf::strong_actor_ptr> cluster_module::actors() const {
+  auto result = added_actors();
+  for (auto& actor : core_actors())
+    result.push_back(std::move(actor));
+  return result;
+}
+
+std::vector<caf::strong_actor_ptr> cluster_module::added_actors() const {
+  const std::lock_guard guard{mutex_};
+  return added_;
+}
+
+std::vector<caf::strong_actor_ptr> cluster_module::core_actors() const {
+  std::vector<caf::strong_actor_ptr> result;
+  const auto add = [&](const auto& who) {
+    if (who)
+      result.push_back(caf::actor_cast<caf::strong_actor_ptr>(who));
+  };
+  add(directory_actor_);
+  add(gossiper_);
+  add(membership_);
+  add(transport_);
+  add(stream_);
+  return result;
+}
+
+void cluster_module::end_all(const std::vector<caf::strong_actor_ptr>& actors) {
+  std::chrono::milliseconds limit = end_limit;
+  for (const auto& actor : actors) {
+    caf::scoped_actor self{system_, true};
+    compat::monitor(*self, actor);
+    compat::send_exit(actor);
+    watchdog_->probe(actor, exit_watchdog::actor_owner::library);
+    self->receive([](const caf::down_msg&) {},
+                  caf::after(limit) >> [&] { limit = end_limit_when_stuck; });
+  }
+}
+
+} // namespace caf_gossip

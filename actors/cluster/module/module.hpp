@@ -1,0 +1,201 @@
+/// The cluster module: what an actor system loads to become a node. Users load it by `load` of
+/// cluster.hpp.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include <caf/actor_system.hpp>
+
+#include "actors/cluster/admin/admin_endpoint.hpp"
+#include "actors/cluster/common/events/event_stream_actor.hpp"
+#include "actors/cluster/common/state/actor_counter.hpp"
+#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/gossiper/consensus/consensus_registry.hpp"
+#include "actors/cluster/gossiper/gossiper_actor.hpp"
+#include "actors/cluster/membership/membership_coordinator_actor.hpp"
+#include "actors/cluster/membership/saved_state/saved_state.hpp"
+#include "actors/cluster/membership/shared_view.hpp"
+#include "actors/cluster/transport/transport_actor.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/types/entity_types.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "caf_gossip/base/config/config.hpp"
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/net/keys/node_keys.hpp"
+#include "seam/event_group.hpp"
+#include "seam/module/binding.hpp"
+
+namespace caf_gossip {
+
+class exit_watchdog;
+class topic_registry;
+
+/// Makes the network of a node. The default makes an Asio transport.
+using transport_factory = std::function<std::shared_ptr<net::transport>(const config&)>;
+
+/// What streams to the actors of other nodes are made of.
+struct letters_context {
+  caf::actor_system& system;
+  const config& cfg;
+  std::shared_ptr<net::transport> network;
+  /// This node, as others know it now.
+  std::function<member_ref()> self;
+  /// Nothing when the nodes do not sign.
+  std::shared_ptr<const net::node_keys> keys;
+};
+using letters_factory = std::function<std::shared_ptr<net::letter_network>(const letters_context&)>;
+
+/// What `load` leaves in the configuration.
+struct module_factory {
+  transport_factory make_transport;
+  letters_factory make_letters;
+
+  /// For a further call of `load`. Empty `letters` change nothing.
+  void replace(transport_factory transport, letters_factory letters);
+
+  compat::module_base* operator()(caf::actor_system& sys) const;
+};
+
+/// The settings of the default network.
+[[nodiscard]] net::transport_config network_settings(const config& cfg);
+
+/// The default network.
+[[nodiscard]] std::shared_ptr<net::transport> make_asio_transport(const config& cfg);
+
+[[nodiscard]] std::shared_ptr<net::letter_network> make_letters(const letters_context& with);
+
+/// Spawning this name returns the gossiper of the system.
+inline constexpr const char* gossiper_factory_name = "gossip";
+[[nodiscard]] caf::actor_factory_result find_gossiper(caf::actor_system& sys,
+                                                      const caf::message& arguments);
+
+/// Like `load` of cluster.hpp with another network, for tests. Without `make_letters` no actors of
+/// other nodes are reached.
+void load(caf::actor_system_config& cfg, transport_factory make_transport,
+          letters_factory make_letters = {});
+
+/// Owns the actors of this library. They are hidden: they do not keep the system alive, and end
+/// with it. Nothing here throws; what goes wrong is kept as `status`.
+class cluster_module final : public compat::module_base, public entity_services {
+public:
+  cluster_module(caf::actor_system& sys, module_factory made_by);
+
+  /// Returns the module of a system, or nullptr when none is loaded.
+  static cluster_module* of(caf::actor_system& sys);
+
+  // -- called by the actor system -----------------------------------------------------------------
+
+  void init(caf::actor_system_config& cfg) override;
+  void start() override;
+  /// Leaves the cluster for at most `leave-timeout`, then ends all actors and closes all sockets.
+  void stop() override;
+  /// What the end of `main` needs before the actor system waits for its actors: leaves, and ends
+  /// those that watch the cluster or are published in it. So does `stop`. Both may end the
+  /// process; see `exit_watchdog`.
+  void finish();
+
+  // -- for the facade -----------------------------------------------------------------------------
+
+  /// Errors: invalid_config, when the configuration could not be read; nothing runs then.
+  [[nodiscard]] const expected<config>& status() const override { return settings_; }
+  /// How long a caller has to wait for a graceful shutdown. Requires valid settings.
+  [[nodiscard]] std::chrono::milliseconds shutdown_limit() const;
+  [[nodiscard]] const compat::event_group& events() const { return events_; }
+  [[nodiscard]] const gossiper_actor_handle& gossiper() const { return gossiper_; }
+  [[nodiscard]] const membership_actor_handle& membership() const { return membership_; }
+  [[nodiscard]] const transport_handle& transport() const { return transport_; }
+  [[nodiscard]] const event_stream_actor_handle& event_stream() const override { return stream_; }
+  /// Nothing when the configuration could not be read.
+  [[nodiscard]] const std::shared_ptr<net::transport>& network() const { return network_; }
+  [[nodiscard]] const std::shared_ptr<shared_view>& view() const { return view_; }
+  /// Nothing when the configuration could not be read.
+  [[nodiscard]] const std::shared_ptr<shared_gossiper>& state() const override { return state_; }
+  [[nodiscard]] const std::shared_ptr<actor_counter>& counter() const { return counter_; }
+  /// Nothing when the configuration could not be read.
+  [[nodiscard]] const std::shared_ptr<consensus_registry>& consensus() const { return consensus_; }
+  /// Nothing when the configuration could not be read.
+  [[nodiscard]] const std::shared_ptr<actor_directory>& directory() const override {
+    return directory_;
+  }
+  [[nodiscard]] const directory_actor_handle& directory_actor() const { return directory_actor_; }
+  [[nodiscard]] const std::shared_ptr<topic_registry>& topics() const override { return topics_; }
+  [[nodiscard]] entity_types& entities() const override { return *entities_; }
+  [[nodiscard]] const std::shared_ptr<actor_thread>& service_thread() const override {
+    return service_thread_;
+  }
+  [[nodiscard]] const std::shared_ptr<detail::tracer>& tracer() const override { return tracer_; }
+  /// Its address is empty if the settings want none. Errors: why it could not be opened.
+  [[nodiscard]] const expected<admin_endpoint>& admin() const { return admin_; }
+
+  /// Reads all files with keys again. Errors: invalid_config; the keys of before stay in use.
+  [[nodiscard]] expected<void> reload_keys() const;
+
+  /// Ends an actor with the module.
+  void add(caf::actor who) override;
+  /// Like `add`, but `finish` terminates it too. For an actor that keeps objects of the program,
+  /// which may hold actors that `~actor_system` waits for. It must drop them in `on_exit`.
+  void add_until_finish(const caf::actor& actor);
+  /// All actors of this library, in the order in which they end.
+  [[nodiscard]] std::vector<caf::strong_actor_ptr> actors() const;
+
+private:
+  void recall_last_run();
+  void open_keys();
+  void spawn_actors(const config& cfg);
+  void open_admin(const config& cfg);
+  void open_log(const config& cfg);
+  /// Publishes that something did not start.
+  void report(const error& why);
+  /// Sends an actor all events, from the first one on, and ends it with the module.
+  void add_listener(const caf::actor& who);
+  void leave_and_dismiss();
+  void leave();
+  void dismiss_users();
+  void release_program_objects();
+  /// In the order in which they end.
+  [[nodiscard]] std::vector<caf::strong_actor_ptr> added_actors() const;
+  [[nodiscard]] std::vector<caf::strong_actor_ptr> core_actors() const;
+  void end_all(const std::vector<caf::strong_actor_ptr>& actors);
+
+  /// The first member, so that it also covers the destructors of the others. Set by `start`.
+  std::shared_ptr<exit_watchdog> watchdog_;
+  caf::actor_system& system_;
+  const module_factory factory_;
+  expected<config> settings_;
+  /// Nothing without the setting `state-dir`.
+  std::shared_ptr<saved_state> saved_;
+  /// The node id is generated and kept in `saved_`, and the node is free to take another one.
+  bool has_generated_id_ = false;
+  /// Nothing when the members do not sign.
+  std::shared_ptr<net::node_keys> keys_;
+  std::shared_ptr<shared_view> view_;
+  std::shared_ptr<actor_counter> counter_;
+  std::shared_ptr<topic_registry> topics_;
+  const std::shared_ptr<entity_types> entities_ = std::make_shared<entity_types>();
+  std::shared_ptr<shared_gossiper> state_;
+  std::shared_ptr<consensus_registry> consensus_;
+  compat::event_group events_;
+  std::shared_ptr<actor_thread> node_thread_;
+  /// Who subscribes to state may get very much of it.
+  std::shared_ptr<actor_thread> events_thread_;
+  std::shared_ptr<actor_thread> service_thread_;
+  std::shared_ptr<detail::tracer> tracer_;
+  event_stream_actor_handle stream_;
+  std::shared_ptr<net::transport> network_;
+  transport_handle transport_;
+  membership_actor_handle membership_;
+  gossiper_actor_handle gossiper_;
+  std::shared_ptr<actor_directory> directory_;
+  directory_actor_handle directory_actor_;
+  expected<admin_endpoint> admin_;
+  mutable std::mutex mutex_;
+  std::vector<caf::strong_actor_ptr> added_;
+  std::vector<caf::strong_actor_ptr> added_until_finish_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,315 @@
+#include "actors/entities/admin/entity_metrics.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+
+#include "caf_gossip/base/text/decimal_text.hpp"
+
+#include "actors/entities/inspection/feed_commands.hpp"
+#include "actors/entities/inspection/stats_collector.hpp"
+#include "actors/entities/inspection/unhosted_watch.hpp"
+#include "actors/entities/region/call_status.hpp"
+#include "actors/entities/region/entity_monitor.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/types/entity_types.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+struct entity_metric {
+  /// Counters end in "_total".
+  std::string_view name;
+  std::uint64_t entity_stats::*value;
+  std::string_view help;
+  bool covers_unhosted = false;
+};
+
+constexpr entity_metric entity_metrics[] = {
+    {"activations", &entity_stats::running, "active entities"},
+    {"states", &entity_stats::states, "states in memory, without replicas"},
+    {"shards", &entity_stats::slots, "shards that this host runs"},
+    {"waiting", &entity_stats::waiting, "buffered messages and responses"},
+    {"unsaved", &entity_stats::unsaved, "states not yet saved to the store"},
+    {"unreadable", &entity_stats::unreadable, "entities whose state this host cannot read"},
+    {"overdue_reminders", &entity_stats::overdue_reminders, "reminders that are late"},
+    {"stalled_shards", &entity_stats::stalled_shards, "shards whose migration is stalled"},
+    {"store_failing", &entity_stats::store_failing, "whether this host cannot use the store"},
+    {"inbox_messages", &entity_stats::inbox_messages, "durable messages that wait in the store",
+     true},
+    {"parked_messages", &entity_stats::parked_messages, "durable messages that are parked", true},
+    {"inbox_age_seconds", &entity_stats::inbox_age_seconds,
+     "age of the oldest waiting durable message", true},
+    {"suspected_messages", &entity_stats::suspected_messages,
+     "durable messages that run again after a crash"},
+    {"scan_failing", &entity_stats::scan_failing, "whether the scan for durable messages fails"},
+    {"refused_total", &entity_stats::refused, "rejected messages"},
+    {"dropped_total", &entity_stats::dropped, "messages that were accepted and then dropped"},
+};
+
+/// By `write_status`.
+constexpr std::array<std::string_view, 4> write_outcomes{"done", "conflict", "refused", "unknown"};
+
+std::string escaped_label(const std::string& name, std::string_view value) {
+  auto label = name + "=\"";
+  for (auto rest = value; !rest.empty();) {
+    const auto begin = rest;
+    if (rest.front() == '"' || rest.front() == '\\')
+      label += '\\';
+    if (take_character(rest)) {
+      label += begin.substr(0, begin.size() - rest.size());
+    } else { // Prometheus would reject the whole scrape.
+      label += '?';
+      rest.remove_prefix(1);
+    }
+  }
+  return label + '"';
+}
+
+std::string type_label(const std::string& type) {
+  return escaped_label("type", type);
+}
+
+std::string labels_with(const std::string& type, std::string_view name, std::string_view value) {
+  return type_label(type).append(",").append(name).append("=\"").append(value).append("\"");
+}
+
+/// Writes one metric after the other.
+class family_writer {
+public:
+  void begin(std::string_view name, std::string_view help, std::string_view type = "gauge") {
+    name_ = "caf_gossip_" + std::string{name};
+    text_.append("# HELP ").append(name_).append(" ").append(help).append("\n# TYPE ");
+    text_.append(name_).append(" ").append(name.ends_with("_total") ? "counter" : type) += '\n';
+  }
+  template <class Number>
+  void add(const std::string& labels, Number value) {
+    text_.append(name_).append("{").append(labels).append("} ");
+    if constexpr (std::is_floating_point_v<Number>)
+      text_ += decimal_text(value, 12);
+    else
+      text_ += std::to_string(value);
+    text_ += '\n';
+  }
+  void add(const std::string& labels, const duration_histogram& histogram) {
+    text_ += histogram.samples(name_, labels);
+  }
+  [[nodiscard]] const std::string& text() const { return text_; }
+
+private:
+  std::string name_;
+  std::string text_;
+};
+
+void write_request_metrics(family_writer& out, const std::vector<typed_request_metrics>& types) {
+  const auto add_counters = [&](auto field) {
+    for (const auto& metrics : types)
+      out.add(type_label(metrics.type), metrics.counters.*field);
+  };
+  out.begin("entities_requests_total", "requests and one-way messages that were handled or shed");
+  add_counters(&request_counters::requests);
+  out.begin("entities_failures_total", "failed requests and one-way messages, by cause");
+  for (const auto& metrics : types)
+    for (std::size_t cause = 0; cause < retried_index; ++cause)
+      out.add(labels_with(metrics.type, "cause", request_failure_names[cause]),
+              metrics.counters.failures[cause]);
+  out.begin("entities_retries_total", "attempts that were rejected, and that the library repeats");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.counters.failures[retried_index]);
+  out.begin("entities_mailbox_seconds", "time that a message waited on its host", "histogram");
+  add_counters(&request_counters::mailbox_time);
+  out.begin("entities_handler_seconds", "duration of a turn", "histogram");
+  add_counters(&request_counters::handler_time);
+  out.begin("entities_commit_seconds", "time that a response waited for the store or the replicas",
+            "histogram");
+  add_counters(&request_counters::commit_time);
+  out.begin("entities_stuck", "entities that have been in one handler, or blocked, for 5 s");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.stuck);
+  out.begin("entities_parked", "entities that are parked because they crashed a host");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.parked);
+}
+
+void write_delivery_metrics(family_writer& out, const std::vector<typed_request_metrics>& types) {
+  using detail::delivery_report;
+  out.begin("entities_deliveries_total", "attempts to deliver a durable message, by outcome");
+  for (const auto& metrics : types)
+    for (const auto& [outcome, field] : {std::pair{"delivered", &delivery_report::delivered},
+                                         {"failed", &delivery_report::failed},
+                                         {"deferred", &delivery_report::deferred},
+                                         {"parked", &delivery_report::parked},
+                                         {"skipped", &delivery_report::skipped}})
+      out.add(labels_with(metrics.type, "outcome", outcome), metrics.delivery.*field);
+  out.begin("entities_delayed_messages", "durable messages that wait for a retry, by reason");
+  for (const auto& metrics : types)
+    for (std::size_t reason = 0; reason < metrics.delivery.delayed.size(); ++reason)
+      out.add(
+          labels_with(metrics.type, "reason", to_string(static_cast<detail::delay_reason>(reason))),
+          metrics.delivery.delayed[reason].count);
+  out.begin("entities_delivery_overflows_total",
+            "times that a table for durable messages was full, so that they waited in the store");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.delivery.overflows);
+  out.begin("entities_evictions_total", "activations that were passivated for running_bytes_max");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.evictions.total);
+  out.begin("entities_premature_evictions_total", "evictions for memory right after the last use");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.evictions.premature);
+}
+
+void write_call_metrics(family_writer& out, const std::vector<typed_request_metrics>& types) {
+  using detail::call_report;
+  const auto add = [&](std::string_view name, std::string_view help, auto field) {
+    out.begin(name, help);
+    for (const auto& metrics : types)
+      for (const auto& queue : metrics.queues) {
+        const auto labels =
+            labels_with(queue.type, "kind", queue.kind) + ',' + escaped_label("name", queue.name);
+        if constexpr (std::is_invocable_v<decltype(field), call_report>)
+          out.add(labels, queue.calls.*field);
+        else
+          out.add(labels, queue.*field);
+      }
+  };
+  add("calls_open", "calls without a response, except the parked calls", &call_report::open);
+  add("calls_running", "attempts that have a slot", &call_report::running);
+  add("calls_failing", "open calls that have had a failed attempt", &call_report::failing);
+  add("calls_overdue", "functions that have not returned since their timeout",
+      &call_report::overdue);
+  add("calls_parked", "calls that are parked", &detail::queue_status::parked);
+  add("calls_oldest_seconds", "age of the oldest open call", &detail::queue_status::oldest_seconds);
+  add("calls_completed_total", "calls that have got their response or refusal",
+      &call_report::completed);
+  add("calls_failed_attempts_total", "attempts that have failed or timed out",
+      &call_report::failed_attempts);
+  add("calls_overflows_total", "times that a queue was full, so that calls waited in the store",
+      &call_report::overflows);
+}
+
+std::string feed_metrics_text(const cluster& node) {
+  using detail::feed_report;
+  auto feeds = detail::published_feeds(node);
+  std::erase_if(feeds, [&](const auto& published) { return published.first != node.self().id; });
+  family_writer out;
+  const auto add = [&](std::string_view name, std::string_view help, auto field) {
+    out.begin(name, help);
+    for (const auto& [host, feed] : feeds)
+      if constexpr (std::is_member_pointer_v<decltype(field)>)
+        out.add(type_label(feed.type), feed.*field);
+      else
+        for (const auto& follower : feed.followers)
+          out.add(type_label(feed.type) + ',' + escaped_label("follower", follower.name),
+                  field(feed, follower));
+  };
+  add("feed_head", "position of the last event", &feed_report::head);
+  add("feed_start", "position of the last expired event", &feed_report::start);
+  add("feed_unnumbered_seconds", "age of the oldest event without a position",
+      &feed_report::unnumbered_seconds);
+  add("feed_omitted_followers", "followers without samples, which lag less than the others",
+      &feed_report::omitted_followers);
+  add("feed_lag_events", "events of all types behind a follower's position",
+      [](const auto& feed, const auto& follower) { return feed.head - follower.position; });
+  add("feed_inbox_messages", "waiting and parked messages of a follower's entity, up to 1024",
+      [](const auto&, const auto& follower) { return follower.waiting + follower.parked; });
+  add("feed_lag_seconds", "age of a follower's first unread event",
+      [](const auto&, const auto& follower) { return follower.lag_seconds; });
+  return out.text();
+}
+
+void write_store_metrics(family_writer& out, const std::vector<typed_store_metrics>& stores) {
+  const auto add_calls = [&](auto field) {
+    for (const auto& [type, metrics, evictions] : stores)
+      for (std::size_t call = 0; call < store_call_names.size(); ++call)
+        out.add(labels_with(type, "call", store_call_names[call]), metrics.by_call[call].*field);
+  };
+  out.begin("store_call_seconds", "latency of the calls to the store", "histogram");
+  add_calls(&store_metrics::calls::latency);
+  out.begin("store_failures_total", "store calls that failed or have an unknown outcome");
+  add_calls(&store_metrics::calls::failures);
+  out.begin("store_writes_total", "rows that were sent to the store, by outcome");
+  for (const auto& [type, metrics, evictions] : stores)
+    for (std::size_t outcome = 0; outcome < write_outcomes.size(); ++outcome)
+      out.add(labels_with(type, "outcome", write_outcomes[outcome]), metrics.rows[outcome]);
+  out.begin("store_blocked_seconds", "duration of the store call in progress");
+  for (const auto& [type, metrics, evictions] : stores)
+    out.add(type_label(type), std::chrono::duration<double>{metrics.blocked_for}.count());
+  out.begin("store_evictions_total", "entries that the store dropped from a full in-memory table");
+  for (const auto& [type, metrics, evictions] : stores) {
+    out.add(labels_with(type, "table", "deadlines"), evictions.deadlines);
+    out.add(labels_with(type, "table", "inbox_floors"), evictions.inbox_floors);
+  }
+}
+
+} // namespace
+
+std::string entity_metrics_text(const std::vector<entity_stats>& types,
+                                const std::vector<typed_store_metrics>& stores,
+                                const std::vector<typed_request_metrics>& requests,
+                                const std::vector<entity_stats>& unhosted) {
+  family_writer out;
+  for (const auto& metric : entity_metrics) {
+    out.begin("entities_" + std::string{metric.name}, metric.help);
+    for (const auto& stats : types)
+      out.add(type_label(stats.kind), stats.*metric.value);
+    for (const auto& stats : unhosted)
+      if (metric.covers_unhosted && std::ranges::count(types, stats.kind, &entity_stats::kind) == 0)
+        out.add(type_label(stats.kind), stats.*metric.value);
+  }
+  out.begin("entities_unhosted", "1 for a type that has durable messages but no host");
+  for (const auto& stats : unhosted)
+    out.add(type_label(stats.kind), 1);
+  out.begin("entities_problem",
+            "whether this host is excluded from shard placement, or its store is failing");
+  for (const auto& stats : types)
+    out.add(type_label(stats.kind), stats.problem.empty() ? 0 : 1);
+  write_request_metrics(out, requests);
+  write_delivery_metrics(out, requests);
+  write_call_metrics(out, requests);
+  write_store_metrics(out, stores);
+  return out.text();
+}
+
+std::string entity_metrics_text(const cluster& node, const entity_types& types) {
+  const bool is_stopped = node.snapshot()->mode == node_mode::stopped;
+  const auto hosted = is_stopped ? std::vector<entity_stats>{} : types.stats().local();
+  std::vector<typed_store_metrics> stores;
+  std::vector<typed_request_metrics> requests;
+  for (const auto& known : types.all()) {
+    auto& region = *known.region;
+    auto& monitor = region.monitor();
+    const auto now = monitor.now();
+    requests.push_back({region.name(), monitor.measure(now).total, monitor.stuck_count(now),
+                        region.parked().size()});
+    region.decide([&](const entity_core& core, time_point) {
+      requests.back().delivery = core.delivery();
+      requests.back().delivery.skipped = region.reports().skipped_events();
+      requests.back().queues = detail::queue_statuses(core, region.time_of_day());
+      requests.back().evictions = core.evictions();
+    });
+    if (!region.config().has_store())
+      continue;
+    stores.push_back(
+        {region.name(), region.store().monitor().metrics(std::chrono::steady_clock::now())});
+    const auto retained = region.retain();
+    auto* const store = retained ? retained->store().traits().batching : nullptr;
+    if (const auto admin = store != nullptr ? store->inboxes() : nullptr)
+      stores.back().evictions = admin->evictions();
+  }
+  auto unhosted = detail::published_unhosted_types(node);
+  std::erase_if(unhosted, [&](const auto& stats) { return stats.member != node.self().id; });
+  return entity_metrics_text(hosted, stores, requests, unhosted) + feed_metrics_text(node);
+}
+
+} // namespace caf_gossip

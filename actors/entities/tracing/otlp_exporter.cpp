@@ -1,0 +1,134 @@
+#include "actors/entities/tracing/otlp_exporter.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+
+#include <nlohmann/json.hpp>
+
+#include "actors/entities/tracing/trace_data.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/net/http_client.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+/// Protobuf's JSON has strings for 64-bit integers and for numbers that are not finite.
+struct otlp_value_writer {
+  void operator()(const std::string& text) const { value["stringValue"] = text; }
+  void operator()(std::int64_t number) const { value["intValue"] = std::to_string(number); }
+  void operator()(bool flag) const { value["boolValue"] = flag; }
+  void operator()(double number) const {
+    if (std::isfinite(number))
+      value["doubleValue"] = number;
+    else
+      value["doubleValue"] = std::isnan(number) ? "NaN" : (number > 0 ? "Infinity" : "-Infinity");
+  }
+
+  nlohmann::json& value;
+};
+
+void write_otlp_attributes(nlohmann::json& owner, const span_attributes& attributes) {
+  auto& list = owner["attributes"] = nlohmann::json::array();
+  for (const auto& [key, value] : attributes) {
+    auto& entry = list.emplace_back();
+    entry["key"] = key;
+    std::visit(otlp_value_writer{entry["value"]}, value);
+  }
+}
+
+void write_otlp_context(nlohmann::json& owner, const trace_context& context) {
+  owner["traceId"] = context.trace_id();
+  owner["spanId"] = context.span_id();
+  if (auto state = context.tracestate(); !state.empty())
+    owner["traceState"] = std::move(state);
+}
+
+void write_otlp_span(nlohmann::json& entry, const span_record& span) {
+  constexpr int status_code_error = 2;
+  constexpr std::chrono::nanoseconds unit{1};
+  write_otlp_context(entry, span.context);
+  if (!span.parent_span_id.empty())
+    entry["parentSpanId"] = span.parent_span_id;
+  entry["name"] = span.name;
+  entry["kind"] = static_cast<int>(span.kind);
+  entry["startTimeUnixNano"] = std::to_string(span.start.time_since_epoch() / unit);
+  entry["endTimeUnixNano"] = std::to_string(span.end.time_since_epoch() / unit);
+  write_otlp_attributes(entry, span.attributes);
+  if (trace_data::of(span.link).span_id != 0)
+    write_otlp_context(entry["links"].emplace_back(), span.link);
+  if (span.error) {
+    entry["status"]["code"] = status_code_error;
+    entry["status"]["message"] = *span.error;
+  }
+}
+
+/// Returns an `ExportTraceServiceRequest`. Invalid UTF-8 becomes U+FFFD, because a collector may
+/// otherwise reject the whole batch.
+std::string encode_otlp_json(const span_attributes& resource, std::span<const span_record> spans) {
+  nlohmann::json request;
+  auto& source = request["resourceSpans"].emplace_back();
+  write_otlp_attributes(source["resource"], resource);
+  auto& scope = source["scopeSpans"].emplace_back();
+  scope["scope"]["name"] = "caf_gossip";
+  for (const auto& span : spans)
+    write_otlp_span(scope["spans"].emplace_back(), span);
+  return request.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+std::uint32_t count_or_zero(const std::string& text) {
+  std::uint32_t count = 0;
+  return std::from_chars(text.data(), text.data() + text.size(), count).ec == std::errc{} ? count
+                                                                                          : 0;
+}
+
+/// A successful response may report a partial success, with the count as a string or a number.
+std::size_t rejected_spans(const std::string& body) {
+  const auto response = nlohmann::json::parse(body, nullptr, false);
+  if (!response.contains("partialSuccess") || !response["partialSuccess"].contains("rejectedSpans"))
+    return 0;
+  const auto& count = response["partialSuccess"]["rejectedSpans"];
+  if (count.is_number_unsigned())
+    return count.get<std::size_t>();
+  return count.is_string() ? count_or_zero(count.get<std::string>()) : 0;
+}
+
+export_result export_result_of(const net::http_reply& reply, std::size_t spans) {
+  export_result result{spans,
+                       "status " + std::to_string(reply.status) + " " + printable(reply.body)};
+  if (reply.status / 100 == 2)
+    result.rejected = std::min(spans, rejected_spans(reply.body));
+  else if (reply.status == 429 || (reply.status >= 502 && reply.status <= 504))
+    result.retry_after = std::chrono::seconds{count_or_zero(reply.retry_after)};
+  return result;
+}
+
+/// After a timeout the collector probably has the spans, and a retry would add to its load.
+export_result export_result_of(const net::http_failure& failure, std::size_t spans) {
+  using cause = net::http_failure::cause;
+  export_result result{spans, failure.text};
+  if (failure.reason == cause::unreachable || failure.reason == cause::disconnected)
+    result.retry_after = duration::zero();
+  if (failure.reason == cause::malformed || failure.reason == cause::disconnected)
+    result.reason += "; expected an OTLP/HTTP port such as 4318, without gRPC or TLS";
+  return result;
+}
+
+} // namespace
+
+span_exporter make_otlp_exporter(otel_settings settings) {
+  const auto client = std::make_shared<net::http_client>(settings.address, settings.timeout);
+  settings.headers.emplace_back("Content-Type", "application/json");
+  auto send = [client, settings = std::move(settings)](std::span<const span_record> spans) {
+    const auto reply = client->send(
+        {"POST", settings.target, encode_otlp_json(settings.resource, spans), settings.headers});
+    auto result = reply ? export_result_of(*reply, spans.size())
+                        : export_result_of(reply.error(), spans.size());
+    result.reason = "OTLP collector at " + settings.address + ": " + result.reason;
+    return result;
+  };
+  return {std::move(send), [client] { client->cancel(); }};
+}
+
+} // namespace caf_gossip::detail

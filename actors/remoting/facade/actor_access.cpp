@@ -1,0 +1,308 @@
+#include "caf_gossip/actor_access.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <variant>
+
+#include <caf/actor_config.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/scoped_actor.hpp>
+
+#include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/membership/membership_coordinator_actor.hpp"
+#include "actors/cluster/module/module.hpp"
+#include "actors/entities/inspection/stats_collector.hpp"
+#include "actors/entities/module/state_key_check.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/remoting/links/relay/relay_router.hpp"
+#include "actors/remoting/routing/job_queue.hpp"
+#include "actors/remoting/routing/router.hpp"
+#include "actors/remoting/singleton/singleton_manager.hpp"
+#include "actors/remoting/topics/topic_registry.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/rough_time.hpp"
+#include "caf_gossip/messages.hpp"
+#include "caf_gossip/state/store/key.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// Returns the directory. Errors: those of `loaded`.
+expected<actor_directory*> directory_of(const expected<void>& loaded, cluster_module* owner) {
+  return loaded.map([&] { return owner->directory().get(); });
+}
+
+actor_metrics metrics_of(actor_directory& directory) {
+  const auto& wire = directory.wire();
+  if (!wire)
+    return {};
+  const auto& seen = wire->counters();
+  const auto& relays = wire->relays();
+  const auto active = std::ranges::count(relays.streams(), relayed_stream::state::active,
+                                         &relayed_stream::current_state);
+  const auto circuits = relays.circuit_stats();
+  return {directory.index().size(),
+          seen.opened,
+          seen.lost,
+          seen.messages_failed,
+          seen.requests_failed,
+          seen.messages_refused,
+          wire->clients().size(),
+          seen.clients_refused,
+          relays.opened(),
+          static_cast<std::uint64_t>(active),
+          circuits.circuits,
+          circuits.forwarded_bytes,
+          circuits.unacknowledged_bytes};
+}
+
+} // namespace
+
+expected<void> actor_access::publish_actor(const std::string& name,
+                                           const caf::strong_actor_ptr& who,
+                                           const actor_interface& interface) {
+  return directory_of(require_module(), owner()).and_then([&](auto* all) {
+    return all->publish(name, who, interface);
+  });
+}
+
+expected<void> actor_access::withdraw_actor(std::string_view name,
+                                            const caf::strong_actor_ptr& who) {
+  return directory_of(require_module(), owner()).and_then([&](auto* all) {
+    return all->withdraw(name, who);
+  });
+}
+
+expected<caf::strong_actor_ptr> actor_access::find_actor(std::string_view name,
+                                                         const actor_interface& interface) const {
+  return directory_of(require_module(), owner()).and_then([&](auto* all) {
+    return all->find(name, interface);
+  });
+}
+
+expected<std::vector<caf::strong_actor_ptr>>
+actor_access::find_actors(std::string_view name, const actor_interface& interface) const {
+  return directory_of(require_module(), owner()).and_then([&](auto* all) {
+    return all->find_all(name, interface);
+  });
+}
+
+expected<caf::strong_actor_ptr>
+actor_access::wait_for_actor(std::string_view name, const actor_interface& interface,
+                             std::chrono::milliseconds limit) const {
+  auto found = find_actor(name, interface);
+  if (found || found.error().code != errc::actor_not_found)
+    return found;
+  const auto is_there = [&] {
+    found = find_actor(name, interface);
+    return found || found.error().code != errc::actor_not_found;
+  };
+  if (owner()->directory()->index().wait_until(is_there, deadline_after(limit)))
+    return found;
+  return tl::unexpected<error>{owner()->directory()->not_published(errc::timeout, name, limit)};
+}
+
+expected<void> actor_access::await_actors_impl(std::string_view name, std::size_t count,
+                                               std::chrono::milliseconds limit) const {
+  return directory_of(require_module(), owner()).and_then([&](auto* all) -> expected<void> {
+    const auto& index = all->index();
+    if (index.wait_until([&] { return index.find(name)->size() >= count; }, deadline_after(limit)))
+      return {};
+    if (all->is_closed())
+      return tl::unexpected<error>{all->not_published(errc::timeout, name, limit)};
+    return fail(errc::timeout, std::to_string(index.find(name)->size()) + " of "
+                                   + std::to_string(count) + " actors are published as "
+                                   + in_quotes(name) + " after " + rough(limit));
+  });
+}
+
+expected<void> actor_access::watch(const std::string& name, const any_actor& who) const {
+  return directory_of(require_module(), owner()).and_then([&](auto* all) {
+    return all->watch(name, who.get());
+  });
+}
+
+void actor_access::unwatch(const any_actor& who) const {
+  if (const auto all = directory_of(require_module(), owner()))
+    (*all)->unwatch(caf::actor_cast<caf::actor_addr>(who.get()));
+}
+
+expected<void> actor_access::monitor_node(const any_actor& who, const node_id& member) const {
+  return directory_of(require_module(), owner()).and_then([&](auto* all) {
+    // The actor that follows the members answers, because it knows them in order.
+    return all->monitors().check(who.get()).map([&] {
+      compat::tell(directory(), monitor_member{member, who.get()});
+    });
+  });
+}
+
+expected<topic_handle> actor_access::topic(const std::string& name) const {
+  return directory_of(require_module(), owner())
+      .and_then([](auto* directory) { return directory->require_enabled(); })
+      .and_then([&] { return owner()->topics()->channel(name); })
+      .map([](auto channel) { return topic_handle{std::move(channel)}; });
+}
+
+expected<caf::actor> actor_access::router(const std::string& name, routing_policy how,
+                                          const routing_limits& limits) const {
+  return make_router(name, std::move(how), limits, false);
+}
+
+expected<caf::actor> actor_access::make_router(const std::string& name, routing_policy policy,
+                                               const routing_limits& limits, bool prefers_zone,
+                                               const actor_interface& interface) const {
+  return directory_of(require_module(), owner())
+      .and_then([](auto* all) { return all->require_enabled(); })
+      .and_then([&] { return check_actor_name(name); })
+      .and_then([&]() -> expected<caf::actor> {
+        if (prefers_zone && std::holds_alternative<route::broadcast>(policy))
+          return fail(errc::invalid_argument, "prefer_zone requires a policy that chooses one "
+                                              "actor, but route::broadcast sends to all");
+        auto preference = prefers_zone ? owner()->directory()->own_zone() : zone_preference{};
+        if (const auto* idle = std::get_if<route::idle>(&policy))
+          return make_job_queue(system(), owner()->directory(), name, *idle, limits,
+                                std::move(preference), interface);
+        caf::actor_config cfg;
+        return caf::make_actor<class router, caf::actor>(
+            system().next_actor_id(), system().node(), &system(), cfg, owner()->directory(),
+            owner()->state(), name, std::move(policy), limits, std::move(preference), interface);
+      });
+}
+
+expected<caf::actor> actor_access::singleton(const std::string& name, singleton_factory make,
+                                             const singleton_options& how) {
+  auto without_token = [make = std::move(make)](caf::actor_system& sys, fencing_token) {
+    return make(sys);
+  };
+  return add_singleton(name, std::move(without_token), how, false);
+}
+
+expected<caf::actor> actor_access::add_singleton(const std::string& name,
+                                                 fenced_singleton_factory make,
+                                                 const singleton_options& options, bool needs_token,
+                                                 const actor_interface& published,
+                                                 const actor_interface& required) {
+  return directory_of(require_module(), owner())
+      .and_then([](auto* all) { return all->require_member("run a singleton"); })
+      .and_then([&] { return check_singleton_name(name); })
+      .and_then([&] { return check_lease_options(options, needs_token); })
+      .and_then([&] { return check_keys_for_singleton(*owner(), cluster::of(system()), name); })
+      .and_then(
+          [&] { return make_router(name, route::round_robin{}, options.waiting, false, required); })
+      .map([&](caf::actor proxy) {
+        if (options.needs_majority)
+          compat::tell(owner()->membership(), enable_voting{});
+        owner()->directory()->local().reserve_key(std::string{singleton_prefix} + name);
+        owner()->directory()->local().reserve_key(name);
+        const auto publish_instance = [node = cluster::of(system()), name,
+                                       published](const caf::actor& instance) mutable {
+          return node.publish_actor(name, caf::actor_cast<caf::strong_actor_ptr>(instance),
+                                    published);
+        };
+        owner()->add_until_finish(system().spawn<singleton_manager, caf::hidden>(
+            name, std::move(make), options, *owner()->status(), owner()->event_stream(),
+            publish_instance, owner()->directory()));
+        return proxy;
+      });
+}
+
+expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& kind,
+                                                           entity_kind_type type,
+                                                           const entity_options& how) {
+  return directory_of(require_module(), owner()).and_then([&](auto* all) {
+    if (how.needs_majority)
+      compat::tell(owner()->membership(), enable_voting{});
+    return all->require_enabled()
+        .and_then(
+            [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })
+        .and_then([&] {
+          return type.make ? check_keys_for_host(*owner(), cluster::of(system()), kind, how)
+                           : expected<void>{};
+        })
+        .and_then([&] { return owner()->entities().add(system(), kind, std::move(type), how); });
+  });
+}
+
+expected<node_id> actor_access::owner_of(const std::string& kind,
+                                         const caf::message& letter) const {
+  return require_module().and_then([&]() -> expected<node_id> {
+    const auto known = owner()->entities().find(kind);
+    if (!known)
+      return fail(errc::actor_not_found, "unknown entity type " + in_quotes(kind));
+    const auto key = known->type().key_of(letter);
+    if (!key)
+      return fail(errc::invalid_argument,
+                  "the ids of entity type " + in_quotes(kind) + " have a different type");
+    if (auto who = known->owner({key->begin(), key->end()}))
+      return std::move(*who);
+    return fail(errc::actor_not_found, "no member hosts entity type " + in_quotes(kind));
+  });
+}
+
+expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
+  return require_module().and_then(
+      [&] { return owner()->entities().stats().read(system(), kind); });
+}
+
+expected<node_id> actor_access::choose_member(routing_policy how) const {
+  return directory_of(require_module(), owner())
+      .and_then([](auto* all) { return all->require_enabled(); })
+      .and_then([&]() -> expected<node_id> {
+        const auto all = owner()->directory()->index().find(gate_name);
+        if (all->empty())
+          return fail(errc::not_started, "no member is reachable yet");
+        chooser sut{std::move(how), owner()->state(), detail::timing_seed(system())};
+        return sut.choose(*all, caf::make_message()).map([](const auto* chosen) {
+          return chosen->member.id;
+        });
+      });
+}
+
+caf_gossip::actor_metrics actor_access::actor_metrics() const {
+  const auto all = directory_of(require_module(), owner());
+  if (!all)
+    return {};
+  auto result = metrics_of(**all);
+  const auto& topics = owner()->topics()->counters();
+  result.entity_subscriptions = topics.entity_subscriptions;
+  result.client_subscriptions = topics.client_subscriptions;
+  result.subscriptions_refused = topics.subscriptions_refused;
+  return result;
+}
+
+expected<caf::strong_actor_ptr>
+actor_access::spawn_remotely(const node_id& member, const std::string& type, caf::message arguments,
+                             const std::string& name, std::chrono::milliseconds limit,
+                             const actor_interface& interface) const {
+  if (auto enabled = directory_of(require_module(), owner()).and_then([](auto* all) {
+        return all->require_enabled();
+      });
+      !enabled)
+    return tl::unexpected<error>{enabled.error()};
+  caf::scoped_actor self{system(), true};
+  expected<caf::strong_actor_ptr> result;
+  limit = clamp_limit(limit);
+  auto response = compat::request(self, directory(), limit,
+                                  spawn_on_member{member, type, std::move(arguments), name, limit});
+  detail::run_until_response(self, limit);
+  std::move(response).receive(
+      [&](caf::strong_actor_ptr& who) { result = std::move(who); },
+      [&](const caf::error& why) { result = tl::unexpected<error>{from_caf(why)}; });
+  if (result)
+    if (auto fits =
+            check_interface(type, portable_interface((*result)->get()->message_types()), interface);
+        !fits)
+      return tl::unexpected<error>{fits.error()};
+  return result;
+}
+
+actor_directory_handle actor_access::directory() const {
+  return owner() == nullptr ? actor_directory_handle{}
+                            : actor_directory_handle{owner()->directory_actor()};
+}
+
+} // namespace caf_gossip
