@@ -1,10 +1,11 @@
-/// Entities while members come, leave and die. simulator/entity_world.hpp says what is checked.
+/// Entities while members come, leave and die. simulator/entities/entity_world.hpp says what is
+/// checked.
 #include <cstdint>
 
 #include <boost/test/unit_test.hpp>
 
-#include "simulator/effects/effect_scenario.hpp"
-#include "simulator/entity_world.hpp"
+#include "simulator/entities/effects/effect_scenario.hpp"
+#include "simulator/entities/entity_world.hpp"
 
 namespace caf_gossip::test {
 

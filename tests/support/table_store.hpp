@@ -13,7 +13,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "simulator/wakeup_index.hpp"
+#include "simulator/entities/wakeup_index.hpp"
 
 namespace caf_gossip::test {
 

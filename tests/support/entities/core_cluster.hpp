@@ -22,8 +22,8 @@
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
-#include "simulator/scheduled_store.hpp"
-#include "simulator/wakeup_index.hpp"
+#include "simulator/entities/scheduled_store.hpp"
+#include "simulator/entities/wakeup_index.hpp"
 #include "tests/support/membership/seen_roster.hpp"
 
 namespace caf_gossip::test {

@@ -3,10 +3,10 @@
 #include <cstddef>
 #include <string>
 
-#include "simulator/effects/backlog_scenario.hpp"
-#include "simulator/effects/effect_scenario.hpp"
-#include "simulator/entity_world.hpp"
-#include "simulator/sagas/saga_scenario.hpp"
+#include "simulator/entities/effects/backlog_scenario.hpp"
+#include "simulator/entities/effects/effect_scenario.hpp"
+#include "simulator/entities/entity_world.hpp"
+#include "simulator/entities/sagas/saga_scenario.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 
 namespace caf_gossip::tools {

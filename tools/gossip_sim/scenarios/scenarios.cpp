@@ -14,8 +14,8 @@
 #include <sys/resource.h>
 
 #include "caf_gossip/wire/codec.hpp"
-#include "simulator/entity_schedules.hpp"
-#include "simulator/sagas/saga_scenario.hpp"
+#include "simulator/entities/entity_schedules.hpp"
+#include "simulator/entities/sagas/saga_scenario.hpp"
 
 namespace caf_gossip::tools {
 

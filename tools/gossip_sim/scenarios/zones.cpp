@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "simulator/entity_world.hpp"
+#include "simulator/entities/entity_world.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 
 namespace caf_gossip::tools {

@@ -20,8 +20,8 @@
 #include "caf_gossip/topic.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
+#include "tests/actors/remoting/topics/topic_peers.hpp"
 #include "tests/actors/started_nodes.hpp"
-#include "tests/actors/topics/topic_peers.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/table_store.hpp"
 

@@ -1,0 +1,275 @@
+#include "simulator/entities/sagas/saga_scenario.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/services/call_queue.hpp"
+#include "caf_gossip/entities/stored_call.hpp"
+#include "simulator/entities/entity_schedules.hpp"
+#include "simulator/entities/sagas/saga_program.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+class saga_world final : public durable_hosts {
+public:
+  saga_world(simulator& nodes, const entity_config& config)
+      : durable_hosts(nodes, {saga_program::entity_type, saga_program::service_type}, config,
+                      partition_policy::everybody, std::nullopt),
+        history_(nodes, store),
+        provider_(nodes, history_),
+        program_(nodes, *this, history_, provider_) {
+    store.inboxes.on_parked = [](const inbox_message&) {}; // It stays `unfinished`.
+    for (const auto number : world_.living())
+      start(number);
+  }
+
+  /// Each fault hits jobs that have just begun, and the jobs that earlier faults have delayed.
+  void run_round() {
+    for (auto left = 2 + world_.random().below(3); left > 0; --left) {
+      send_any(any());
+      world_.run_for(up_to(40ms));
+    }
+    world_.run_for(up_to(happens(2) ? 20ms : 200ms));
+    inject_fault(host_of(history_.jobs.back().desk).value_or(any()));
+    world_.run_for(up_to(400ms));
+    repeat_lost_calls();
+  }
+
+  saga_totals finish() {
+    world_.run_until([this] { return unfinished().empty(); }, 1s, 250ms);
+    store.has_faults = provider_.has_faults = false;
+    const auto is_complete = [this] {
+      repeat_lost_calls();
+      return unfinished().empty();
+    };
+    if (!world_.run_until(is_complete, 3min, 250ms)) {
+      report("work is stranded: " + unfinished());
+      return {};
+    }
+    world_.run_for(2 * model_provider::timeout); // for the provider's last late call
+    auto totals = history_.check(uninitialized);
+    totals.provider_attempts = provider_.attempts;
+    totals.stored_attempts = stored_attempts_;
+    return totals;
+  }
+
+private:
+  using outcome_kind = detail::attempt_outcome::kind;
+  static constexpr wake_time key_lifetime_ms = 86'400'000;
+  /// Of a client, which then tries another host.
+  static constexpr duration client_patience = 2s;
+
+  struct client_call {
+    model_call call;
+    time_point repeats_at{};
+  };
+
+  durable_program& program() override { return program_; }
+
+  [[nodiscard]] std::string unfinished() const {
+    if (!clients_.empty())
+      return "the keyed caller of " + clients_.begin()->first + "; " + history_.unfinished();
+    auto stored = history_.unfinished();
+    return stored.empty() && !callers.is_idle() ? "a call" : stored;
+  }
+
+  // -- faults -------------------------------------------------------------------------------------
+
+  void inject_fault(host busy) {
+    const auto victim = happens(2) && std::ranges::count(staying_, busy) > 0 ? busy : any();
+    // A long fault lasts until the host is declared dead, so that its shards have two owners.
+    const auto span = up_to(happens(4) ? 10s : 1500ms);
+    const bool is_calm = world_.now() >= disturbed_until_;
+    const auto choice = world_.random().below(10);
+    if (choice < 3 && world_.node(victim).process == process_state::running) {
+      crash(victim);
+    } else if (choice < 5 && is_calm && world_.node(victim).membership->is_joined()) {
+      leave(victim, happens(2) ? 200ms : 3s);
+      join();
+    } else if (choice == 5 && is_calm) {
+      world_.network.set_group(victim, 1);
+      disturbed_until_ = world_.now() + span;
+      world_.at(disturbed_until_, [this] { world_.network.heal(); });
+    } else if (choice == 6 && is_calm) {
+      pause(victim, span);
+      disturbed_until_ = world_.now() + span;
+    } else if (choice == 7) {
+      provider_.down_until = world_.now() + span / 2;
+    } else if (choice == 8) {
+      cut_off_store(victim, span / 2);
+    } else {
+      break_connection(victim, any());
+    }
+  }
+
+  void crash(host victim) {
+    kill(victim);
+    world_.run_for(50ms + up_to(200ms)); // until all have what the last process has published
+    start_again(victim, std::vector{staying_});
+  }
+
+  // -- clients ------------------------------------------------------------------------------------
+
+  [[nodiscard]] row_id any_entity(const std::string& role, std::uint64_t count) {
+    return {saga_program::entity_type, role + std::to_string(world_.random().below(count))};
+  }
+
+  saga_job& plan_job() {
+    auto& random = world_.random();
+    auto& job = history_.jobs.emplace_back(saga_job{history_.jobs.size(), happens(3)});
+    job.origin = static_cast<job_origin>(random.below(job.is_trip ? 2 : happens(2) ? 3 : 6));
+    job.desk = job.has_key() ? any_entity("desk ", 3)
+                             : row_id{saga_program::entity_type, job.label("desk")};
+    job.stock = any_entity("stock ", 3);
+    if (job.is_trip) {
+      job.refused_step = happens(2) ? trip_steps.at(random.below(trip_steps.size())) : "";
+      return job;
+    }
+    job.refused_step = happens(6) ? order_steps.at(random.below(order_steps.size())) : "";
+    job.callee = static_cast<job_callee>(random.below(job.has_key() ? 3 : 2));
+    job.mode = happens(3) ? wait_mode::await : wait_mode::then;
+    job.retry_for = happens(3) ? 150ms : 3s;
+    job.changes_first = !job.has_key() || happens(3);
+    job.aborts = (job.origin == job_origin::keyed || job.origin == job_origin::plain)
+                 && job.callee != job_callee::provider && happens(8);
+    return job;
+  }
+
+  void send_any(host from) override {
+    auto& job = plan_job();
+    const bool is_direct = job.origin == job_origin::keyed || job.origin == job_origin::plain;
+    model_call first{is_direct || !job.has_key() ? job.desk : any_entity("desk ", 3),
+                     job.label(is_direct ? "start" : "submit")};
+    if (job.origin == job_origin::plain)
+      return wires_.later(from, {}, [=, this] { callers.start(from, first); });
+    add_client(from, std::move(first), {});
+    if (job.is_trip && job.refused_step != "approval")
+      add_client(any(), {job.desk, job.label("approval")}, up_to(800ms));
+  }
+
+  /// A new owner replays "outcome unknown" while its predecessor's last commit is under way. That
+  /// commit or a report follows.
+  [[nodiscard]] bool may_commit_late(const saga_job& job) const {
+    return job.changes_first && job.reports == 0
+           && (job.activation.expired() || !disputed_.empty());
+  }
+
+  /// The client repeats its key until it has an outcome.
+  void add_client(host from, model_call call, duration delay) {
+    const auto label = call.values;
+    call.key = {detail::chosen_key_prefix + label, 0, wall() + key_lifetime_ms, happens(2)};
+    call.retry_for = client_patience;
+    call.on_end = [this, label](const model_response& response, detail::call_end end) {
+      auto& job = history_.job_of(label);
+      const bool is_final =
+          end == detail::call_end::responded && (response.value || !may_commit_late(job));
+      if (is_final && label == job.label("start"))
+        history_.set_outcome(job, response.value.and_then(decode_model_value));
+      if (is_final || job.aborts)
+        clients_.erase(label);
+      else if (const auto client = clients_.find(label); client != clients_.end())
+        client->second.repeats_at = world_.now();
+    };
+    send_client_call(from, clients_[label] = {std::move(call)}, delay);
+  }
+
+  void send_client_call(host from, client_call& client, duration delay) {
+    wires_.later(from, delay, [this, from, call = client.call] { callers.start(from, call); });
+    client.repeats_at = world_.now() + delay + client_patience;
+    client.call.key->needs_lookup = true;
+  }
+
+  void repeat_lost_calls() {
+    for (auto& [label, client] : clients_)
+      if (client.repeats_at <= world_.now())
+        send_client_call(any(), client, {});
+  }
+
+  // -- call queues --------------------------------------------------------------------------------
+
+  void attempt_call(const actor_environment& owner,
+                    const entity_action::start_call& action) override {
+    const auto finish = [&owner, action](outcome_kind kind, std::string content) {
+      owner.core.finish_call(action, {kind, std::move(content)}, owner.world.now());
+    };
+    const auto& row = *action.request;
+    if (const auto stored = detail::decode_stored_call(row.payload)) {
+      ++stored_attempts_;
+      const auto on_end = [finish](const model_response& response, detail::call_end end) {
+        if (const auto value = response.value.and_then(decode_model_value); !value)
+          return finish(end == detail::call_end::responded ? outcome_kind::poison
+                                                           : outcome_kind::failure,
+                        value.error().text);
+        finish(outcome_kind::response, {});
+      };
+      return callers.start(owner.number,
+                           {{stored->type, stored->target},
+                            stored->message,
+                            detail::keyed_call{stored->id, 0, stored->expires_at, true},
+                            on_end});
+    }
+    const auto key = detail::key_of_call(row.id, row.sender);
+    const std::string label{detail::decode_request(row.payload).value().values};
+    const bool is_service = owner.core.settings().service.has_value();
+    const auto on_response = [=](const model_response& response, detail::call_end = {}) {
+      if (!response.value)
+        finish(outcome_kind::failure, response.value.error().text);
+      else if (is_service)
+        finish(outcome_kind::response, detail::response_to(row.payload, *response.value));
+      else
+        finish(outcome_kind::committed, {});
+    };
+    if (is_service)
+      return provider_.call(owner, key, label, on_response);
+    // The receipt expires early, because the consumed request has to prevent a repetition.
+    callers.start(owner.number, {{"", saga_program::transaction_name},
+                                 label,
+                                 detail::keyed_call{key, 0, wall() + 4000, row.attempts > 1},
+                                 on_response,
+                                 3s,
+                                 action});
+  }
+
+  saga_history history_;
+  model_provider provider_;
+  saga_program program_;
+  /// The calls without an outcome, by their values.
+  std::map<std::string, client_call> clients_;
+  /// The end of the last partition or pause.
+  time_point disturbed_until_{};
+  std::uint64_t stored_attempts_ = 0;
+};
+
+} // namespace
+
+saga_totals run_sagas(simulator& nodes, std::uint32_t hosts) {
+  auto& random = nodes.random();
+  entity_config config{
+      .store = store_kind::conditional, .shards = inbox_model::shards, .has_groups = true};
+  config.idle = random.below(2) == 0 ? 30ms : 2min;
+  config.handoff_timeout = random.below(2) == 0 ? 200ms : config.handoff_timeout;
+  config.restart_on_exception = random.below(2) == 0;
+  config.blocks_behind_poison = random.below(2) == 0;
+  config.service = {1 + random.below(3), model_provider::timeout, 1s};
+  const bool has_started =
+      start_cluster(nodes, entity_schedule::partitions, partition_policy::everybody, hosts);
+  saga_world all{nodes, config};
+  if (!has_started)
+    all.report("the cluster does not start");
+  all.store.has_purges = random.below(2) == 0;
+  all.store.meter.profile.latency_max = random.below(4) == 0 ? 40ms : 4ms;
+  for (int round = 0; round < 4; ++round)
+    all.run_round();
+  return all.finish();
+}
+
+} // namespace caf_gossip::test
