@@ -13,6 +13,7 @@ project(caf_gossip VERSION ${version} LANGUAGES CXX
         DESCRIPTION "Cluster module for the C++ Actor Framework")
 
 option(CAF_GOSSIP_CORE_ONLY "Build only the core, which needs no CAF, Asio or FlatBuffers" OFF)
+option(CAF_GOSSIP_CLUSTER_ONLY "Build only caf_gossip::cluster: membership and shared state" OFF)
 if(PROJECT_IS_TOP_LEVEL)
   option(BUILD_SHARED_LIBS "Build shared libraries instead of archives" OFF)
 endif()

@@ -1,36 +1,23 @@
-caf_gossip_layer(actors FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}"
-                 EXCEPT "${CMAKE_CURRENT_SOURCE_DIR}/stores/postgres"
-                        "${CMAKE_CURRENT_SOURCE_DIR}/stores/sqlite"
-                        "${CMAKE_CURRENT_SOURCE_DIR}/test_kit"
-                        "${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_OTHER_SEAM}")
+# The cluster layer: the module, with membership and shared state.
+set(cluster_folders cluster ${CAF_GOSSIP_SEAM}/cluster)
+list(TRANSFORM cluster_folders PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
+caf_gossip_layer(cluster FOLDERS ${cluster_folders})
 # What differs between the versions of CAF, included as "seam/...".
-target_include_directories(caf_gossip_actors
+target_include_directories(caf_gossip_cluster
                            PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_SEAM}>)
-target_compile_definitions(caf_gossip_actors PUBLIC ${CAF_GOSSIP_CAF_DEFINITIONS})
-# The headers of users, included as <caf_gossip/...>. All others of this layer are private.
-target_include_directories(caf_gossip_actors
+target_compile_definitions(caf_gossip_cluster PUBLIC ${CAF_GOSSIP_CAF_DEFINITIONS})
+# The headers of users, included as <caf_gossip/...>. All others are private.
+target_include_directories(caf_gossip_cluster
                            PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>)
-target_link_libraries(caf_gossip_actors PUBLIC caf_gossip_net CAF::core
+target_link_libraries(caf_gossip_cluster PUBLIC caf_gossip_net CAF::core
                       PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # Turns a message type of ours without an id into a compile error. Not for users: CAF 0.17 lets them
 # do without ids.
-target_compile_definitions(caf_gossip_actors PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
-caf_gossip_unity_groups(
-  caf_gossip_actors
-  "entities/(admission|inspection|json|shares)/"
-  "cluster/admin/|(entities|remoting)/admin/"
-  "entities/(activation|calls|feed|spans|services)/"
-  "(caf_[0-9_]+/)?entities/|stores/"
-  "(caf_[0-9_]+/)?remoting/"
-  "(caf_[0-9_]+/)?cluster/module/")
-# The path of a request to an entity; benchmarks/counts measures it.
-caf_gossip_hot_unit(
-  caf_gossip_actors
-  content_codec type_summary received_values message_types state_codec state_format typed_state message_codec
-  message_receiver inflight_requests peer_connection remote_proxy shard_region entity_monitor entity_activation
-  activation_mailbox response_path)
-caf_gossip_precompile(caf_gossip_actors actors)
-caf_gossip_shared_precompiled(programs caf_gossip_actors)
+target_compile_definitions(caf_gossip_cluster PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
+caf_gossip_unity_groups(caf_gossip_cluster "cluster/admin/" "(caf_[0-9_]+/)?cluster/(module|facade)/")
+# These serialize each state of an entity; benchmarks/counts measures them.
+caf_gossip_hot_unit(caf_gossip_cluster value_codec message_types typed_state)
+caf_gossip_precompile(caf_gossip_cluster cluster)
 
 # Only a program that calls wait_for_signal may link its handler for process 1.
 set_source_files_properties(cluster/facade/leaving.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -45,9 +32,44 @@ add_custom_command(
   DEPENDS ${page_files} "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake" VERBATIM)
 # With a target of its own the page, and so this layer, need not wait until those below are linked.
 add_custom_target(caf_gossip_page DEPENDS "${page}")
-add_dependencies(caf_gossip_actors caf_gossip_page)
-target_sources(caf_gossip_actors PRIVATE "${page}")
+add_dependencies(caf_gossip_cluster caf_gossip_page)
+target_sources(caf_gossip_cluster PRIVATE "${page}")
 set_source_files_properties("${page}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
+
+if(CAF_GOSSIP_CLUSTER_ONLY)
+  return()
+endif()
+
+# The whole product: remoting and entities on the cluster layer.
+caf_gossip_layer(actors FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}"
+                 EXCEPT ${cluster_folders}
+                        "${CMAKE_CURRENT_SOURCE_DIR}/stores/postgres"
+                        "${CMAKE_CURRENT_SOURCE_DIR}/stores/sqlite"
+                        "${CMAKE_CURRENT_SOURCE_DIR}/test_kit"
+                        "${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_OTHER_SEAM}")
+target_link_libraries(caf_gossip_actors PUBLIC caf_gossip_cluster caf_gossip_entity_core
+                      PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+target_compile_definitions(caf_gossip_actors PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
+caf_gossip_unity_groups(
+  caf_gossip_actors
+  "entities/(admission|inspection|json|shares)/"
+  "(caf_[0-9_]+/)?(entities|remoting)/(admin|module|facade)/"
+  "entities/(activation|calls|feed|spans|services)/"
+  "entities/(region|types)/|entities/[^/]+$|stores/"
+  "(caf_[0-9_]+/)?remoting/")
+# The path of a request to an entity; benchmarks/counts measures it.
+caf_gossip_hot_unit(
+  caf_gossip_actors
+  content_codec type_summary received_values state_codec state_format message_codec message_receiver
+  inflight_requests peer_connection remote_proxy shard_region entity_monitor entity_activation activation_mailbox
+  response_path)
+caf_gossip_precompile(caf_gossip_actors actors)
+caf_gossip_shared_precompiled(programs caf_gossip_actors)
+# Handwritten link lines name only this library, so its archive also holds the two libraries below it.
+# CafGossipInstall.cmake does the same for shared libraries.
+if(NOT BUILD_SHARED_LIBS)
+  target_sources(caf_gossip_actors PRIVATE $<TARGET_OBJECTS:caf_gossip_cluster> $<TARGET_OBJECTS:caf_gossip_entity_core>)
+endif()
 
 # For programs that use CAF's middleman besides, and for those of earlier versions.
 if(TARGET CAF::io)

@@ -98,6 +98,10 @@ function(caf_gossip_layer name)
     # and not those of a program.
     target_link_options(caf_gossip_${name} PRIVATE "LINKER:--version-script=${map}"
                                                    "LINKER:-Bsymbolic-functions")
+    # So the linker refuses a call into a higher layer. A sanitizer's runtime is only in the program.
+    if(NOT CAF_GOSSIP_SANITIZE)
+      target_link_options(caf_gossip_${name} PRIVATE "LINKER:--no-undefined")
+    endif()
     set_target_properties(caf_gossip_${name} PROPERTIES LINK_DEPENDS "${map}")
   endif()
   target_include_directories(

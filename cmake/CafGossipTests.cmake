@@ -60,20 +60,26 @@ function(_caf_gossip_test_executable target settings precompiled)
 endfunction()
 
 # caf_gossip_tests(<name> LABEL <label> FOLDERS <folder>... LIBRARIES <library>...
-#                  [GROUPS <unity group>...] [PRECOMPILED <name>])
+#                  [GROUPS <unity group>...] [PRECOMPILED <name>] [EXCEPT <folder>...] [PREFIX <prefix>])
 #
 # Each source in and below the folders holds one Boost.Test suite named like the file. This declares:
-# - the program test_<name> with all suites, and the ctest entry <name>.<suite> for each;
-# - with CAF_GOSSIP_PRECOMPILE, the programs test_<name>.<suite>, which are built only on request;
+# - the program test_<name> with all suites, and the ctest entry <prefix>.<suite> for each. The default prefix is <name>;
+# - with CAF_GOSSIP_PRECOMPILE, the programs test_<prefix>.<suite>, which are built only on request;
 # - the interface library test_<name>_settings, for further definitions and dependencies of these programs.
 function(caf_gossip_tests name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "LABEL;PRECOMPILED" "FOLDERS;LIBRARIES;GROUPS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "LABEL;PRECOMPILED;PREFIX" "FOLDERS;EXCEPT;LIBRARIES;GROUPS")
+  if(NOT arg_PREFIX)
+    set(arg_PREFIX ${name})
+  endif()
   set(settings test_${name}_settings)
   add_library(${settings} INTERFACE)
   target_link_libraries(${settings} INTERFACE ${arg_LIBRARIES})
 
   list(TRANSFORM arg_FOLDERS REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0/*.cpp")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${arg_FOLDERS})
+  foreach(folder IN LISTS arg_EXCEPT)
+    list(FILTER sources EXCLUDE REGEX "/tests/${folder}/")
+  endforeach()
   # A group of tests takes as much of the compiler's memory as two groups of a library.
   math(EXPR CAF_GOSSIP_GROUPS_PER_UNIT "(${CAF_GOSSIP_GROUPS_PER_UNIT} + 1) / 2")
   set(units "")
@@ -93,12 +99,12 @@ function(caf_gossip_tests name)
       cmake_path(GET source STEM suite)
       string(REGEX MATCH lifecycle labels "${suite}")
       list(APPEND labels ${arg_LABEL})
-      caf_gossip_test(${name}.${suite} "${labels}" test_${name} --run_test=${suite})
+      caf_gossip_test(${arg_PREFIX}.${suite} "${labels}" test_${name} --run_test=${suite})
       if(CAF_GOSSIP_PRECOMPILE)
         _caf_gossip_merge_tests("${prefix}.${suite}.cpp" "${source}" "${sources_of_${unit}}")
-        _caf_gossip_test_executable(test_${name}.${suite} ${settings} "${arg_PRECOMPILED}"
+        _caf_gossip_test_executable(test_${arg_PREFIX}.${suite} ${settings} "${arg_PRECOMPILED}"
                                     EXCLUDE_FROM_ALL "${prefix}.${suite}.cpp")
-        set_target_properties(test_${name}.${suite} PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+        set_target_properties(test_${arg_PREFIX}.${suite} PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
       endif()
     endforeach()
   endforeach()

@@ -1,4 +1,4 @@
-/// What entities need from their node. The module implements it.
+/// What entities need from their node. `entities_extension` implements it.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,6 @@
 #include "actors/cluster/common/events/event_stream_actor.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
-#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
@@ -26,10 +25,9 @@ class tracer;
 /// Thread-safe. It lives as long as the scheduler of its actor system.
 class entity_services {
 public:
-  /// Returns nullptr before the module starts and after it has stopped.
-  [[nodiscard]] static entity_services* of(caf::actor_system& sys) {
-    return static_cast<entity_services*>(compat::module_address(sys));
-  }
+  /// Returns nullptr before the module starts, after it has stopped, and after `load_cluster`
+  /// alone.
+  [[nodiscard]] static entity_services* of(caf::actor_system& sys);
 
   [[nodiscard]] virtual const expected<config>& status() const = 0;
   [[nodiscard]] virtual const std::shared_ptr<actor_directory>& directory() const = 0;

@@ -12,7 +12,7 @@
 #include <caf/make_actor.hpp>
 
 #include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "seam/actors.hpp"
 #include "seam/sending.hpp"

@@ -8,8 +8,8 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/event.hpp"

@@ -5,7 +5,7 @@
 
 #include "actors/cluster/common/messages.hpp"
 #include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 
 namespace caf_gossip {
 

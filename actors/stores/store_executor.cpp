@@ -8,8 +8,8 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
 

@@ -12,6 +12,7 @@
 
 #include "actors/cluster/module/module.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
+#include "actors/entities/module/entities_extension.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -26,7 +27,7 @@ namespace {
 std::set<caf::actor_id> polling_actors(const cluster_module& node) {
   constexpr std::array<std::string_view, 3> names{
       "caf_gossip.region_manager", "caf_gossip.storage_worker", "caf_gossip.singleton_manager"};
-  std::set ids{node.gossiper().id(), node.membership().id(), node.directory_actor().id()};
+  std::set ids{node.gossiper().id(), node.membership().id(), node.delegate().id()};
   for (const auto& actor : node.actors())
     if (const auto* local = dynamic_cast<const caf::local_actor*>(actor->get());
         local != nullptr && std::ranges::count(names, std::string_view{local->name()}) > 0)
@@ -64,9 +65,12 @@ test_process::test_process(virtual_world& world, const node_id& name, const auth
   if (configure)
     configure(config_);
   // After `configure`, which may be the program's own and call `load`.
-  world.load_module(config_, name, address, [&world](const net::transport_config& limits) {
-    return std::make_shared<net::memory_transport>(world.network, limits);
-  });
+  virtual_world::load_module(
+      config_, name, address,
+      [&world](const net::transport_config& limits) {
+        return std::make_shared<net::memory_transport>(world.network, limits);
+      },
+      actor_extensions(virtual_letters_on(world.wires)));
   caf::put(config_.content, "gossip.seeds", std::vector{to_string(virtual_world::at(0))});
   // Otherwise entities would run inside the job of a connection, for a span of real time.
   config_.set(compat::option_name("scheduler.max-threads"), 1);
@@ -84,7 +88,7 @@ test_process::test_process(virtual_world& world, const node_id& name, const auth
 
 std::vector<std::shared_ptr<shard_region>> test_process::regions() {
   std::vector<std::shared_ptr<shard_region>> result;
-  for (auto& type : cluster_module::of(*system_)->entities().all())
+  for (auto& type : entity_services::of(*system_)->entities().all())
     result.push_back(std::move(type.region));
   return result;
 }

@@ -195,4 +195,10 @@ void virtual_letters::connect(const member_ref& to, std::shared_ptr<net::letter_
   done(std::shared_ptr<net::letter_stream>{here});
 }
 
+letters_factory virtual_letters_on(std::shared_ptr<virtual_wires> wires) {
+  return [wires = std::move(wires)](const letters_context& context) {
+    return std::make_shared<virtual_letters>(wires, context);
+  };
+}
+
 } // namespace caf_gossip::detail

@@ -11,7 +11,7 @@
 
 #include <caf/node_id.hpp>
 
-#include "actors/cluster/module/module.hpp"
+#include "actors/remoting/module/letters.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 
 namespace caf_gossip::detail {
@@ -85,5 +85,7 @@ private:
   const bool is_client_;
   host host_;
 };
+
+[[nodiscard]] letters_factory virtual_letters_on(std::shared_ptr<virtual_wires> wires);
 
 } // namespace caf_gossip::detail

@@ -31,16 +31,15 @@ authority virtual_world::at(std::size_t index) {
 }
 
 void virtual_world::load_module(caf::actor_system_config& cfg, const std::string& id,
-                                const authority& address, transport_maker make_transport) {
+                                const authority& address, transport_maker make_transport,
+                                extension_factory add_extensions) {
   const auto with_limits = [make = std::move(make_transport)](const config& settings) {
     net::transport_config limits;
     limits.cluster_name = settings.cluster_name;
     limits.request_timeout = settings.gossip_request_timeout;
     return make(limits);
   };
-  caf_gossip::load(cfg, with_limits, [this](const letters_context& context) {
-    return std::make_shared<virtual_letters>(wires, context);
-  });
+  caf_gossip::load_module(cfg, {with_limits, std::move(add_extensions)});
   caf::put(cfg.content, "gossip.node-id", id);
   caf::put(cfg.content, "gossip.bind-address", address.host);
   caf::put(cfg.content, "gossip.port", static_cast<std::int64_t>(address.port));

@@ -11,6 +11,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
+#include "actors/cluster/module/module.hpp"
 #include "actors/test_kit/virtual_letters.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -43,9 +44,10 @@ public:
   /// The address of the node with this number, from 0 on.
   [[nodiscard]] static authority at(std::size_t index);
 
-  /// Loads the module with this world's network.
-  void load_module(caf::actor_system_config& cfg, const std::string& id, const authority& address,
-                   transport_maker make_transport);
+  /// Loads the module on a transport of the caller. `add_extensions` may be empty.
+  static void load_module(caf::actor_system_config& cfg, const std::string& id,
+                          const authority& address, transport_maker make_transport,
+                          extension_factory add_extensions);
   /// A system runs, and its clock moves, only between these two calls.
   void attach(caf::actor_system& sys);
   void detach(caf::actor_system& sys);

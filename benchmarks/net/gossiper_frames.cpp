@@ -67,7 +67,7 @@ struct node {
 
   node() {
     compat::set_policy(cfg, "sharing");
-    load(cfg, [this](const config&) { return network; });
+    load_module(cfg, {[this](const config&) { return network; }});
     put(cfg.content, "gossip.interval", caf::timespan{std::chrono::hours{1}});
     put(cfg.content, "gossip.heartbeat-expiration", "disabled");
     sys = std::make_unique<caf::actor_system>(cfg);

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-namespace caf_gossip::detail {
+#include "caf_gossip/base/text/trace_label.hpp"
 
-inline constexpr std::string_view trace_id_label = " trace_id=";
+namespace caf_gossip::detail {
 
 /// Replaces a context that exceeds a limit, so that the message's receiver can count the loss.
 inline constexpr std::string_view dropped_context = "-";

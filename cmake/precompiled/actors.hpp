@@ -12,7 +12,7 @@
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/messages.hpp"
 #include "actors/cluster/common/state/shared_gossiper.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/links/remoting.hpp"

@@ -5,7 +5,7 @@
 #include <caf/binary_deserializer.hpp>
 #include <caf/binary_serializer.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {

@@ -7,6 +7,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/cluster/admin/diagnosis.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/topics/relay_quota.hpp"
 #include "actors/remoting/topics/topic_relay.hpp"
 #include "caf_gossip/entities.hpp"
@@ -111,7 +112,7 @@ BOOST_AUTO_TEST_CASE(cover_the_state_keys_of_an_entity_subscription) {
   BOOST_TEST(nodes[1]->ask<int>(users, "anna", 1).value() == 3);
   world.advance(1s);
   for (const auto* topic : {"anna0", "anna1", "anna2"})
-    BOOST_TEST(nodes[0]->owner().directory()->index().find(relay_name(topic))->size() == 1U);
+    BOOST_TEST(nodes[0]->services().directory()->index().find(relay_name(topic))->size() == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(keep_the_state_keys_of_a_host_from_names_and_topics) {

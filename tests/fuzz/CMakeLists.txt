@@ -1,7 +1,7 @@
 # The targets of the fuzzer: with CAF_GOSSIP_FUZZ (preset `fuzz`) one program fuzz_<target> for each,
 # else one test that replays the corpora.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-list(FILTER sources EXCLUDE REGEX "/(fuzzer|replay|without_entities)\\.cpp$")
+list(FILTER sources EXCLUDE REGEX "/(fuzzer|replay)\\.cpp$")
 add_library(caf_gossip_fuzz_targets STATIC ${sources})
 target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_simulator PRIVATE nlohmann_json::nlohmann_json)
 option(CAF_GOSSIP_DECODERS_ONLY "Compile only the decoders of the actor library for the fuzz targets" OFF)
@@ -12,7 +12,7 @@ if(CAF_GOSSIP_DECODERS_ONLY AND NOT CAF_GOSSIP_CAF_1)
                cluster/membership/saved_state/saved_node remoting/links/exposed_actors)
   list(TRANSFORM decoders REPLACE ".+" "${PROJECT_SOURCE_DIR}/actors/\\0.cpp")
   file(GLOB decoders ${decoders})
-  target_sources(caf_gossip_fuzz_targets PRIVATE ${decoders} without_entities.cpp)
+  target_sources(caf_gossip_fuzz_targets PRIVATE ${decoders})
   target_include_directories(caf_gossip_fuzz_targets
                              PRIVATE $<TARGET_PROPERTY:caf_gossip_test_seam,INTERFACE_INCLUDE_DIRECTORIES>)
   target_compile_definitions(caf_gossip_fuzz_targets PRIVATE ${CAF_GOSSIP_CAF_DEFINITIONS})

@@ -18,11 +18,13 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/cluster/common/error_number.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/links/flush_soon.hpp"
 #include "actors/remoting/links/inline_dispatcher.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"
-#include "actors/remoting/module/threading.hpp"
+#include "actors/remoting/module/letters.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
 #include "seam/errors.hpp"
@@ -78,7 +80,7 @@ struct node_pair {
 
   /// Does the server's node service respond to the client? It refuses an empty subscription.
   [[nodiscard]] bool reaches_node_service() const {
-    auto& peers = cluster_module::of(client->sys())->directory()->remote();
+    auto& peers = entity_services::of(client->sys())->directory()->remote();
     const auto gate = peers.link_to(server.facade().self().id)->proxy_of(remoting::gate_number, {});
     const caf::scoped_actor self{client->sys()};
     auto code = errc::none;

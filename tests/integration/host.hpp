@@ -44,10 +44,11 @@ public:
       configure(cfg_);
     compat::set_policy(cfg_, "sharing");
     cfg_.set(compat::option_name("scheduler.max-threads"), 2);
-    if (with_actors)
-      load(cfg_);
-    else
-      load(cfg_, make_transport);
+    load(cfg_);
+    if (!with_actors) {
+      load_module(cfg_, {make_transport});
+      put(cfg_.content, "gossip.actors-enabled", false);
+    }
     // The default of programs that do not limit their threads.
     put(cfg_.content, "gossip.actors-dispatch", "inline");
     put(cfg_.content, "gossip.interval", caf::timespan{50ms});

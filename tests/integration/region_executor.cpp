@@ -9,6 +9,7 @@
 #include <caf/stateful_actor.hpp>
 
 #include "actors/cluster/module/module.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities.hpp"
@@ -46,7 +47,7 @@ BOOST_AUTO_TEST_CASE(flush_waits_for_the_running_and_the_queued_actions) {
   };
   const auto entities = node.facade().entities<int>("slow", factory, {.wait = patience}).value();
   BOOST_REQUIRE(node.facade().start().has_value());
-  const auto region = cluster_module::of(node.sys())->entities().all().front().region;
+  const auto region = entity_services::of(node.sys())->entities().all().front().region;
   BOOST_REQUIRE(eventually([&] { return region->stats().slots == shard_count; }));
 
   const auto executor = std::async(std::launch::async, [&] { compat::tell(entities, 1, true); });

@@ -10,22 +10,22 @@
 #include <caf/init_global_meta_objects.hpp>
 #include <caf/pec.hpp>
 
-#include "actors/caf_1/remoting/links/stream_messages.hpp"
+#include "actors/caf_1/cluster/stream_items.hpp"
 #include "actors/cluster/common/type_ids.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/caf_error.hpp"
-#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/member_access.hpp"
 
-static_assert(caf::id_block::caf_gossip_transport::end <= caf::id_block::caf_gossip_streams::begin);
-static_assert(caf::id_block::caf_gossip_streams::end <= caf::id_block::caf_gossip_seam::begin);
+static_assert(caf::id_block::caf_gossip_transport::end
+              <= caf::id_block::caf_gossip_stream_items::begin);
 
-void caf_gossip::node_module::init_global_meta_objects() {
+void caf_gossip::member_module::init_global_meta_objects() {
   caf::core::init_global_meta_objects();
-  caf::init_global_meta_objects<caf::id_block::caf_gossip>();
+  caf::init_global_meta_objects<public_cluster_types>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_internal>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_local>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_transport>();
-  caf::init_global_meta_objects<caf::id_block::caf_gossip_streams>();
+  caf::init_global_meta_objects<caf::id_block::caf_gossip_stream_items>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_seam>();
 }
 
@@ -36,7 +36,7 @@ namespace {
 /// Without the table of types, CAF crashes when it prints or destroys an error that has a text. A
 /// program may get one from `to_caf` or `from_bytes` before it has an actor system.
 // NOLINTNEXTLINE(bugprone-throwing-static-initialization): only if there is no memory
-[[maybe_unused]] const bool has_types = (node_module::init_global_meta_objects(), true);
+[[maybe_unused]] const bool has_types = (member_module::init_global_meta_objects(), true);
 
 constexpr std::array<std::pair<caf::type_id_t, std::uint64_t>, 4> known_categories{
     {{caf::type_id_v<caf::sec>, atom_number("system")},

@@ -10,10 +10,6 @@
 
 #include "actors/cluster/admin/lines/event_lines.hpp"
 #include "actors/cluster/common/clocks.hpp"
-#include "actors/entities/admin/delivery_summary.hpp"
-#include "actors/entities/inspection/feed_commands.hpp"
-#include "actors/entities/inspection/unhosted_watch.hpp"
-#include "actors/entities/region/published_stats.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
@@ -132,7 +128,7 @@ void check_network(const net::transport_stats& now, const net::transport_stats& 
 }
 
 /// A member that was declared dead may run, and wait until it is let in again.
-void check_deaths(const cluster& node, const std::vector<member_status_changed>& lost,
+void check_deaths(const member_access& node, const std::vector<member_status_changed>& lost,
                   findings& to) {
   if (lost.empty())
     return;
@@ -154,14 +150,14 @@ void check_deaths(const cluster& node, const std::vector<member_status_changed>&
 }
 
 /// Whom an operator keeps out. Others come back by themselves.
-void check_exclusions(const cluster& node, findings& to) {
+void check_exclusions(const member_access& node, findings& to) {
   for (const auto& one : node.blocks())
     if (one.reason == block_reason::requested)
       to.push_back({"state exchange is blocked with " + one.id,
                     "an operator blocked the member; run `gossipctl unblock` to resume"});
 }
 
-void check_limits(const cluster& node, const config& cfg, findings& to) {
+void check_limits(const member_access& node, const config& cfg, findings& to) {
   const auto state = node.state_metrics();
   if (state.bytes > std::size_t{cfg.state_bytes_max} * 8 / 10)
     to.push_back({"the shared state uses " + std::to_string(state.bytes) + " of "
@@ -171,106 +167,6 @@ void check_limits(const cluster& node, const config& cfg, findings& to) {
     to.push_back(
         {"this node is overloaded or has poor connectivity",
          "check the load on this host; until it recovers, this node detects failures more slowly"});
-}
-
-void check_unhosted_types(const cluster& node, findings& to) {
-  for (const auto& backlog : detail::published_unhosted_types(node)) {
-    const auto type = printable(backlog.kind);
-    to.push_back({"entity type " + type + " has no host, but at least these durable messages"
-                      + detail::backlog_figures(backlog),
-                  "start a host of the type, or discard the messages; see `gossipctl messages list "
-                      + type + "`"});
-  }
-}
-
-void check_feed(const detail::feed_report& feed, findings& to) {
-  if (feed.unnumbered_seconds >= detail::feed_report::late_seconds)
-    to.push_back({"the feed in the database of " + printable(feed.type)
-                      + " has not numbered an event for " + std::to_string(feed.unnumbered_seconds)
-                      + " s, so no reader gets it",
-                  "see the hosts' logs, and check the locks and privileges of the feed's tables"});
-  for (const auto& follower : feed.followers) {
-    if (follower.lag_seconds < detail::feed_report::late_seconds)
-      continue;
-    const auto target = printable(follower.target_type);
-    const auto check =
-        target.empty() ? "check that its SQL consumer runs"
-        : follower.waiting + follower.parked > 0
-            ? "unless it is catching up, see `gossipctl messages list " + target + "`"
-            : "check that the hosts of " + target + " call follow, and see their logs";
-    to.push_back({"follower " + in_quotes(follower.name) + " lags by "
-                      + std::to_string(feed.head - follower.position) + " events and "
-                      + std::to_string(follower.lag_seconds)
-                      + " s, which holds back expiry and erasure",
-                  check + "; if it is retired, run `gossipctl feed drop`"});
-  }
-}
-
-/// The count does not say which entities are late, so parked entities are only a possible cause.
-finding overdue_finding(const entity_stats& host, const findings& published) {
-  const auto label = host_label(host.kind, host.member);
-  const auto has_published = [&](const char* advice) {
-    return std::ranges::any_of(published, [&](const finding& candidate) {
-      return candidate.advice == advice && candidate.what.starts_with(label);
-    });
-  };
-  const auto text = label + std::to_string(host.overdue_reminders) + " reminders are overdue";
-  if (has_published(paused_wakeups_advice))
-    return {text + ", because wakeups are paused", paused_wakeups_advice};
-  const std::string advice =
-      "check the store, the load of that host, and its log for entities that fail";
-  if (has_published(parked_entity_advice))
-    return {text + ", and entities are parked",
-            "see `gossipctl entities parked`; if reminders stay overdue after the resume, "
-                + advice};
-  return {text, advice};
-}
-
-/// `before` is what the host had counted at the last look.
-void check_entity_host(const entity_stats& host, const entity_stats& before,
-                       const findings& published, findings& to) {
-  const auto report = [&](const std::string& text, const std::string& advice) {
-    to.push_back({host_label(host.kind, host.member) + without_controls(text), advice});
-  };
-  const auto report_count = [&](std::uint64_t count, const char* text, const char* advice) {
-    if (count > 0)
-      report(std::to_string(count) + " " + text, advice);
-  };
-  const auto growth = [&](std::uint64_t entity_stats::*counter) {
-    // A counter that has fallen belongs to a new process.
-    return host.*counter - (host.*counter >= before.*counter ? before.*counter : 0);
-  };
-  const auto unsaved =
-      host.unsaved > 0 ? "; " + std::to_string(host.unsaved) + " states are not saved" : "";
-  if (!host.problem.empty())
-    report(host.problem + unsaved,
-           "see that host's log, and compare the hosts with `gossipctl entities`");
-  else
-    report_count(growth(&entity_stats::store_failures),
-                 "store calls or rows failed since the last check",
-                 "see that host's log, and the log of the database");
-  if (host.store_failing > 0)
-    report("this host cannot use the store",
-           "if other hosts can, check this host's connection string and network; otherwise check "
-           "the database");
-  if (host.store_delay_ms > 0)
-    report("a call to the store takes " + std::to_string(host.store_delay_ms / 1000) + " s or more"
-               + unsaved,
-           "check the load and the locks of the database, and the network to it");
-  report_count(
-      growth(&entity_stats::store_conflicts), "write conflicts since the last check",
-      "two hosts activated the same entity (after a pause or partition), a running durable "
-      "message was discarded, or another program writes to the store");
-  report_count(host.unreadable, "states cannot be read",
-               "that host's log names ids and versions; add an upgrade function, finish the "
-               "upgrade, or run `gossipctl entities delete`");
-  if (host.overdue_reminders > 0)
-    to.push_back(overdue_finding(host, published));
-  report_count(host.stalled_shards, "shards are stalled",
-               "look for a member that does not respond, a handler that does not return, or a "
-               "shard that is too large to migrate");
-  report_count(growth(&entity_stats::dropped), "messages were dropped since the last check",
-               "see that host's log for the cause; use requests if the sender must detect a loss");
 }
 
 } // namespace
@@ -339,20 +235,8 @@ std::vector<finding> wrong_clocks(const membership_snapshot& now) {
   return result;
 }
 
-std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
-                                     const std::vector<entity_stats>& before,
-                                     const std::vector<finding>& published) {
-  std::map<std::pair<std::string, node_id>, entity_stats> earlier;
-  for (const auto& host : before)
-    earlier[{host.kind, host.member}] = host;
-  findings result;
-  for (const auto& host : hosts)
-    check_entity_host(host, earlier[{host.kind, host.member}], published, result);
-  return result;
-}
-
-std::vector<finding> diagnose(const cluster& node, const config& cfg, const event_log& events,
-                              doctor_baseline& before) {
+std::vector<finding> diagnose(const member_access& node, const config& cfg, const event_log& events,
+                              doctor_window<net::transport_stats>& window, bool is_poll) {
   findings result;
   const auto now = node.snapshot();
   if (auto hindrance = node.why_not_ready())
@@ -364,16 +248,8 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
   check_deaths(node, events.lost(*now, time_of_day()), result);
   check_exclusions(node, result);
   if (const auto counted = node.network())
-    check_network(*counted, std::exchange(before.network, *counted), result);
+    check_network(*counted, window.baseline_for(*counted, is_poll), result);
   check_limits(node, cfg, result);
-  check_unhosted_types(node, result);
-  for (const auto& [host, feed] : detail::published_feeds(node))
-    check_feed(feed, result);
-  const auto hosts = node.entities_of().value_or(std::vector<entity_stats>{});
-  const auto published = published_entity_findings(node);
-  for (const auto& some : {entity_findings(hosts, std::exchange(before.entities, hosts), published),
-                           detail::summarize_deliveries(published, hosts)})
-    result.insert(result.end(), some.begin(), some.end());
   return result;
 }
 

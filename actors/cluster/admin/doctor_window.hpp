@@ -1,34 +1,37 @@
-/// The baseline for clients that poll `doctor`, such as the dashboard.
+/// The counters from which `doctor` counts what is new.
 #pragma once
 
 #include <chrono>
 #include <utility>
 
-#include "actors/cluster/admin/diagnosis.hpp"
 #include "caf_gossip/base/time.hpp"
 
 namespace caf_gossip {
 
-/// A finding about a counter stays for at least `length`, however often clients poll.
+/// An operator gets each increase once. For clients that poll, such as the dashboard, an increase
+/// stays for at least `length`, and they do not consume what the operator has yet to see.
 ///
 /// Not thread-safe. Invariant: `older_` was recorded at least `length` before `newer_`.
+template <class Counters>
 class doctor_window {
 public:
   static constexpr std::chrono::minutes length{1};
 
-  [[nodiscard]] const doctor_baseline& baseline() const { return older_; }
-
-  /// Takes the counters that a diagnosis has just reported.
-  void record(doctor_baseline counters, time_point now) {
+  /// Records the current counters, and returns those to compare them with.
+  [[nodiscard]] Counters baseline_for(const Counters& current, bool is_poll,
+                                      time_point now = std::chrono::steady_clock::now()) {
+    if (!is_poll)
+      return std::exchange(reported_, current);
     if (now < next_rotation_)
-      return;
-    older_ = std::exchange(newer_, std::move(counters));
+      return older_;
     next_rotation_ = now + length;
+    return std::exchange(older_, std::exchange(newer_, current));
   }
 
 private:
-  doctor_baseline older_;
-  doctor_baseline newer_;
+  Counters reported_{};
+  Counters older_{};
+  Counters newer_{};
   time_point next_rotation_{};
 };
 

@@ -1,17 +1,14 @@
 #include "actors/cluster/admin/metrics_text.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <map>
 #include <string_view>
 #include <utility>
 
-#include "actors/remoting/links/remoting_counters.hpp"
-#include "caf_gossip/actor_directory.hpp"
+#include "actors/cluster/admin/metric_writer.hpp"
 #include "caf_gossip/inspect.hpp"
 #include "caf_gossip/net/transport.hpp"
-#include "caf_gossip/tracing.hpp"
 
 namespace caf_gossip {
 
@@ -23,90 +20,12 @@ CAF_GOSSIP_FIELDS(transport_stats, frames_sent, bytes_sent, frames_received, byt
                   connections_timed_out, datagrams_sent, datagrams_received, connections_opened,
                   connections_accepted, rejects_sent, discarded_at_stop, connections_open,
                   probes_refused, lookups, lookups_refused)
-CAF_GOSSIP_FIELDS(tracing_metrics, spans_exported, spans_dropped, spans_truncated,
-                  traces_rate_limited, headers_malformed, contexts_dropped)
 
 namespace {
 
-/// What may fall as well as rise.
-constexpr std::string_view gauges[] = {"members",
-                                       "quarantined",
-                                       "tombstones",
-                                       "local_health",
-                                       "entries",
-                                       "bytes",
-                                       "blocked",
-                                       "waiting",
-                                       "in_flight",
-                                       "connections_open",
-                                       "names",
-                                       "clients",
-                                       "client_subscriptions",
-                                       "entity_subscriptions",
-                                       "relayed_connections",
-                                       "relay_circuits",
-                                       "relay_bytes_in_flight"};
-
-/// An inspector that writes each field as a metric with its name.
-class metric_writer {
-public:
-  using result_type = void;
-
-  metric_writer(std::string& to, std::string_view part) : to_(to), part_(part) {}
-
-  template <class... Fields>
-  void read(std::string_view names, const Fields&... fields) {
-    (write(take_field_name(names), fields), ...);
-  }
-
-  void write(std::string_view field, std::uint64_t value) {
-    to_.append(begin(field, "")).append(" ").append(std::to_string(value)).append("\n");
-  }
-
-private:
-  /// Counters by reason. Those that are 0 are left out, because most always are.
-  template <std::size_t Count>
-  void write(std::string_view field, const std::array<std::uint64_t, Count>& values) {
-    const auto name = begin(field, "reason");
-    for (std::size_t i = 0; i < Count; ++i)
-      if (values[i] > 0)
-        to_.append(name)
-            .append("{reason=\"")
-            .append(reason<Count>(i))
-            .append("\"} ")
-            .append(std::to_string(values[i]) + "\n");
-  }
-
-  template <std::size_t Count>
-  static std::string_view reason(std::size_t number) {
-    if constexpr (Count == detail::protocol_errc_count)
-      return to_string(static_cast<errc>(number));
-    else
-      return to_string(static_cast<wire::decode_error>(number));
-  }
-
-  /// Writes the lines in front of a metric, and returns its name.
-  std::string begin(std::string_view field, std::string_view by) {
-    const bool is_gauge = std::ranges::count(gauges, field) > 0;
-    auto words = std::string{field};
-    std::replace(words.begin(), words.end(), '_', ' ');
-    auto name = "caf_gossip_" + std::string{part_} + "_" + std::string{field};
-    name += is_gauge ? "" : "_total";
-    to_.append("# HELP " + name + " " + words + " (" + std::string{part_} + ")")
-        .append(by.empty() ? "" : ", by reason")
-        .append("\n# TYPE " + name + (is_gauge ? " gauge\n" : " counter\n"));
-    return name;
-  }
-
-  std::string& to_;
-  std::string_view part_;
-};
-
-template <class Metrics>
-void append(std::string& to, std::string_view part, Metrics what) {
-  metric_writer writer{to, part};
-  inspect(writer, what);
-}
+constexpr std::string_view cluster_gauges[] = {
+    "members", "quarantined", "tombstones", "local_health", "entries",
+    "bytes",   "blocked",     "waiting",    "in_flight",    "connections_open"};
 
 void append_flag(std::string& to, const std::string& name, const char* meaning, bool is_set) {
   const auto metric = "caf_gossip_" + name;
@@ -136,27 +55,21 @@ void append_members(std::string& to, const membership_snapshot& now, bool is_rea
 
 } // namespace
 
-std::string metrics_text(const cluster& node, const process_counters& more) {
+std::string metrics_text(const member_access& node, const process_counters& more,
+                         const extension_list& extensions) {
   std::string result;
   append_members(result, *node.snapshot(), node.is_ready() && !more.are_workers_stuck);
   append_flag(result, "workers_stuck", "all workers of CAF are stuck", more.are_workers_stuck);
   if (const auto membership = node.metrics())
-    append(result, "membership", *membership);
-  append(result, "state", node.state_metrics());
+    metric_writer{result, "membership", cluster_gauges}.write_fields(*membership);
+  metric_writer{result, "state", cluster_gauges}.write_fields(node.state_metrics());
   if (const auto network = node.network())
-    append(result, "network", *network);
-  append(result, "actors", node.actor_metrics());
-  metric_writer actors{result, "actors"};
-  const auto* remote = more.remote_messages;
-  actors.write("messages_sent", remote != nullptr ? remote->messages_sent.load() : 0);
-  actors.write("messages_received", remote != nullptr ? remote->messages_received.load() : 0);
-  actors.write("dials_deferred", remote != nullptr ? remote->dials_deferred.load() : 0);
-  actors.write("relay_searches_deferred",
-               remote != nullptr ? remote->relay_searches_deferred.load() : 0);
-  actors.write("uncounted", more.actors_uncounted);
+    metric_writer{result, "network", cluster_gauges}.write_fields(*network);
+  metric_writer{result, "actors"}.write("uncounted", more.actors_uncounted);
   metric_writer{result, "state"}.write("undecodable", node.undecodable());
-  append(result, "tracing", tracing_metrics_of(node));
   metric_writer{result, "admin"}.write("refused", more.admin_refused);
+  for (const auto& layer : extensions)
+    layer->write_metrics(result);
   return result;
 }
 

@@ -9,24 +9,22 @@
 #include <string>
 
 #include "actors/cluster/common/duration_histogram.hpp"
+#include "actors/cluster/extension/extension.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/member_access.hpp"
 #include "caf_gossip/membership/event.hpp"
 
 namespace caf_gossip {
-
-struct link_counters;
 
 /// What is counted beside the node.
 struct process_counters {
   std::uint64_t actors_uncounted = 0;
   std::uint64_t admin_refused = 0;
-  /// Null if this node has no remoting.
-  const link_counters* remote_messages = nullptr;
   bool are_workers_stuck = false;
 };
 
-[[nodiscard]] std::string metrics_text(const cluster& node, const process_counters& more);
+[[nodiscard]] std::string metrics_text(const member_access& node, const process_counters& more,
+                                       const extension_list& extensions);
 
 /// How long it takes until a cluster notices and knows something, measured by its events.
 /// Thread-safe.

@@ -114,8 +114,4 @@ tl::unexpected<error> invalid_parameter(const parameter_map& parameters, const s
               "invalid " + name + " " + in_quotes(parameters.at(name)) + "; expected " + allowed);
 }
 
-entity_selector selected_entity(const admin_request& request) {
-  return {request.name, "", query_or_body(request.request, "id")};
-}
-
 } // namespace caf_gossip::route_support

@@ -11,18 +11,12 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "actors/cluster/extension/admin_route.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/text/percent_encoding.hpp"
-#include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/net/http_server.hpp"
 
 namespace caf_gossip {
-
-struct admin_request {
-  /// The part of the path after the route's prefix.
-  std::string name;
-  const net::http_request& request;
-};
 
 namespace route_support {
 
@@ -32,8 +26,6 @@ using detail::decode_url;
 [[nodiscard]] std::string_view query_value(std::string_view target, std::string_view name);
 /// Returns a decoded value of the query. A value that is too long for a URL comes as the body.
 [[nodiscard]] std::string query_or_body(const net::http_request& request, std::string_view name);
-/// The hosts parse the id.
-[[nodiscard]] entity_selector selected_entity(const admin_request& request);
 
 using parameter_map = std::map<std::string, std::string>;
 using parameter_list = std::vector<std::pair<std::string, std::string>>;

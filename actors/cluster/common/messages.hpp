@@ -14,7 +14,6 @@
 #include <vector>
 
 #include <caf/actor_control_block.hpp>
-#include <caf/message.hpp>
 #include <caf/typed_actor.hpp>
 
 #include "caf_gossip/base/member_ref.hpp"
@@ -150,52 +149,18 @@ struct dismiss_subscribers {
   std::vector<caf::strong_actor_ptr> except;
 };
 
-// -- to the directory of actors -----------------------------------------------------------------
+// -- to several actors --------------------------------------------------------------------------
 
 /// A call that its receiver runs, in order with its other messages.
 struct directory_call {
   std::function<void()> what;
 };
 
-/// Its own timer.
-struct directory_tick {};
-
-/// To the gate of a node that uses actors of the sender's node, which leaves. Answered when no
-/// request to these actors is open any more. None will follow.
-struct farewell {};
-
-/// To the directory actor of this node. Answered when nothing is lost if the node leaves, or after
-/// about `limit`.
+/// To the delegate of this node (`cluster_module::set_delegate`). Answered when nothing is lost if
+/// the node leaves, or after about `limit`.
 struct prepare_leave {
   std::chrono::milliseconds limit{};
 };
-
-/// To the manager of a singleton, whose node leaves. Answered when the singleton has ended.
-struct hand_over {};
-
-/// Spawns an actor of a type that the other node has registered in its configuration. With a name
-/// it is published there. Errors: CAF's own when the type is unknown or does not take these
-/// arguments.
-struct spawn_at_gate {
-  std::string type;
-  caf::message arguments;
-  std::string name;
-};
-
-struct spawned_at_gate {
-  /// As in `published_actor`.
-  std::uint64_t id = 0;
-  actor_interface interface;
-  /// Is not serialized. A local requester cannot look up an actor that has already terminated.
-  caf::strong_actor_ptr local{};
-};
-
-/// The handle of users, and what the actors of this library send.
-using directory_actor_handle = actor_directory_handle::extend<
-    compat::signature<directory_call>, compat::signature<directory_tick>,
-    compat::signature<prepare_leave>, compat::signature<farewell>, compat::signature<gossip_update>,
-    compat::signature<member_status_changed>, compat::signature<state_received>,
-    compat::signature<startup>, compat::signature<shutdown>>;
 
 // -- their fields, for CAF ------------------------------------------------------------------------
 
@@ -215,15 +180,6 @@ CAF_GOSSIP_FIELDS(run_round)
 CAF_GOSSIP_FIELDS(core_tick)
 CAF_GOSSIP_FIELDS(frames_arrived)
 CAF_GOSSIP_FIELDS(dismiss_subscribers, except)
-CAF_GOSSIP_FIELDS(directory_tick)
-CAF_GOSSIP_FIELDS(farewell)
 CAF_GOSSIP_FIELDS(prepare_leave, limit)
-CAF_GOSSIP_FIELDS(hand_over)
-CAF_GOSSIP_FIELDS(spawn_at_gate, type, arguments, name)
-
-template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, spawned_at_gate& x) {
-  return inspect_fields(f, "spawned_at_gate", "id, interface", x.id, x.interface);
-}
 
 } // namespace caf_gossip

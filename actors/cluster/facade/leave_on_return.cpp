@@ -1,4 +1,4 @@
-#include "caf_gossip/leaving.hpp"
+#include "caf_gossip/program_end.hpp"
 
 #include "actors/cluster/module/module.hpp"
 

@@ -1,6 +1,6 @@
 // `wait_for_signal` is alone in this file, so that a static link without a unity build gives the
 // initializer below only to programs that call the function.
-#include "caf_gossip/leaving.hpp"
+#include "caf_gossip/program_end.hpp"
 
 #include <array>
 #include <atomic>

@@ -14,11 +14,9 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/cluster/admin/log/event_writer.hpp"
-#include "actors/cluster/admin/log/loss_output.hpp"
 #include "actors/cluster/common/clocks.hpp"
 #include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/cluster/gossiper/consensus/consensus_actor.hpp"
@@ -29,20 +27,10 @@
 #include "actors/cluster/module/exit_watchdog.hpp"
 #include "actors/cluster/module/options.hpp"
 #include "actors/cluster/module/settings_audit.hpp"
-#include "actors/entities/module/node_tracer.hpp"
-#include "actors/entities/module/state_key_check.hpp"
-#include "actors/remoting/links/relay/relay_router.hpp"
-#include "actors/remoting/links/remoting.hpp"
-#include "actors/remoting/module/threading.hpp"
-#include "actors/remoting/node/directory_actor.hpp"
-#include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/incarnation.hpp"
-#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/member_access.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
-#include "caf_gossip/net/end_to_end_session.hpp"
-#include "caf_gossip/net/letter_stream.hpp"
-#include "caf_gossip/wire/compact_envelope.hpp"
 #include "seam/event_group.hpp"
 #include "seam/module/binding.hpp"
 #include "seam/runtime.hpp"
@@ -60,10 +48,6 @@ constexpr std::chrono::seconds stop_grace{5};
 constexpr std::chrono::seconds end_limit{5};
 /// For the actors after one that was left behind: they may all wait for the same stuck workers.
 constexpr std::chrono::milliseconds end_limit_when_stuck{100};
-
-bool is_killed_by_test(const detail::driven_config* kit) {
-  return kit != nullptr && kit->is_killed;
-}
 
 std::uint64_t random_bits() {
   std::random_device device;
@@ -84,54 +68,6 @@ std::function<std::uint64_t()> incarnations(std::uint64_t last) {
         std::chrono::system_clock::now().time_since_epoch());
     last = incarnation::of_new_process(static_cast<std::uint64_t>(now.count()), last);
     return last;
-  };
-}
-
-/// `keys` and `actors` may be null.
-expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, remoting* actors) {
-  const auto removed = network.keys_removed();
-  auto done = network.reload_keys();
-  // Who is taken off the list must not stay because another file is bad.
-  if (const auto listed = keys == nullptr ? done : keys->reload(); done)
-    done = listed;
-  if (actors == nullptr)
-    return done;
-  for (const auto& link : actors->peers())
-    link->drop_untrusted();
-  if (network.keys_removed() != removed)
-    actors->connect_again();
-  return done;
-}
-
-/// Gives relayed connections the credentials of direct ones.
-void secure_relaying(remoting& wire, const letters_context& node,
-                     const std::weak_ptr<actor_directory>& directory) {
-  net::node_credentials credentials{node.cfg.cluster_name, node.keys, nullptr};
-  if (const auto* sockets = dynamic_cast<const net::asio_transport*>(node.network.get()))
-    credentials.tls = {node.network, &sockets->tls()};
-  wire.relays().use_credentials(std::move(credentials), [directory](const node_id& id) {
-    const auto found = directory.lock();
-    const auto lookup = [&id](const auto& members) { return members.member(id); };
-    const auto member = found ? found->monitors().ask(lookup) : std::nullopt;
-    return member ? member->address : authority{};
-  });
-}
-
-/// The exit signal takes the way through the event stream, so that it follows the `shutdown` event
-/// for each subscription that the actor has made before.
-actor_directory::terminator terminator_through(const event_stream_actor_handle& stream,
-                                               const std::weak_ptr<exit_watchdog>& watchdog) {
-  return [weak = caf::actor_cast<caf::weak_actor_ptr>(stream),
-          watchdog](const caf::strong_actor_ptr& actor) {
-    const auto terminate = [actor, watchdog] {
-      dismiss(actor);
-      if (const auto found = watchdog.lock())
-        found->probe(actor, exit_watchdog::actor_owner::program);
-    };
-    if (const auto alive = weak.lock(); alive && !has_ended(*alive->get()))
-      compat::tell(alive, directory_call{terminate});
-    else
-      terminate();
   };
 }
 
@@ -160,12 +96,6 @@ voter_storage open_voter_storage(caf::actor_system& sys, const config& cfg,
       warn("this node cannot save its voters: " + written.error().text);
   };
   return {last.value_or(detail::saved_voters{}), save, spawn_blocking<voter_writer>(sys)};
-}
-
-/// Only the middleman can meet a member of another cluster, which may have the same id.
-std::string_view node_id_scope(const caf::actor_system& sys, const config& cfg) {
-  const bool is_needed = sys.has_middleman() && cfg.cluster_name != config{}.cluster_name;
-  return is_needed ? cfg.cluster_name : std::string_view{};
 }
 
 } // namespace
@@ -203,32 +133,15 @@ std::shared_ptr<net::transport> make_asio_transport(const config& cfg) {
   return std::make_shared<net::asio_transport>(network_settings(cfg));
 }
 
-std::shared_ptr<net::letter_network> make_letters(const letters_context& with) {
-  const auto& cfg = with.cfg;
-  net::letter_config how;
-  how.cluster_name = cfg.cluster_name;
-  how.is_encrypted = !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty();
-  how.self = with.self;
-  how.is_client = is_client(cfg);
-  how.signatures = with.keys;
-  how.message_bytes_max = cfg.actors_message_bytes_max;
-  how.all_waiting_bytes_max = cfg.network_bytes_max / 2;
-  how.waiting_bytes_max = cfg.network_bytes_max / 4;
-  if (cfg.security_keyring_file.empty() && !with.keys)
-    how.features |= wire::link_hello::tls_only;
-  how.features |= wire::detail::compact_feature;
-  configure_threads(with.system, cfg, how);
-  return net::make_letter_network(with.network, std::move(how));
+void load_cluster(caf::actor_system_config& cfg) {
+  load_module(cfg, {});
 }
 
-void load(caf::actor_system_config& cfg) {
-  load(cfg, make_asio_transport, make_letters);
-}
-
-void module_factory::replace(transport_factory transport, letters_factory letters) {
-  make_transport = std::move(transport);
-  if (letters)
-    make_letters = std::move(letters);
+void module_factory::merge(const module_factory& later) {
+  if (later.make_transport)
+    make_transport = later.make_transport;
+  if (later.add_extensions)
+    add_extensions = later.add_extensions;
 }
 
 caf::actor_factory_result find_gossiper(caf::actor_system& sys, const caf::message& arguments) {
@@ -251,16 +164,18 @@ cluster_module::cluster_module(caf::actor_system& sys, module_factory made_by)
       factory_(std::move(made_by)),
       settings_(fail(errc::not_started, "the module is not initialized")),
       view_(std::make_shared<shared_view>()),
-      counter_(std::make_shared<actor_counter>()),
-      topics_(std::make_shared<topic_registry>(sys, random_bits())) {}
+      counter_(std::make_shared<actor_counter>()) {
+  if (factory_.add_extensions)
+    factory_.add_extensions(*this, extensions_);
+}
 
 cluster_module* cluster_module::of(caf::actor_system& sys) {
-  return static_cast<cluster_module*>(entity_services::of(sys));
+  return static_cast<cluster_module*>(compat::module_address(sys));
 }
 
 void cluster_module::init(caf::actor_system_config& cfg) {
-  bind(cfg, topics_);
-  auto audited = audit_settings(cfg, process_command_line());
+  bind(cfg);
+  auto audited = audit_settings(cfg, process_command_line(), !extensions_.empty());
   settings_ = std::move(audited.settings);
   for (const auto& warning : audited.warnings)
     std::cerr << "caf_gossip: " << warning << '\n';
@@ -270,8 +185,8 @@ void cluster_module::init(caf::actor_system_config& cfg) {
     settings_->node_id = random_node_id();
   if (settings_ && saved_)
     open_keys();
-  if (settings_ && settings_->actors_enabled && factory_.make_letters)
-    set_node_id(system_, settings_->node_id, node_id_scope(system_, *settings_));
+  for (const auto& layer : extensions_)
+    layer->init(cfg);
 }
 
 void cluster_module::recall_last_run() {
@@ -295,8 +210,7 @@ void cluster_module::open_keys() {
 }
 
 void cluster_module::start() {
-  tracer_ = detail::make_node_tracer(system_, settings_.value_or(config{}));
-  compat::set_module_address(system_, static_cast<entity_services*>(this));
+  compat::set_module_address(system_, this);
   events_ = compat::event_group{system_};
   // The test scheduler runs nothing by itself, and its time is virtual.
   watchdog_ = std::make_shared<exit_watchdog>(settings_ && !is_deterministic(system_) ? *settings_
@@ -326,58 +240,35 @@ void cluster_module::start() {
 }
 
 void cluster_module::spawn_actors(const config& cfg) {
-  network_ = factory_.make_transport(cfg);
+  network_ = factory_.make_transport ? factory_.make_transport(cfg) : make_asio_transport(cfg);
   network_->use_node_keys(keys_);
   network_->run_in(node_thread_);
   transport_ = system_.spawn<transport_actor, caf::hidden>(network_, node_thread_);
   std::optional<voter_storage> voters;
   if (saved_)
     add(voters.emplace(open_voter_storage(system_, cfg, saved_, stream_)).worker);
-  const bool has_actors = cfg.actors_enabled && factory_.make_letters;
   membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(
       membership_context{network_, state_, stream_, view_, with_live_setting, node_thread_,
-                         std::move(voters), has_actors});
+                         std::move(voters), cfg.actors_enabled});
   const auto last = saved_ ? saved_->last() : saved_node{};
   caf::actor finder;
   if (auto sources = seed_sources(cfg); !sources.empty()) {
     finder = spawn_blocking(system_, seed_finder, std::move(sources), membership_, view_, network_);
     add(finder);
   }
-  std::shared_ptr<remoting> wire;
-  const letters_context node{system_, cfg, network_,
-                             [view = view_] { return view->summary().self; }, keys_};
-  if (has_actors)
-    wire =
-        std::make_shared<remoting>(system_, factory_.make_letters(node), cfg.network_bytes_max / 4,
-                                   cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
-  const auto print = [cfg, kit = detail::test_kit_of(system_)](const std::string& text,
-                                                               bool is_closed) {
-    if ((is_closed || cfg.log_file.empty()) && !is_killed_by_test(kit))
-      detail::write_loss(cfg, text);
-  };
-  directory_ =
-      std::make_shared<actor_directory>(cfg, state_, wire, terminator_through(stream_, watchdog_),
-                                        zone_preference{cfg.node_id, cfg.zone, view_}, print);
-  directory_->local().set_key_claims(
-      [&sys = system_](std::size_t free_keys) { return are_free_keys_claimed(sys, free_keys); });
-  topics_->attach(directory_, cfg.state_keys_max);
-  if (wire)
-    secure_relaying(*wire, node, directory_);
-  directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(directory_context{
-      cfg, directory_, entities_, topics_, state_, stream_, view_,
-      caf::actor_cast<caf::actor>(membership_), node_thread_, counter_, service_thread_});
-  gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
-      gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
-                       incarnations(last.incarnation), last.members, state_, counter_,
-                       caf::actor_cast<caf::actor>(directory_actor_), node_thread_});
+  for (const auto& layer : extensions_)
+    layer->start();
+  if (!delegate_)
+    state_->run_without_follower();
+  gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(gossiper_context{
+      cfg, network_, transport_, membership_, std::move(finder), stream_,
+      incarnations(last.incarnation), last.members, state_, counter_, delegate_, node_thread_});
   if (saved_)
     add(spawn_blocking(system_, state_saver, saved_, view_, stream_, keys_));
   consensus_ = std::make_shared<consensus_registry>(state_);
   add_until_finish(
       caf::actor_cast<caf::actor>(system_.spawn<consensus_actor, caf::hidden>(state_, consensus_)));
-  const std::function reload = [network = network_, keys = keys_, weak = std::weak_ptr{wire}] {
-    return reload_all_keys(*network, keys.get(), weak.lock().get());
-  };
+  const std::function reload = [this] { return reload_key_files(); };
   auto risks = risks_of(cfg);
   if (!risks.empty() || !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty()
       || !cfg.security_nodes_file.empty())
@@ -385,7 +276,7 @@ void cluster_module::spawn_actors(const config& cfg) {
 }
 
 void cluster_module::open_admin(const config& cfg) {
-  admin_ = open_admin_endpoint(system_, cfg, state_, counter_, entities_, directory_->wire());
+  admin_ = open_admin_endpoint(system_, cfg, state_, counter_, extensions_, service_thread_);
   if (!admin_ && cfg.log_file.empty())
     std::cerr << "caf_gossip: running without the admin endpoint: " << admin_.error().text << '\n';
   if (!admin_)
@@ -410,8 +301,19 @@ void cluster_module::add_listener(const caf::actor& who) {
   add(who);
 }
 
+expected<void> cluster_module::reload_key_files() const {
+  const auto removed = network_->keys_removed();
+  auto done = network_->reload_keys();
+  // Who is taken off the list must not stay because another file is bad.
+  if (const auto listed = keys_ ? keys_->reload() : done; done)
+    done = listed;
+  for (const auto& layer : extensions_)
+    layer->keys_reloaded(network_->keys_removed() != removed);
+  return done;
+}
+
 expected<void> cluster_module::reload_keys() const {
-  auto done = reload_all_keys(*network_, keys_.get(), directory_->wire().get());
+  auto done = reload_key_files();
   if (!done)
     compat::tell(stream_, publish_events{{security_warning{{}, done.error().text}}});
   return done;
@@ -423,13 +325,13 @@ void cluster_module::report(const error& why) {
 
 void cluster_module::stop() {
   leave_and_dismiss();
-  topics_->clear();
+  stop_extensions(stop_phase::end_actors);
   if (admin_)
     admin_->server.reset();
   end_all(added_actors());
   end_all(core_actors());
   added_.clear();
-  directory_actor_ = nullptr;
+  delegate_ = nullptr;
   gossiper_ = nullptr;
   membership_ = nullptr;
   transport_ = nullptr;
@@ -438,18 +340,12 @@ void cluster_module::stop() {
   watchdog_->enter("stopping the library's threads, probably for a handler on a reader thread");
   if (network_)
     network_->stop();
-  if (directory_ && directory_->wire())
-    directory_->wire()->stop();
+  stop_extensions(stop_phase::network_stopped);
   for (const auto& thread : {service_thread_, std::exchange(node_thread_, nullptr),
                              std::exchange(events_thread_, nullptr)})
     if (thread)
       thread->stop();
-  if (directory_ && directory_->wire() && !is_killed_by_test(detail::test_kit_of(system_)))
-    if (const auto unreported = directory_->wire()->losses().take())
-      detail::write_loss(*settings_, *unreported);
-  watchdog_->enter("exporting the last spans");
-  tracer_->stop();
-  topics_->detach();
+  stop_extensions(stop_phase::threads_stopped);
   compat::set_module_address(system_, nullptr);
   watchdog_->enter("waiting for a handler or a store call to return");
 }
@@ -466,22 +362,13 @@ void cluster_module::leave_and_dismiss() {
   watchdog_->enter("waiting for actors to terminate");
   dismiss_users();
   release_program_objects();
-  // The sink may refer to objects of `main`.
-  watchdog_->enter("waiting for the span sink to return");
-  tracer_->set_sink({});
   watchdog_->enter("waiting for actors to terminate");
   watchdog_->probe_workers(system_);
 }
 
 void cluster_module::dismiss_users() {
-  const auto own = actors();
-  compat::tell(stream_, dismiss_subscribers{own});
-  if (directory_)
-    directory_->close(own);
-  const auto terminate = terminator_through(stream_, watchdog_);
-  for (const auto& subscriber : topics_->subscribers())
-    terminate(subscriber);
-  entities_->close();
+  compat::tell(stream_, dismiss_subscribers{actors()});
+  stop_extensions(stop_phase::dismiss_users);
   caf::scoped_actor self{system_, true};
   compat::request(self, stream_, end_limit,
                   directory_call{[] {}}) // It has sent all exit signals then.
@@ -495,11 +382,12 @@ void cluster_module::release_program_objects() {
   guard.unlock();
   for (const auto& holder : holders)
     dismiss(holder);
-  if (!directory_actor_)
-    return;
-  auto* const directory =
-      static_cast<class directory_actor*>(caf::actor_cast<caf::abstract_actor*>(directory_actor_));
-  compat::tell(directory_actor_, directory_call{[directory] { directory->dismiss_spawned(); }});
+  stop_extensions(stop_phase::release_objects);
+}
+
+void cluster_module::stop_extensions(stop_phase phase) {
+  for (const auto& layer : extensions_)
+    layer->stop(phase);
 }
 
 std::chrono::milliseconds cluster_module::shutdown_limit() const {
@@ -553,7 +441,7 @@ std::vector<caf::strong_actor_ptr> cluster_module::core_actors() const {
     if (who)
       result.push_back(caf::actor_cast<caf::strong_actor_ptr>(who));
   };
-  add(directory_actor_);
+  add(delegate_);
   add(gossiper_);
   add(membership_);
   add(transport_);

@@ -1,5 +1,5 @@
-/// The cluster module: what an actor system loads to become a node. Users load it by `load` of
-/// cluster.hpp.
+/// The cluster module: what an actor system loads to become a node. Users load it by
+/// `load_cluster`, or with its extensions by `load`.
 #pragma once
 
 #include <chrono>
@@ -7,6 +7,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <typeinfo>
 #include <vector>
 
 #include <caf/actor_system.hpp>
@@ -15,15 +16,13 @@
 #include "actors/cluster/common/events/event_stream_actor.hpp"
 #include "actors/cluster/common/state/actor_counter.hpp"
 #include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/extension/extension.hpp"
 #include "actors/cluster/gossiper/consensus/consensus_registry.hpp"
 #include "actors/cluster/gossiper/gossiper_actor.hpp"
 #include "actors/cluster/membership/membership_coordinator_actor.hpp"
 #include "actors/cluster/membership/saved_state/saved_state.hpp"
 #include "actors/cluster/membership/shared_view.hpp"
 #include "actors/cluster/transport/transport_actor.hpp"
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/types/entity_types.hpp"
-#include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/net/keys/node_keys.hpp"
@@ -32,31 +31,24 @@
 
 namespace caf_gossip {
 
+class cluster_module;
 class exit_watchdog;
-class topic_registry;
 
 /// Makes the network of a node. The default makes an Asio transport.
 using transport_factory = std::function<std::shared_ptr<net::transport>(const config&)>;
 
-/// What streams to the actors of other nodes are made of.
-struct letters_context {
-  caf::actor_system& system;
-  const config& cfg;
-  std::shared_ptr<net::transport> network;
-  /// This node, as others know it now.
-  std::function<member_ref()> self;
-  /// Nothing when the nodes do not sign.
-  std::shared_ptr<const net::node_keys> keys;
-};
-using letters_factory = std::function<std::shared_ptr<net::letter_network>(const letters_context&)>;
+/// Adds extensions to a module, the lowest layer first.
+using extension_factory = std::function<void(cluster_module& owner, extension_list& extensions)>;
 
-/// What `load` leaves in the configuration.
+/// What loading leaves in the configuration.
 struct module_factory {
-  transport_factory make_transport;
-  letters_factory make_letters;
+  /// Empty for the default network.
+  transport_factory make_transport{};
+  /// Empty for the cluster layer alone.
+  extension_factory add_extensions{};
 
-  /// For a further call of `load`. Empty `letters` change nothing.
-  void replace(transport_factory transport, letters_factory letters);
+  /// For a repeated load. The empty fields of `later` change nothing.
+  void merge(const module_factory& later);
 
   compat::module_base* operator()(caf::actor_system& sys) const;
 };
@@ -67,21 +59,17 @@ struct module_factory {
 /// The default network.
 [[nodiscard]] std::shared_ptr<net::transport> make_asio_transport(const config& cfg);
 
-[[nodiscard]] std::shared_ptr<net::letter_network> make_letters(const letters_context& with);
-
 /// Spawning this name returns the gossiper of the system.
 inline constexpr const char* gossiper_factory_name = "gossip";
 [[nodiscard]] caf::actor_factory_result find_gossiper(caf::actor_system& sys,
                                                       const caf::message& arguments);
 
-/// Like `load` of cluster.hpp with another network, for tests. Without `make_letters` no actors of
-/// other nodes are reached.
-void load(caf::actor_system_config& cfg, transport_factory make_transport,
-          letters_factory make_letters = {});
+/// Each version of CAF defines it.
+void load_module(caf::actor_system_config& cfg, const module_factory& factory);
 
 /// Owns the actors of this library. They are hidden: they do not keep the system alive, and end
 /// with it. Nothing here throws; what goes wrong is kept as `status`.
-class cluster_module final : public compat::module_base, public entity_services {
+class cluster_module final : public compat::module_base {
 public:
   cluster_module(caf::actor_system& sys, module_factory made_by);
 
@@ -102,41 +90,58 @@ public:
   // -- for the facade -----------------------------------------------------------------------------
 
   /// Errors: invalid_config, when the configuration could not be read; nothing runs then.
-  [[nodiscard]] const expected<config>& status() const override { return settings_; }
+  [[nodiscard]] const expected<config>& status() const { return settings_; }
   /// How long a caller has to wait for a graceful shutdown. Requires valid settings.
   [[nodiscard]] std::chrono::milliseconds shutdown_limit() const;
   [[nodiscard]] const compat::event_group& events() const { return events_; }
   [[nodiscard]] const gossiper_actor_handle& gossiper() const { return gossiper_; }
   [[nodiscard]] const membership_actor_handle& membership() const { return membership_; }
   [[nodiscard]] const transport_handle& transport() const { return transport_; }
-  [[nodiscard]] const event_stream_actor_handle& event_stream() const override { return stream_; }
+  [[nodiscard]] const event_stream_actor_handle& event_stream() const { return stream_; }
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<net::transport>& network() const { return network_; }
   [[nodiscard]] const std::shared_ptr<shared_view>& view() const { return view_; }
   /// Nothing when the configuration could not be read.
-  [[nodiscard]] const std::shared_ptr<shared_gossiper>& state() const override { return state_; }
+  [[nodiscard]] const std::shared_ptr<shared_gossiper>& state() const { return state_; }
   [[nodiscard]] const std::shared_ptr<actor_counter>& counter() const { return counter_; }
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<consensus_registry>& consensus() const { return consensus_; }
-  /// Nothing when the configuration could not be read.
-  [[nodiscard]] const std::shared_ptr<actor_directory>& directory() const override {
-    return directory_;
-  }
-  [[nodiscard]] const directory_actor_handle& directory_actor() const { return directory_actor_; }
-  [[nodiscard]] const std::shared_ptr<topic_registry>& topics() const override { return topics_; }
-  [[nodiscard]] entity_types& entities() const override { return *entities_; }
-  [[nodiscard]] const std::shared_ptr<actor_thread>& service_thread() const override {
-    return service_thread_;
-  }
-  [[nodiscard]] const std::shared_ptr<detail::tracer>& tracer() const override { return tracer_; }
   /// Its address is empty if the settings want none. Errors: why it could not be opened.
   [[nodiscard]] const expected<admin_endpoint>& admin() const { return admin_; }
 
   /// Reads all files with keys again. Errors: invalid_config; the keys of before stay in use.
   [[nodiscard]] expected<void> reload_keys() const;
 
+  // -- for extensions -----------------------------------------------------------------------------
+
+  [[nodiscard]] const extension_list& extensions() const { return extensions_; }
+  /// Returns the extension of exactly this class, or nullptr.
+  template <class Extension>
+  [[nodiscard]] Extension* find() const {
+    for (const auto& layer : extensions_)
+      if (auto& candidate = *layer; typeid(candidate) == typeid(Extension))
+        return static_cast<Extension*>(&candidate);
+    return nullptr;
+  }
+
+  [[nodiscard]] caf::actor_system& system() const { return system_; }
+  /// Null when the members do not sign.
+  [[nodiscard]] const std::shared_ptr<net::node_keys>& keys() const { return keys_; }
+  [[nodiscard]] const std::shared_ptr<exit_watchdog>& watchdog() const { return watchdog_; }
+  /// Runs the network and the node's own actors. Null on CAF's test scheduler.
+  [[nodiscard]] const std::shared_ptr<actor_thread>& node_thread() const { return node_thread_; }
+  /// For the actors that must run while all workers are busy. Null on CAF's test scheduler.
+  [[nodiscard]] const std::shared_ptr<actor_thread>& service_thread() const {
+    return service_thread_;
+  }
+
+  /// Only in `extension::start`. The delegate gets `prepare_leave` before this node leaves, has to
+  /// call `shared_gossiper::followed`, and terminates before the gossiper.
+  void set_delegate(caf::actor actor) { delegate_ = std::move(actor); }
+  [[nodiscard]] const caf::actor& delegate() const { return delegate_; }
+
   /// Ends an actor with the module.
-  void add(caf::actor who) override;
+  void add(caf::actor who);
   /// Like `add`, but `finish` terminates it too. For an actor that keeps objects of the program,
   /// which may hold actors that `~actor_system` waits for. It must drop them in `on_exit`.
   void add_until_finish(const caf::actor& actor);
@@ -157,6 +162,8 @@ private:
   void leave();
   void dismiss_users();
   void release_program_objects();
+  void stop_extensions(stop_phase phase);
+  [[nodiscard]] expected<void> reload_key_files() const;
   /// In the order in which they end.
   [[nodiscard]] std::vector<caf::strong_actor_ptr> added_actors() const;
   [[nodiscard]] std::vector<caf::strong_actor_ptr> core_actors() const;
@@ -175,8 +182,6 @@ private:
   std::shared_ptr<net::node_keys> keys_;
   std::shared_ptr<shared_view> view_;
   std::shared_ptr<actor_counter> counter_;
-  std::shared_ptr<topic_registry> topics_;
-  const std::shared_ptr<entity_types> entities_ = std::make_shared<entity_types>();
   std::shared_ptr<shared_gossiper> state_;
   std::shared_ptr<consensus_registry> consensus_;
   compat::event_group events_;
@@ -184,14 +189,13 @@ private:
   /// Who subscribes to state may get very much of it.
   std::shared_ptr<actor_thread> events_thread_;
   std::shared_ptr<actor_thread> service_thread_;
-  std::shared_ptr<detail::tracer> tracer_;
   event_stream_actor_handle stream_;
   std::shared_ptr<net::transport> network_;
   transport_handle transport_;
   membership_actor_handle membership_;
   gossiper_actor_handle gossiper_;
-  std::shared_ptr<actor_directory> directory_;
-  directory_actor_handle directory_actor_;
+  extension_list extensions_;
+  caf::actor delegate_;
   expected<admin_endpoint> admin_;
   mutable std::mutex mutex_;
   std::vector<caf::strong_actor_ptr> added_;

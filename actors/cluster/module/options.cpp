@@ -31,7 +31,7 @@
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/config/settings_file.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/member_access.hpp"
 #include "caf_gossip/net/text_file.hpp"
 #include "seam/errors.hpp"
 #include "seam/module/options.hpp"

@@ -12,6 +12,7 @@
 #include <caf/config_value.hpp>
 #include <caf/settings.hpp>
 
+#include "actors/cluster/extension/full_library.hpp"
 #include "actors/cluster/module/config_file.hpp"
 #include "actors/cluster/module/environment.hpp"
 #include "actors/cluster/module/option_names.hpp"
@@ -20,7 +21,7 @@
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/main.hpp"
+#include "caf_gossip/cluster_main.hpp"
 #include "caf_gossip/net/text_file.hpp"
 #include "seam/module/options.hpp"
 
@@ -57,8 +58,9 @@ std::string describe_truncation(const file_settings& read) {
 
 class settings_auditor {
 public:
-  settings_auditor(caf::actor_system_config& cfg, const std::vector<std::string>& command_line)
-      : cfg_(cfg), command_line_(command_line) {}
+  settings_auditor(caf::actor_system_config& cfg, const std::vector<std::string>& command_line,
+                   bool has_full_library)
+      : cfg_(cfg), command_line_(command_line), has_full_library_(has_full_library) {}
 
   audited_settings run() {
     warnings_ = earlier_names(cfg_);
@@ -75,10 +77,31 @@ public:
     if (failure_)
       return {fail(errc::invalid_config, *failure_), std::move(warnings_)};
     const auto add_line = [this](const error& reason) { return with_line(cfg_, reason); };
-    return {read_config(cfg_).map_error(add_line), std::move(warnings_)};
+    auto settings = read_config(cfg_);
+    if (settings && !has_full_library_)
+      settings = without_actors(std::move(*settings));
+    return {settings.map_error(add_line), std::move(warnings_)};
   }
 
 private:
+  /// Settings that only tune the higher layers are no error, because one file may serve all nodes.
+  expected<config> without_actors(config settings) {
+    const auto problem = [](const std::string& setting) {
+      return detail::missing_full_library(full_setting_name(setting)).text;
+    };
+    if (is_client(settings))
+      return fail(errc::invalid_config, problem("mode = \"client\""));
+    if (settings.actors_enabled && in_effect("actors-enabled") != nullptr)
+      return fail(errc::invalid_config, problem("actors-enabled = true"));
+    for (const auto* name :
+         {"actors-dispatch", "actors-message-bytes-max", "actors-reader-threads", "clients-max",
+          "feed-retention", "host-share-capped", "host-weight", "wakeups-paused"})
+      if (in_effect(name) != nullptr)
+        warnings_.push_back("ignoring a setting: " + problem(name));
+    settings.actors_enabled = false;
+    return settings;
+  }
+
   void reject(std::string reason) {
     if (!failure_)
       failure_ = std::move(reason);
@@ -252,6 +275,7 @@ private:
 
   caf::actor_system_config& cfg_;
   const std::vector<std::string>& command_line_;
+  const bool has_full_library_;
   std::optional<std::string> failure_;
   std::vector<std::string> warnings_;
 };
@@ -259,13 +283,15 @@ private:
 } // namespace
 
 audited_settings audit_settings(caf::actor_system_config& cfg,
-                                const std::vector<std::string>& command_line) {
+                                const std::vector<std::string>& command_line,
+                                bool has_full_library) {
   cancel_syntax_hint();
-  return settings_auditor{cfg, command_line}.run();
+  return settings_auditor{cfg, command_line, has_full_library}.run();
 }
 
-expected<void> detail::check_settings(caf::actor_system_config& cfg) {
-  return audit_settings(cfg, process_command_line()).settings.map([](const config&) {});
+expected<void> detail::check_settings(caf::actor_system_config& cfg, bool has_full_library) {
+  return audit_settings(cfg, process_command_line(), has_full_library)
+      .settings.map([](const config&) {});
 }
 
 } // namespace caf_gossip

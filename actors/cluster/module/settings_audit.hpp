@@ -21,8 +21,10 @@ struct audited_settings {
 };
 
 /// Returns the settings that the node starts with, after correcting misread numbers and repeated
-/// list options in `cfg`. `command_line` starts with the name of the program.
+/// list options in `cfg`. `command_line` starts with the name of the program. Without the full
+/// library, `actors-enabled` is false, and a setting that asks for remote actors is an error.
 [[nodiscard]] audited_settings audit_settings(caf::actor_system_config& cfg,
-                                              const std::vector<std::string>& command_line);
+                                              const std::vector<std::string>& command_line,
+                                              bool has_full_library);
 
 } // namespace caf_gossip

@@ -4,12 +4,12 @@
 #include <string>
 #include <utility>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/durable_attempt.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/messages/call_messages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "seam/entities/entity_envelope.hpp"

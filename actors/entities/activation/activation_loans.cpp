@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
 #include "caf_gossip/entities/entity_core.hpp"

@@ -11,11 +11,11 @@
 #include <caf/sec.hpp>
 
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "caf_gossip/base/text/printable.hpp"

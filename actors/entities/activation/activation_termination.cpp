@@ -14,12 +14,12 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/last_turn.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/remoting/links/remoting.hpp"

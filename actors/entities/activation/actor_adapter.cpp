@@ -8,10 +8,10 @@
 
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/response_origin.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_control.hpp"
 #include "actors/entities/activation/entity_commands.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"

@@ -8,13 +8,15 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/cluster/common/timers/observed_clock.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/timer_admission.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
+#include "seam/entities/timer_observer.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -43,8 +45,8 @@ bool has_flows(caf::scheduled_actor& self) {
 }
 
 bool sees_timers(caf::actor_control_block& self) {
-  const auto* clock = dynamic_cast<observed_clock*>(&self.home_system->clock());
-  return clock != nullptr && clock->sees_messages(self);
+  return dynamic_cast<observed_clock*>(&self.home_system->clock()) != nullptr
+         && compat::sees_timer_messages(self);
 }
 
 /// Gives the actor an input that runs no handler.
@@ -70,16 +72,15 @@ struct actor_renewal::lineage {
   std::map<const caf::mailbox_element*, inherited_message> inherited;
 };
 
-caf::actor_control_block* observed_clock::observing_actor() {
+caf::actor_control_block* observing_actor() {
   auto* const activation = entity_activation::running();
   return activation != nullptr && activation->renewal().is_enabled() ? activation->renewal().actor()
                                                                      : nullptr;
 }
 
-std::optional<time_point>
-observed_clock::admit_timer(time_point due, const caf::strong_actor_ptr& receiver,
-                            const caf::mailbox_element& element,
-                            std::shared_ptr<detail::revocable_timer> handle) {
+std::optional<time_point> admit_entity_timer(time_point due, const caf::strong_actor_ptr& receiver,
+                                             const caf::mailbox_element& element,
+                                             std::shared_ptr<detail::revocable_timer> handle) {
   if (!receiver || receiver.get() != observing_actor())
     return due;
   return entity_activation::running()->renewal().effects().admit_timer(*receiver->home_system, due,

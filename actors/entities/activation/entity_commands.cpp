@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/json/state_json.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/entity_info.hpp"
 #include "seam/mailbox.hpp"

@@ -8,10 +8,10 @@
 
 #include <caf/actor_system.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/actor_control.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "seam/entities/entity_envelope.hpp"

@@ -30,7 +30,7 @@ public:
   /// `consumed` is null for the factory, and for a skipped input.
   void end_turn(caf::scheduled_actor& self, const caf::mailbox_element* consumed);
 
-  /// See `observed_clock`.
+  /// See `admit_entity_timer`.
   [[nodiscard]] std::optional<time_point>
   admit_timer(caf::actor_system& sys, time_point due, const caf::mailbox_element& element,
               std::shared_ptr<detail::revocable_timer> handle);

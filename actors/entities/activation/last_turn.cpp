@@ -8,9 +8,9 @@
 #include <caf/message.hpp>
 
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/actor_control.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/remoting/links/remoting.hpp"

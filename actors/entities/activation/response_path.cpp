@@ -6,8 +6,8 @@
 
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/response_origin.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
 #include "actors/remoting/links/passed_message.hpp"

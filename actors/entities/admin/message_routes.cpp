@@ -230,4 +230,8 @@ http_response remove_entity(cluster& node, const admin_request& request) {
                  : error_response(deleted.error());
 }
 
+entity_selector selected_entity(const admin_request& request) {
+  return {request.name, "", query_or_body(request.request, "id")};
+}
+
 } // namespace caf_gossip::message_routes

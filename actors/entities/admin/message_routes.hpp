@@ -17,6 +17,9 @@ net::http_response retry(cluster& node, const admin_request& request);
 net::http_response discard(cluster& node, const admin_request& request);
 net::http_response remove_entity(cluster& node, const admin_request& request);
 
+/// The hosts parse the id.
+[[nodiscard]] entity_selector selected_entity(const admin_request& request);
+
 /// The backlog of `type`, or of each type if it is empty. It includes the types without a host.
 [[nodiscard]] nlohmann::json backlogs_json(const cluster& node, const std::string& type);
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/id_text.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/json_writer.hpp"
 #include "actors/entities/serialization/state_schema.hpp"

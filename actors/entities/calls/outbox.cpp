@@ -4,11 +4,11 @@
 #include <cstddef>
 #include <utility>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/calls/event_messages.hpp"
 #include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/entity_ref.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"

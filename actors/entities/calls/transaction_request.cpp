@@ -5,10 +5,10 @@
 #include <map>
 #include <set>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/calls/outbox.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/added_fields.hpp"
 #include "actors/entities/serialization/message_schemas.hpp"

@@ -19,10 +19,10 @@
 
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/page_builder.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

@@ -10,8 +10,8 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/feed/event_pages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/stores/feed_store.hpp"

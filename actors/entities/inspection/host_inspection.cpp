@@ -10,8 +10,8 @@
 
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/id_text.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

@@ -12,9 +12,9 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_reports.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

@@ -7,9 +7,9 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/inbox_messages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"

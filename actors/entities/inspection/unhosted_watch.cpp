@@ -10,9 +10,9 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

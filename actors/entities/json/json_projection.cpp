@@ -10,9 +10,9 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/id_text.hpp"
 #include "actors/entities/json/state_json.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/added_fields.hpp"
 #include "actors/entities/serialization/json_writer.hpp"

@@ -4,8 +4,8 @@
 
 #include <caf/message.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "seam/mailbox.hpp"
 

@@ -18,9 +18,9 @@
 
 #include "actors/cluster/common/messages.hpp"
 #include "actors/cluster/common/notify.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/region/subscription_feed.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

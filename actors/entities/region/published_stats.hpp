@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/cluster/extension/finding.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/state/message.hpp"
@@ -31,18 +32,6 @@ inline constexpr std::string_view entity_faults_key = "caf.faults";
 inline constexpr std::string_view entity_reports_key = "caf.reports";
 /// The map key under `entity_reports_key`.
 inline constexpr const char* entity_report_format = "v1";
-
-/// What `doctor` reports.
-struct finding {
-  std::string what;
-  std::string advice;
-  /// Only for durable messages. `doctor` merges the findings of all hosts that agree in both. The
-  /// reader of a gossiped finding sets `type`.
-  std::string delivery_cause{};
-  std::string type{};
-
-  friend bool operator==(const finding&, const finding&) = default;
-};
 
 /// `doctor` recognizes two gossiped findings by their advice, because their other text may quote
 /// the application.

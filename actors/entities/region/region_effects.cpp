@@ -2,9 +2,9 @@
 #include <utility>
 
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/services/call_starter.hpp"

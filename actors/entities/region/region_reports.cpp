@@ -7,15 +7,16 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/cluster/common/events/operator_action.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/id_text.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/base/text/trace_label.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/trace_suffix.hpp"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"

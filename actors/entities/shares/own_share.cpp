@@ -1,7 +1,7 @@
 #include "actors/entities/shares/own_share.hpp"
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/sending.hpp"

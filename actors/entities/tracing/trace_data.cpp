@@ -101,14 +101,6 @@ std::string with_trace_id(std::string line, const trace_context& context) {
   return line;
 }
 
-std::string_view trace_id_in(std::string_view line) {
-  constexpr std::size_t digits = 32;
-  const auto begin = line.find_last_not_of(trace_hex_digits) + 1;
-  const bool is_id =
-      line.size() - begin == digits && line.substr(0, begin).ends_with(trace_id_label);
-  return is_id ? line.substr(begin) : std::string_view{};
-}
-
 } // namespace caf_gossip::detail
 
 namespace caf_gossip {

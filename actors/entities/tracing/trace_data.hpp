@@ -44,7 +44,5 @@ struct trace_data {
 
 /// Appends " trace_id=..." to a log line, if `context` has a trace.
 [[nodiscard]] std::string with_trace_id(std::string line, const trace_context& context);
-/// Returns the id that `with_trace_id` has appended, or an empty string.
-[[nodiscard]] std::string_view trace_id_in(std::string_view line);
 
 } // namespace caf_gossip::detail

@@ -7,9 +7,9 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"

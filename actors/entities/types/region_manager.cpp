@@ -6,9 +6,9 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/published_share.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/published_stats.hpp"

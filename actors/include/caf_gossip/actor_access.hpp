@@ -23,19 +23,19 @@
 #include "caf_gossip/durations.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/member_access.hpp"
 #include "caf_gossip/routing.hpp"
 #include "caf_gossip/singleton.hpp"
-#include "caf_gossip/state_access.hpp"
 #include "caf_gossip/topic.hpp"
 
 namespace caf_gossip {
 
 /// Thread-safe. Besides the errors that are named, all return `disabled` with
-/// `gossip.actors-enabled=false`.
+/// `gossip.actors-enabled=false`, and after `load_cluster` alone.
 ///
 /// A handle of an actor on another node connects when it is used first. When the other node is
 /// gone, monitors, links and open requests learn of it at once. A handle never reaches a successor.
-class actor_access : public state_access {
+class actor_access : public member_access {
 public:
   /// Lets all nodes find an actor of this system under a name of 1 to 255 printable bytes, until it
   /// ends. Several actors may share a name, here and elsewhere. Before the node has started, only
@@ -268,8 +268,8 @@ public:
   [[nodiscard]] actor_directory_handle directory() const;
 
 protected:
+  using member_access::member_access;
   using state_access::owner;
-  using state_access::state_access;
 
 private:
   [[nodiscard]] expected<void> await_actors_impl(std::string_view name, std::size_t count,

@@ -154,7 +154,7 @@ struct state_flow_access {
 /// and fails if the module is not loaded.
 template <class Event, class Self>
 [[nodiscard]] caf::flow::observable<Event>
-observe(const cluster& node, Self* self, start_with first = start_with::live,
+observe(const member_access& node, Self* self, start_with first = start_with::live,
         std::size_t buffer_max = default_flow_buffer_max) {
   const auto make_behavior = [](caf::event_based_actor* relay, auto feed) -> caf::behavior {
     return {[relay, feed](const Event& event) {
@@ -176,7 +176,7 @@ observe(const cluster& node, Self* self, start_with first = start_with::live,
 /// no type id. It completes when the node stops, and fails with the errors of `subscribe_state`.
 template <class T, class Self>
 [[nodiscard]] caf::flow::observable<state_changed<T>>
-observe_state(const cluster& node, Self* self, const std::string& key,
+observe_state(const member_access& node, Self* self, const std::string& key,
               start_with first = start_with::live,
               std::size_t buffer_max = default_flow_buffer_max) {
   const auto make_behavior = [node](caf::event_based_actor* relay, auto feed) -> caf::behavior {
@@ -207,15 +207,15 @@ observe_topic(const topic_handle& topic, Self* self,
 
 /// The same three for a `Handle::pointer_view`.
 template <class Event, detail::pointer_view View>
-[[nodiscard]] auto observe(const cluster& node, const View& self,
+[[nodiscard]] auto observe(const member_access& node, const View& self,
                            start_with first = start_with::live,
                            std::size_t buffer_max = default_flow_buffer_max) {
   return observe<Event>(node, self.internal_ptr(), first, buffer_max);
 }
 
 template <class T, detail::pointer_view View>
-[[nodiscard]] auto observe_state(const cluster& node, const View& self, const std::string& key,
-                                 start_with first = start_with::live,
+[[nodiscard]] auto observe_state(const member_access& node, const View& self,
+                                 const std::string& key, start_with first = start_with::live,
                                  std::size_t buffer_max = default_flow_buffer_max) {
   return observe_state<T>(node, self.internal_ptr(), key, first, buffer_max);
 }

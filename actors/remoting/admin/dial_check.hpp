@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/cluster/extension/finding.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/membership/snapshot.hpp"

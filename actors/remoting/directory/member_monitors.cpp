@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {

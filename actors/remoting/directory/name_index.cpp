@@ -3,7 +3,7 @@
 #include <cassert>
 #include <utility>
 
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/links/remote_proxy.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "seam/sending.hpp"

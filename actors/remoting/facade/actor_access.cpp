@@ -1,6 +1,5 @@
 #include "caf_gossip/actor_access.hpp"
 
-#include <algorithm>
 #include <cstdint>
 #include <variant>
 
@@ -11,18 +10,19 @@
 #include "actors/cluster/common/clocks.hpp"
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/extension/full_library.hpp"
 #include "actors/cluster/membership/membership_coordinator_actor.hpp"
 #include "actors/cluster/module/module.hpp"
-#include "actors/entities/inspection/stats_collector.hpp"
-#include "actors/entities/module/state_key_check.hpp"
-#include "actors/entities/region/shard_region.hpp"
-#include "actors/remoting/links/relay/relay_router.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/types/state_key_check.hpp"
+#include "actors/remoting/module/remoting_extension.hpp"
 #include "actors/remoting/routing/job_queue.hpp"
 #include "actors/remoting/routing/router.hpp"
 #include "actors/remoting/singleton/singleton_manager.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
+#include "caf_gossip/cluster.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "seam/sending.hpp"
@@ -31,33 +31,18 @@ namespace caf_gossip {
 
 namespace {
 
-/// Returns the directory. Errors: those of `loaded`.
-expected<actor_directory*> directory_of(const expected<void>& loaded, cluster_module* owner) {
-  return loaded.map([&] { return owner->directory().get(); });
+/// Requires the extension.
+remoting_extension& remoting_of(const cluster_module* owner) {
+  return *owner->find<remoting_extension>();
 }
 
-actor_metrics metrics_of(actor_directory& directory) {
-  const auto& wire = directory.wire();
-  if (!wire)
-    return {};
-  const auto& seen = wire->counters();
-  const auto& relays = wire->relays();
-  const auto active = std::ranges::count(relays.streams(), relayed_stream::state::active,
-                                         &relayed_stream::current_state);
-  const auto circuits = relays.circuit_stats();
-  return {directory.index().size(),
-          seen.opened,
-          seen.lost,
-          seen.messages_failed,
-          seen.requests_failed,
-          seen.messages_refused,
-          wire->clients().size(),
-          seen.clients_refused,
-          relays.opened(),
-          static_cast<std::uint64_t>(active),
-          circuits.circuits,
-          circuits.forwarded_bytes,
-          circuits.unacknowledged_bytes};
+/// Returns the directory. Errors: those of `loaded`; disabled after `load_cluster` alone.
+expected<actor_directory*> directory_of(const expected<void>& loaded, const cluster_module* owner) {
+  return loaded.and_then([&]() -> expected<actor_directory*> {
+    if (const auto* layer = owner->find<remoting_extension>())
+      return layer->directory().get();
+    return tl::unexpected<error>{detail::missing_full_library("this call")};
+  });
 }
 
 } // namespace
@@ -101,9 +86,10 @@ actor_access::wait_for_actor(std::string_view name, const actor_interface& inter
     found = find_actor(name, interface);
     return found || found.error().code != errc::actor_not_found;
   };
-  if (owner()->directory()->index().wait_until(is_there, deadline_after(limit)))
+  if (remoting_of(owner()).directory()->index().wait_until(is_there, deadline_after(limit)))
     return found;
-  return tl::unexpected<error>{owner()->directory()->not_published(errc::timeout, name, limit)};
+  return tl::unexpected<error>{
+      remoting_of(owner()).directory()->not_published(errc::timeout, name, limit)};
 }
 
 expected<void> actor_access::await_actors_impl(std::string_view name, std::size_t count,
@@ -143,7 +129,7 @@ expected<void> actor_access::monitor_node(const any_actor& who, const node_id& m
 expected<topic_handle> actor_access::topic(const std::string& name) const {
   return directory_of(require_module(), owner())
       .and_then([](auto* directory) { return directory->require_enabled(); })
-      .and_then([&] { return owner()->topics()->channel(name); })
+      .and_then([&] { return remoting_of(owner()).topics()->channel(name); })
       .map([](auto channel) { return topic_handle{std::move(channel)}; });
 }
 
@@ -162,14 +148,16 @@ expected<caf::actor> actor_access::make_router(const std::string& name, routing_
         if (prefers_zone && std::holds_alternative<route::broadcast>(policy))
           return fail(errc::invalid_argument, "prefer_zone requires a policy that chooses one "
                                               "actor, but route::broadcast sends to all");
-        auto preference = prefers_zone ? owner()->directory()->own_zone() : zone_preference{};
+        auto preference =
+            prefers_zone ? remoting_of(owner()).directory()->own_zone() : zone_preference{};
         if (const auto* idle = std::get_if<route::idle>(&policy))
-          return make_job_queue(system(), owner()->directory(), name, *idle, limits,
+          return make_job_queue(system(), remoting_of(owner()).directory(), name, *idle, limits,
                                 std::move(preference), interface);
         caf::actor_config cfg;
         return caf::make_actor<class router, caf::actor>(
-            system().next_actor_id(), system().node(), &system(), cfg, owner()->directory(),
-            owner()->state(), name, std::move(policy), limits, std::move(preference), interface);
+            system().next_actor_id(), system().node(), &system(), cfg,
+            remoting_of(owner()).directory(), owner()->state(), name, std::move(policy), limits,
+            std::move(preference), interface);
       });
 }
 
@@ -190,14 +178,17 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
       .and_then([](auto* all) { return all->require_member("run a singleton"); })
       .and_then([&] { return check_singleton_name(name); })
       .and_then([&] { return check_lease_options(options, needs_token); })
-      .and_then([&] { return check_keys_for_singleton(*owner(), cluster::of(system()), name); })
+      .and_then([&] {
+        return check_keys_for_singleton(*entity_services::of(system()), cluster::of(system()),
+                                        name);
+      })
       .and_then(
           [&] { return make_router(name, route::round_robin{}, options.waiting, false, required); })
       .map([&](caf::actor proxy) {
         if (options.needs_majority)
           compat::tell(owner()->membership(), enable_voting{});
-        owner()->directory()->local().reserve_key(std::string{singleton_prefix} + name);
-        owner()->directory()->local().reserve_key(name);
+        remoting_of(owner()).directory()->local().reserve_key(std::string{singleton_prefix} + name);
+        remoting_of(owner()).directory()->local().reserve_key(name);
         const auto publish_instance = [node = cluster::of(system()), name,
                                        published](const caf::actor& instance) mutable {
           return node.publish_actor(name, caf::actor_cast<caf::strong_actor_ptr>(instance),
@@ -205,54 +196,16 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
         };
         owner()->add_until_finish(system().spawn<singleton_manager, caf::hidden>(
             name, std::move(make), options, *owner()->status(), owner()->event_stream(),
-            publish_instance, owner()->directory()));
+            publish_instance, remoting_of(owner()).directory()));
         return proxy;
       });
-}
-
-expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& kind,
-                                                           entity_kind_type type,
-                                                           const entity_options& how) {
-  return directory_of(require_module(), owner()).and_then([&](auto* all) {
-    if (how.needs_majority)
-      compat::tell(owner()->membership(), enable_voting{});
-    return all->require_enabled()
-        .and_then(
-            [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })
-        .and_then([&] {
-          return type.make ? check_keys_for_host(*owner(), cluster::of(system()), kind, how)
-                           : expected<void>{};
-        })
-        .and_then([&] { return owner()->entities().add(system(), kind, std::move(type), how); });
-  });
-}
-
-expected<node_id> actor_access::owner_of(const std::string& kind,
-                                         const caf::message& letter) const {
-  return require_module().and_then([&]() -> expected<node_id> {
-    const auto known = owner()->entities().find(kind);
-    if (!known)
-      return fail(errc::actor_not_found, "unknown entity type " + in_quotes(kind));
-    const auto key = known->type().key_of(letter);
-    if (!key)
-      return fail(errc::invalid_argument,
-                  "the ids of entity type " + in_quotes(kind) + " have a different type");
-    if (auto who = known->owner({key->begin(), key->end()}))
-      return std::move(*who);
-    return fail(errc::actor_not_found, "no member hosts entity type " + in_quotes(kind));
-  });
-}
-
-expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
-  return require_module().and_then(
-      [&] { return owner()->entities().stats().read(system(), kind); });
 }
 
 expected<node_id> actor_access::choose_member(routing_policy how) const {
   return directory_of(require_module(), owner())
       .and_then([](auto* all) { return all->require_enabled(); })
       .and_then([&]() -> expected<node_id> {
-        const auto all = owner()->directory()->index().find(gate_name);
+        const auto all = remoting_of(owner()).directory()->index().find(gate_name);
         if (all->empty())
           return fail(errc::not_started, "no member is reachable yet");
         chooser sut{std::move(how), owner()->state(), detail::timing_seed(system())};
@@ -263,15 +216,8 @@ expected<node_id> actor_access::choose_member(routing_policy how) const {
 }
 
 caf_gossip::actor_metrics actor_access::actor_metrics() const {
-  const auto all = directory_of(require_module(), owner());
-  if (!all)
-    return {};
-  auto result = metrics_of(**all);
-  const auto& topics = owner()->topics()->counters();
-  result.entity_subscriptions = topics.entity_subscriptions;
-  result.client_subscriptions = topics.client_subscriptions;
-  result.subscriptions_refused = topics.subscriptions_refused;
-  return result;
+  return directory_of(require_module(), owner()) ? remoting_of(owner()).metrics()
+                                                 : caf_gossip::actor_metrics{};
 }
 
 expected<caf::strong_actor_ptr>
@@ -301,8 +247,9 @@ actor_access::spawn_remotely(const node_id& member, const std::string& type, caf
 }
 
 actor_directory_handle actor_access::directory() const {
-  return owner() == nullptr ? actor_directory_handle{}
-                            : actor_directory_handle{owner()->directory_actor()};
+  const auto* layer = owner() == nullptr ? nullptr : owner()->find<remoting_extension>();
+  return layer == nullptr ? actor_directory_handle{}
+                          : actor_directory_handle{layer->directory_actor()};
 }
 
 } // namespace caf_gossip

@@ -27,7 +27,8 @@
 namespace caf_gossip {
 
 /// Thread-safe. Its mutex is a leaf.
-class exposed_actors : public std::enable_shared_from_this<exposed_actors> {
+class exposed_actors final : public handle_numbers,
+                             public std::enable_shared_from_this<exposed_actors> {
 public:
   explicit exposed_actors(caf::actor_system& sys);
 
@@ -81,14 +82,10 @@ public:
   void forget(caf::actor_id who);
   void forget_all();
 
-  /// Gives away an actor whose handle CAF has written. Any other id stays as it is.
-  [[nodiscard]] std::uint64_t number_for(caf::actor_id who);
-  /// Returns the id under which CAF now finds the actor with this secret number, if there is one.
-  [[nodiscard]] std::optional<caf::actor_id> id_for(std::uint64_t number);
-  /// The node id in the handles of local actors, as CAF writes it.
-  [[nodiscard]] const node_bytes& node() const { return own_; }
-  /// The node id with which these handles travel (node_identity.hpp).
-  [[nodiscard]] const caf::node_id& wire_node() const { return wire_node_; }
+  [[nodiscard]] std::uint64_t number_for(caf::actor_id who) override;
+  [[nodiscard]] std::optional<caf::actor_id> id_for(std::uint64_t number) override;
+  [[nodiscard]] const node_bytes& node() const override { return own_; }
+  [[nodiscard]] const caf::node_id& wire_node() const override { return wire_node_; }
 
   [[nodiscard]] std::size_t size() const;
 

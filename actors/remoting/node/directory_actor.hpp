@@ -19,6 +19,7 @@
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/links/dial_queue.hpp"
 #include "actors/remoting/links/relay/route_supervisor.hpp"
+#include "actors/remoting/messages/directory_messages.hpp"
 #include "actors/remoting/node/remote_spawner.hpp"
 #include "actors/remoting/shutdown/shutdown_driver.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"

@@ -8,7 +8,7 @@
 #include <caf/message_handler.hpp>
 
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/types/gate_handlers.hpp"
 #include "actors/remoting/links/inline_dispatcher.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"

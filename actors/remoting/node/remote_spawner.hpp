@@ -15,6 +15,7 @@
 #include "actors/cluster/common/messages.hpp"
 #include "actors/cluster/common/state/actor_counter.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/messages/directory_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
 

@@ -22,7 +22,7 @@
 
 #include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/links/passed_message.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/time.hpp"

@@ -7,6 +7,7 @@
 
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
+#include "actors/remoting/messages/directory_messages.hpp"
 #include "seam/errors.hpp"
 #include "seam/sending.hpp"
 

@@ -17,7 +17,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/local_registry.hpp"
 #include "actors/remoting/directory/remote_registry.hpp"

@@ -7,7 +7,7 @@
 #include <caf/behavior.hpp>
 
 #include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/stores/storage_worker.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

@@ -8,7 +8,7 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/directory/state_gaps.hpp"

@@ -6,7 +6,7 @@
 #include <caf/attachable.hpp>
 #include <caf/message.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"

@@ -7,7 +7,7 @@
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/byte_count.hpp"
 #include "seam/actors.hpp"

@@ -90,9 +90,12 @@ virtual_node::virtual_node(deterministic_actors& world, std::string id, const se
   if (world.configure)
     world.configure(cfg_);
   if (with_module) {
-    world.load_module(cfg_, id_, where_, [this](const net::transport_config& limits) {
-      return network_ = std::make_shared<recording_transport>(world_.network, limits);
-    });
+    deterministic_actors::load_module(
+        cfg_, id_, where_,
+        [this](const net::transport_config& limits) {
+          return network_ = std::make_shared<recording_transport>(world_.network, limits);
+        },
+        world.extensions);
     caf::put(cfg_.content, "gossip.actors-enabled", false); // unless a test wants it
     for (const auto& [name, value] : options)
       caf::put(cfg_.content, "gossip." + name, value);

@@ -22,6 +22,7 @@
 
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/test_kit/virtual_world.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/messages.hpp"
@@ -149,6 +150,9 @@ using settings = std::vector<std::pair<std::string, caf::config_value>>;
 
 class deterministic_actors;
 
+/// The layers that the test program links; a source in layers/ defines it.
+extension_factory linked_extensions(const deterministic_actors& world);
+
 class virtual_node {
 public:
   virtual_node(deterministic_actors& world, std::string id, const settings& options,
@@ -162,6 +166,7 @@ public:
   virtual_scheduler& scheduler() { return caf_gossip::detail::scheduler_of(*sys_); }
   cluster facade() { return cluster::of(*sys_); }
   cluster_module& owner() { return *cluster_module::of(*sys_); }
+  entity_services& services() { return *entity_services::of(*sys_); }
   recording_transport& network() { return *network_; }
   /// Where the node binds to.
   [[nodiscard]] const authority& where() const { return where_; }
@@ -209,6 +214,9 @@ public:
 
   /// Is called with the configuration of each new node.
   std::function<void(caf::actor_system_config&)> configure;
+
+  /// The layers of each new node. If it is empty, the node has the cluster layer alone.
+  extension_factory extensions = linked_extensions(*this);
 
   /// Makes a node that binds to `at(index)`; `start` starts it.
   virtual_node& add(std::string id, settings options = {}, bool with_module = true);

@@ -81,7 +81,7 @@ public:
   }
   void schedule_message(time_point due, caf::strong_actor_ptr receiver,
                         caf::mailbox_element_ptr content) override {
-    if (admit_timer(due, receiver, *content))
+    if (observe(due, receiver, *content))
       original_.schedule_message(due, std::move(receiver), std::move(content));
   }
   void schedule_message(time_point due, caf::group target, caf::strong_actor_ptr sender,

@@ -10,25 +10,16 @@
 
 #include "actors/caf_0_17/cluster/module/batching_clock.hpp"
 #include "actors/caf_0_17/cluster/module/spawn_counting.hpp"
-#include "actors/caf_0_17/remoting/topics/topic_group.hpp"
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/type_ids.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "actors/cluster/module/options.hpp"
 #include "actors/cluster/module/syntax_hint.hpp"
-#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/member_access.hpp"
 
 namespace caf_gossip {
 
 namespace {
-
-/// Has a name, so that the module finds it in the configuration again.
-struct topic_factory {
-  caf::actor_system* system;
-  std::shared_ptr<topic_registry> topics;
-
-  caf::group_module* operator()() const { return new topic_module(*system, topics); }
-};
 
 std::string render_own_error(std::uint8_t code, caf::atom_value, const caf::message& context) {
   return "gossip: " + to_string(error{static_cast<errc>(code), text_of_context(context)});
@@ -36,42 +27,29 @@ std::string render_own_error(std::uint8_t code, caf::atom_value, const caf::mess
 
 } // namespace
 
-void load(caf::actor_system_config& cfg, transport_factory make_transport,
-          letters_factory make_letters) {
+void load_module(caf::actor_system_config& cfg, const module_factory& factory) {
   add_options(cfg);
   print_syntax_hint_at_exit();
   // CAF would replace the first module by a second one without a word.
   for (auto& known : cfg.module_factories)
     if (auto* ours = known.target<module_factory>())
-      return ours->replace(std::move(make_transport), std::move(make_letters));
+      return ours->merge(factory);
   cfg.module_factories.emplace(cfg.module_factories.begin(), make_scheduler_with_batching_clock);
-  cfg.module_factories.emplace_back(
-      module_factory{std::move(make_transport), std::move(make_letters)});
+  cfg.module_factories.emplace_back(factory);
 }
 
-caf::group cluster::events() const {
+caf::group member_access::events() const {
   return owner() == nullptr ? caf::group{} : owner()->events().group();
 }
 
-compat::module_base::~module_base() {
-  if (configuration_ != nullptr)
-    std::erase_if(configuration_->group_module_factories, [this](const auto& known) {
-      const auto* ours = known.template target<topic_factory>();
-      return ours != nullptr && ours->system == &system_;
-    });
-}
-
-void compat::module_base::bind(caf::actor_system_config& cfg,
-                               const std::shared_ptr<topic_registry>& topics) {
-  cfg.add_message_types<caf::id_block::caf_gossip>();
+void compat::module_base::bind(caf::actor_system_config& cfg) {
+  cfg.add_message_types<public_cluster_types>();
   cfg.add_message_types<caf::id_block::caf_gossip_internal>();
   cfg.add_error_category(caf::atom("gossip"), render_own_error);
   cfg.add_actor_factory(gossiper_factory_name, [](caf::actor_config& host, caf::message& args) {
     return find_gossiper(host.host->system(), args);
   });
   count_spawns_by_name(cfg, gossiper_factory_name);
-  configuration_ = &cfg;
-  cfg.group_module_factories.emplace_back(topic_factory{&system_, topics});
 }
 
 } // namespace caf_gossip

@@ -1,4 +1,4 @@
-// links/content.hpp for CAF 0.17.
+// The functions of content.hpp for messages, for CAF 0.17.
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -20,6 +20,7 @@
 #include <caf/type_nr.hpp>
 #include <caf/uniform_type_info_map.hpp>
 
+#include "actors/caf_0_17/cluster/serialization/content_streams.hpp"
 #include "actors/caf_0_17/remoting/links/handle_probe.hpp"
 #include "actors/caf_0_17/remoting/links/handle_spy.hpp"
 #include "actors/caf_0_17/remoting/links/received_values.hpp"
@@ -28,7 +29,6 @@
 #include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/remoting/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
-#include "caf_gossip/for_each_value.hpp"
 
 namespace caf_gossip {
 
@@ -49,120 +49,31 @@ bool visit_number_list(const caf::rtti_pair& type, const Visit& visit) {
                           std::int16_t, std::uint16_t>(*type.second, visit);
 }
 
-class content_writer final : public for_each_value<caf::serializer, content_writer> {
-public:
-  /// A value has no unit.
-  content_writer(caf::execution_unit* unit, std::vector<char>& to, content_use use,
-                 std::size_t bytes_max = SIZE_MAX)
-      : for_each_value(unit), output_(to, use, bytes_max) {}
-
-  /// It knows of an exceeded limit also if CAF has forgotten the error.
-  [[nodiscard]] content_output& output() { return output_; }
-  [[nodiscard]] const list_counts& lists() const { return lists_; }
-
-  /// The offsets of the numbers that a node id follows.
-  [[nodiscard]] const std::vector<std::size_t>& numbers_before_nodes() const {
-    return before_nodes_;
+/// Does what `caf::message::save` does.
+caf::error write_message(content_writer& sink, const caf::type_erased_tuple& values,
+                         message_types::trace* trace) {
+  sink.trace_types(trace);
+  std::string storage;
+  type_summary types;
+  if (auto failed =
+          summarize_types(sink.context()->system(), trace != nullptr ? trace->table_id() : 0,
+                          values, storage, types))
+    return failed;
+  if (trace != nullptr)
+    trace->add(types.names);
+  sink.output().put_type_names(types.names);
+  for (std::size_t at = 0, size = values.size(); at < size; ++at) {
+    sink.begin_value();
+    const auto write_list = [&]<class T>(T) {
+      (void)sink.output().write_list(values.get_as<std::vector<T>>(at));
+    };
+    if (!types.may_have_vector || !visit_number_list(values.type(at), write_list))
+      if (auto failed = values.save(at, sink))
+        return failed;
   }
-
-  /// Does what `caf::message::save` does.
-  caf::error message(const caf::type_erased_tuple& values, message_types::trace* trace) {
-    trace_ = trace;
-    std::string storage;
-    type_summary types;
-    if (auto failed =
-            summarize_types(context()->system(), trace_ != nullptr ? trace_->table_id() : 0, values,
-                            storage, types))
-      return failed;
-    if (trace_ != nullptr)
-      trace_->add(types.names);
-    output_.put_type_names(types.names);
-    for (std::size_t at = 0, size = values.size(); at < size; ++at) {
-      number_end_ = 0;
-      const auto write_list = [&]<class T>(T) {
-        (void)output_.write_list(values.get_as<std::vector<T>>(at));
-      };
-      if (!types.may_have_vector || !visit_number_list(values.type(at), write_list))
-        if (auto failed = values.save(at, *this))
-          return failed;
-    }
-    if (trace_ != nullptr)
-      trace_->set_fingerprint(output_.fingerprint().value());
-    return {};
-  }
-
-  caf::error begin_object(std::uint16_t& number, std::string& name) override {
-    output_.fingerprint().add_message();
-    output_.put(number);
-    if (number == 0)
-      output_.put(name);
-    if (number == 0 && trace_ != nullptr)
-      trace_->add(name);
-    return {};
-  }
-  caf::error end_object() override { return {}; }
-  caf::error begin_sequence(std::size_t& size) override {
-    output_.write_length(size);
-    lists_.begin(size);
-    return output_.is_too_deep() ? content_errors::too_deep() : caf::error{};
-  }
-  caf::error end_sequence() override {
-    lists_.end();
-    return {};
-  }
-  caf::error apply_raw(std::size_t size, void* from) override {
-    lists_.raw_block();
-    return output_.write_raw(from, size) ? caf::error{} : caf::sec::end_of_stream;
-  }
-
-private:
-  friend class for_each_value<caf::serializer, content_writer>;
-
-  template <class T>
-  caf::error pass_on(T& value) {
-    if constexpr (std::is_same_v<T, std::uint64_t>)
-      note_number(value);
-    if constexpr (std::is_arithmetic_v<T>)
-      return output_.write(value) ? caf::error{} : caf::sec::end_of_stream;
-    else
-      return output_.write(std::basic_string_view{value.data(), value.size()})
-                 ? caf::error{}
-                 : caf::sec::end_of_stream;
-  }
-
-  void note_number(std::uint64_t number) {
-    constexpr auto kind_of_node = static_cast<std::uint64_t>(caf::node_id::default_data::class_id);
-    const auto offset = output_.bytes().size();
-    if (number == kind_of_node && number_end_ > 0 && number_end_ == offset)
-      before_nodes_.push_back(offset - sizeof number);
-    number_end_ = offset + sizeof number;
-  }
-
-  content_output output_;
-  message_types::trace* trace_ = nullptr;
-  list_counts lists_;
-  /// Of the last `uint64_t` in the present value of a message.
-  std::size_t number_end_ = 0;
-  std::vector<std::size_t> before_nodes_;
-};
-
-bool has_refilled(caf::execution_unit* unit, const list_counts& loaded,
-                  const std::function<caf::error(caf::serializer&)>& write) {
-  if (!loaded.may_have_empty_bit_vector())
-    return false;
-  std::vector<char> bytes;
-  content_writer sink{unit, bytes, content_use::entity_state};
-  return !write(sink) && sink.lists().is_refill_of(loaded);
-}
-
-/// Does this list of types name one that steers CAF itself?
-bool steers_caf(std::string_view names) {
-  for (auto at = names.find('@'); at != std::string_view::npos; at = names.find('@', at + 1))
-    if (const auto rest = names.substr(at);
-        rest.starts_with("@group") || rest.starts_with("@open_stream_msg")
-        || rest.starts_with("@upstream_msg") || rest.starts_with("@downstream_msg"))
-      return true;
-  return false;
+  if (trace != nullptr)
+    trace->set_fingerprint(sink.output().fingerprint().value());
+  return {};
 }
 
 /// Returns nothing for a type that is unknown or steers CAF. CAF would compare the name with all
@@ -186,199 +97,83 @@ caf::type_erased_value_ptr value_of_type(const caf::actor_system& sys, std::stri
 /// Moving a `caf::message` or a `caf::error` is a call into libcaf_core, and moving this is not.
 using values_ptr = caf::detail::message_data::cow_ptr;
 
-class content_reader final : public for_each_value<caf::deserializer, content_reader> {
-public:
-  /// A number is a candidate for the handle of a local actor if the id of this node follows it.
-  /// This says what to do at one, from the offset `begin` on: try it with `probe`, or without one
-  /// stop reading.
-  struct candidate_rule {
-    const node_bytes* own = nullptr;
-    std::size_t begin = 0;
-    handle_probe* probe = nullptr;
+caf::error load_boxed(content_reader& source, received_value& target, std::string_view type) {
+  auto boxed = value_of_type(source.context()->system(), type);
+  if (!boxed)
+    return caf::make_error(caf::sec::unknown_type, std::string{type});
+  auto& value = *boxed;
+  target.box(std::move(boxed));
+  source.begin_value();
+  bool is_complete = false;
+  const auto read_list = [&]<class T>(T) {
+    is_complete = source.input().read_list(*static_cast<std::vector<T>*>(value.get_mutable()));
   };
+  if (value.type().first == caf::type_nr<std::vector<char>>::value)
+    return read_list(char{}), source.require(is_complete);
+  if (visit_number_list(value.type(), read_list))
+    return source.require(is_complete);
+  if (auto failed = value.load(source))
+    return failed;
+  if (has_refilled(source.context(), source.lists(),
+                   [&](caf::serializer& sink) { return value.save(sink); }))
+    return caf::make_error(caf::sec::invalid_argument,
+                           "type '" + std::string{type} + "': " + refilled_bit_vector_text);
+  return {};
+}
 
-  /// A value has no unit and no candidates.
-  content_reader(caf::execution_unit* unit, candidate_rule candidates, std::span<const char> from,
-                 content_use use = content_use::message)
-      : for_each_value(unit), input_(from, use), candidates_(candidates), size_(from.size()) {}
-
-  [[nodiscard]] std::size_t remaining() const { return input_.rest().size(); }
-  [[nodiscard]] const list_counts& lists() const { return lists_; }
-  [[nodiscard]] const fingerprint_builder& fingerprint() { return input_.fingerprint(); }
-  /// Also if CAF has forgotten the error.
-  [[nodiscard]] bool has_failed() const { return failure_ != caf::sec::none; }
-  [[nodiscard]] bool has_stopped_at_candidate() const { return has_stopped_; }
-  [[nodiscard]] bool is_too_deep() const { return is_too_deep_; }
-  [[nodiscard]] bool has_run_out() const { return failure_ == caf::sec::end_of_stream; }
-
-  /// Does what `caf::message::load` does, with fewer copies and allocations.
-  caf::error message(values_ptr& values, message_types::trace* trace) {
-    trace_ = trace;
-    std::uint16_t number = 0;
-    std::string_view names;
-    if (!input_.take_type_names(number, names))
-      return caf::sec::end_of_stream;
-    if (names == "@<>")
-      return {};
-    if (!names.starts_with("@<>+"))
-      return caf::sec::unknown_type;
-    if (trace_ != nullptr)
-      trace_->add(names);
-    names.remove_prefix(std::string_view{"@<>"}.size());
-    std::size_t count = 0;
-    for (auto rest = names; !rest.empty(); ++count)
-      (void)take_type_name(rest);
-    switch (count) {
-      case 1:
-        return load_all<std::array<received_value, 1>>(names, values);
-      case 2:
-        return load_all<std::array<received_value, 2>>(names, values);
-      case 3:
-        return load_all<std::array<received_value, 3>>(names, values);
-      default:
-        return load_all<std::vector<received_value>>(names, values);
+template <class Values>
+caf::error load_all(content_reader& source, std::string_view names, values_ptr& owner) {
+  auto* const data = new received_values<Values>;
+  owner.reset(data, false);
+  for (std::size_t at = 0; !names.empty(); ++at) {
+    if constexpr (std::is_same_v<Values, std::vector<received_value>>) {
+      data->values().reserve(8); // The count of names may lie.
+      data->values().emplace_back();
     }
-  }
-
-  caf::error begin_object(std::uint16_t& number, std::string& name) override {
-    input_.fingerprint().add_message();
-    std::string_view names;
-    if (!input_.take_type_names(number, names))
-      return fail(caf::sec::end_of_stream);
-    name = names;
-    if (number == 0 && trace_ != nullptr)
-      trace_->add(name);
-    return steers_caf(name) ? fail(caf::sec::unknown_type) : enter();
-  }
-  caf::error end_object() override {
-    input_.leave();
-    return {};
-  }
-
-  caf::error begin_sequence(std::size_t& size) override {
-    if (!input_.read_length(size))
-      return fail(caf::sec::end_of_stream);
-    lists_.begin(size);
-    return enter();
-  }
-  caf::error end_sequence() override {
-    lists_.end();
-    input_.leave();
-    return {};
-  }
-
-  caf::error apply_raw(std::size_t size, void* to) override {
-    lists_.raw_block();
-    return require(input_.read_raw(to, size));
-  }
-
-private:
-  friend class for_each_value<caf::deserializer, content_reader>;
-
-  template <class Values>
-  caf::error load_all(std::string_view names, values_ptr& owner) {
-    auto* const data = new received_values<Values>;
-    owner.reset(data, false);
-    for (std::size_t at = 0; !names.empty(); ++at) {
-      if constexpr (std::is_same_v<Values, std::vector<received_value>>) {
-        data->values().reserve(8); // The count of names may lie.
-        data->values().emplace_back();
-      }
-      auto& value = data->values()[at];
-      const auto type = take_type_name(names);
-      if (auto failed = value.emplace(type) ? value.load(*this) : load_boxed(value, type))
-        return failed;
-    }
-    data->finish();
-    return {};
-  }
-
-  caf::error load_boxed(received_value& target, std::string_view type) {
-    auto boxed = value_of_type(context()->system(), type);
-    if (!boxed)
-      return caf::make_error(caf::sec::unknown_type, std::string{type});
-    auto& value = *boxed;
-    target.box(std::move(boxed));
-    lists_ = {};
-    bool is_complete = false;
-    const auto read_list = [&]<class T>(T) {
-      is_complete = input_.read_list(*static_cast<std::vector<T>*>(value.get_mutable()));
-    };
-    if (value.type().first == caf::type_nr<std::vector<char>>::value)
-      return read_list(char{}), require(is_complete);
-    if (visit_number_list(value.type(), read_list))
-      return require(is_complete);
-    if (auto failed = value.load(*this))
+    auto& value = data->values()[at];
+    const auto type = take_type_name(names);
+    if (auto failed = value.emplace(type) ? value.load(source) : load_boxed(source, value, type))
       return failed;
-    if (has_refilled(context(), lists_, [&](caf::serializer& sink) { return value.save(sink); }))
-      return caf::make_error(caf::sec::invalid_argument,
-                             "type '" + std::string{type} + "': " + refilled_bit_vector_text);
+  }
+  data->finish();
+  return {};
+}
+
+/// Does what `caf::message::load` does, with fewer copies and allocations.
+caf::error read_message(content_reader& source, values_ptr& values, message_types::trace* trace) {
+  source.trace_types(trace);
+  std::uint16_t number = 0;
+  std::string_view names;
+  if (!source.input().take_type_names(number, names))
+    return caf::sec::end_of_stream;
+  if (names == "@<>")
     return {};
+  if (!names.starts_with("@<>+"))
+    return caf::sec::unknown_type;
+  if (trace != nullptr)
+    trace->add(names);
+  names.remove_prefix(std::string_view{"@<>"}.size());
+  std::size_t count = 0;
+  for (auto rest = names; !rest.empty(); ++count)
+    (void)take_type_name(rest);
+  switch (count) {
+    case 1:
+      return load_all<std::array<received_value, 1>>(source, names, values);
+    case 2:
+      return load_all<std::array<received_value, 2>>(source, names, values);
+    case 3:
+      return load_all<std::array<received_value, 3>>(source, names, values);
+    default:
+      return load_all<std::vector<received_value>>(source, names, values);
   }
-
-  template <class T>
-  caf::error pass_on(T& value) {
-    return require(input_.read(value));
-  }
-
-  caf::error pass_on(std::uint64_t& to) {
-    if (!input_.read(to))
-      return fail(caf::sec::end_of_stream);
-    const auto offset = size_ - remaining() - sizeof to;
-    if (candidates_.own == nullptr || offset < candidates_.begin
-        || !begins_with_node(input_.rest(), *candidates_.own))
-      return {};
-    if (candidates_.probe != nullptr) {
-      probed_process_ = {input_.rest().data() + node_process_offset,
-                         candidates_.probe->add_candidate(offset)};
-      return {};
-    }
-    has_stopped_ = true;
-    input_.skip_rest(); // CAF may ignore the error.
-    return fail(caf::sec::invalid_argument);
-  }
-
-  caf::error pass_on(std::uint32_t& to) {
-    const bool is_probed = input_.rest().data() == probed_process_.first;
-    if (!input_.read(to))
-      return fail(caf::sec::end_of_stream);
-    to = is_probed ? probed_process_.second : to;
-    return {};
-  }
-
-  caf::error enter() {
-    if (input_.enter())
-      return {};
-    is_too_deep_ = true;
-    return fail(caf::sec::invalid_argument);
-  }
-  caf::error require(bool has_bytes) {
-    return has_bytes ? caf::error{} : fail(caf::sec::end_of_stream);
-  }
-
-  caf::error fail(caf::sec why) {
-    failure_ = why;
-    return why;
-  }
-
-  content_input input_;
-  const candidate_rule candidates_;
-  const std::size_t size_;
-  message_types::trace* trace_ = nullptr;
-  /// The place of the process id behind the last candidate, and its replacement.
-  std::pair<const char*, std::uint32_t> probed_process_{};
-  bool has_stopped_ = false;
-  bool is_too_deep_ = false;
-  list_counts lists_;
-  caf::sec failure_ = caf::sec::none;
-};
+}
 
 caf::expected<caf::message> read_whole(content_reader& source, message_types::trace* types) {
   values_ptr values;
   std::optional<caf::error> failure;
   // Some types of CAF throw when they are not what they say.
   const auto thrown = thrown_by([&] {
-    if (auto failed = source.message(values, types))
+    if (auto failed = read_message(source, values, types))
       failure = std::move(failed);
   });
   if (thrown || source.has_stopped_at_candidate())
@@ -400,10 +195,13 @@ caf::expected<caf::message> read_whole(content_reader& source, message_types::tr
 template <class OnHandle>
 void try_candidates(handle_probe& probe, const node_bytes& own, std::span<const char> bytes,
                     const OnHandle& on_handle) {
+  const content_reader::candidate_handler add_candidate = [&probe](std::size_t offset) {
+    return probe.add_candidate(offset);
+  };
   std::size_t reported = 0;
   for (bool is_done = false; !is_done;) {
     const auto begin = probe.tried_until();
-    content_reader source{&probe.unit(), {&own, begin, &probe}, bytes};
+    content_reader source{&probe.unit(), {&own, begin, &add_candidate}, bytes};
     is_done = read_whole(source, nullptr) || probe.tried_until() == begin;
     while (reported < probe.handles().size())
       on_handle(probe.handles()[reported++]);
@@ -424,7 +222,7 @@ std::optional<std::vector<std::size_t>> spy_on_handles(caf::actor_system& sys,
                                        - sizeof(node_bytes));
                  }};
   sink.emplace(&spy.unit(), rewritten, content_use::message);
-  if (thrown_by([&] { (void)sink->message(values, nullptr); })
+  if (thrown_by([&] { (void)write_message(*sink, values, nullptr); })
       || !std::ranges::equal(sink->output().bytes(), bytes))
     return std::nullopt;
   return offsets;
@@ -487,7 +285,7 @@ caf::error save_content(caf::actor_system& sys, exposed_actors& own,
   caf::scoped_execution_unit unit{&sys};
   content_writer sink{&unit, to, content_use::message, bytes_max};
   caf::error result;
-  if (const auto thrown = thrown_by([&] { result = sink.message(values, types); }))
+  if (const auto thrown = thrown_by([&] { result = write_message(sink, values, types); }))
     return content_errors::thrown(*thrown);
   if (sink.output().is_too_long())
     return content_errors::too_long(bytes_max);
@@ -517,33 +315,6 @@ std::uint64_t fingerprint_of(caf::actor_system& sys, const caf::type_erased_tupl
       (void)values.save(at, sink);
   });
   return sink.output().fingerprint().value();
-}
-
-caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
-                      std::vector<char>& to, value_kind kind, value_trace* trace) {
-  content_writer sink{nullptr, to, use_of(kind)};
-  auto failed = write(sink);
-  if (trace != nullptr)
-    *trace = {sink.lists(), sink.output().fingerprint(), true};
-  if (!failed && sink.output().has_too_many_elements())
-    return content_errors::too_many_elements();
-  return failed;
-}
-
-caf::expected<std::size_t> load_value(const std::function<caf::error(caf::deserializer&)>& read,
-                                      std::span<const char> from, value_kind kind,
-                                      value_trace* trace) {
-  content_reader source{nullptr, {}, from, use_of(kind)};
-  if (auto failed = read(source))
-    return failed;
-  if (trace != nullptr)
-    *trace = {source.lists(), source.fingerprint(), true};
-  return source.remaining();
-}
-
-bool has_refilled_bit_vector(const list_counts& loaded,
-                             const std::function<caf::error(caf::serializer&)>& write) {
-  return has_refilled(nullptr, loaded, write);
 }
 
 } // namespace caf_gossip

@@ -9,8 +9,8 @@
 #include <caf/make_type_erased_value.hpp>
 #include <caf/serializer.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 
 namespace caf_gossip {
 

@@ -16,9 +16,9 @@
 #include <caf/type_nr.hpp>
 
 #include "actors/cluster/common/recycled.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"

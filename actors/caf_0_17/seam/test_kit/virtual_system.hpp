@@ -48,7 +48,7 @@ private:
     using test_actor_clock::schedule_message;
     void schedule_message(time_point due, caf::strong_actor_ptr receiver,
                           caf::mailbox_element_ptr content) override {
-      if (admit_timer(due, receiver, *content))
+      if (observe(due, receiver, *content))
         test_actor_clock::schedule_message(due, std::move(receiver), std::move(content));
     }
   };

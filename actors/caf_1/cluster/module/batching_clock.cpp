@@ -13,8 +13,8 @@
 #include <caf/disposable.hpp>
 #include <caf/thread_owner.hpp>
 
-#include "actors/caf_1/entities/action_clock.hpp"
 #include "actors/cluster/common/timers/action_schedule.hpp"
+#include "actors/cluster/common/timers/observed_clock.hpp"
 #include "actors/cluster/common/timers/timer_loop.hpp"
 #include "seam/clock.hpp"
 
@@ -23,7 +23,7 @@ namespace caf_gossip {
 namespace {
 
 /// Thread-safe.
-class batching_clock final : public action_clock {
+class batching_clock final : public caf::actor_clock, public observed_clock {
 public:
   explicit batching_clock(caf::actor_system& sys) : system_(sys) {}
   ~batching_clock() override {
@@ -43,7 +43,8 @@ public:
   using caf::actor_clock::schedule;
   caf::disposable schedule(time_point due, caf::action action) override {
     start();
-    observe(due, action);
+    if (!observe(due, action))
+      action.dispose();
     loop_.push({due, action}, due);
     return std::move(action).as_disposable();
   }

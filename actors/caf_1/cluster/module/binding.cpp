@@ -17,7 +17,7 @@
 #include "actors/cluster/module/module.hpp"
 #include "actors/cluster/module/options.hpp"
 #include "actors/cluster/module/syntax_hint.hpp"
-#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/member_access.hpp"
 #include "seam/actors.hpp"
 #include "seam/errors.hpp"
 
@@ -37,7 +37,7 @@ public:
 
   void init(caf::actor_system&) override {
     if (next_factory)
-      next_factory->replace(factory_.make_transport, factory_.make_letters);
+      next_factory->merge(factory_);
     else
       next_factory = factory_;
   }
@@ -65,32 +65,34 @@ void report_clash() {
 
 } // namespace
 
-void node_module::check_abi_compatibility(caf::version::abi_token token) {
+void member_module::check_abi_compatibility(caf::version::abi_token token) {
   if (static_cast<int>(token) == CAF_VERSION_MAJOR)
     return;
   std::cerr << "caf_gossip was built for another major version of CAF\n";
   std::abort();
 }
 
-void node_module::add_module_options(caf::actor_system_config& cfg) {
+void member_module::add_module_options(caf::actor_system_config& cfg) {
   add_options(cfg);
   print_syntax_hint_at_exit();
 }
 
-caf::actor_system_module* node_module::make(caf::actor_system& sys) {
+caf::actor_system_module* member_module::make(caf::actor_system& sys) {
   const auto factory = std::exchange(next_factory, std::nullopt);
   if (!sys.has_openssl_manager())
-    return factory.value_or(module_factory{make_asio_transport, make_letters})(sys);
+    return factory.value_or(module_factory{})(sys);
   if (system_with_module != &sys) // Otherwise the program has loaded the module twice.
     report_clash();
   return new discarded_module;
 }
 
-void load(caf::actor_system_config& cfg, transport_factory make_transport,
-          letters_factory make_letters) {
-  cfg.load<node_module>();
-  cfg.add_thread_hook<factory_hook>(
-      module_factory{std::move(make_transport), std::move(make_letters)});
+void compat::pass_to_module(caf::actor_system_config& cfg, const module_factory& factory) {
+  cfg.add_thread_hook<factory_hook>(factory);
+}
+
+void load_module(caf::actor_system_config& cfg, const module_factory& factory) {
+  cfg.load<member_module>();
+  compat::pass_to_module(cfg, factory);
 }
 
 compat::module_base::module_base(caf::actor_system& sys) : system_(sys) {
@@ -106,8 +108,7 @@ compat::module_base::~module_base() {
   report_clash();
 }
 
-void compat::module_base::bind(caf::actor_system_config& cfg,
-                               const std::shared_ptr<topic_registry>&) {
+void compat::module_base::bind(caf::actor_system_config& cfg) {
   is_bound_ = true;
   start_batching_clock(system_);
   system_with_module = nullptr;

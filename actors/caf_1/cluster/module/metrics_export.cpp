@@ -16,9 +16,7 @@
 #include "actors/cluster/admin/metrics_text.hpp"
 #include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/cluster/module/module.hpp"
-#include "actors/entities/admin/entity_metrics.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
-#include "caf_gossip/cluster.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -52,11 +50,8 @@ std::vector<caf::telemetry::label_view> labels_in(std::string_view text) {
 
 caf::behavior export_each_second(caf::event_based_actor* self, cluster_module* module) {
   const auto target = std::make_shared<metrics_export>(self->system().metrics());
-  const auto update = [module, target, node = cluster::of(self->system())] {
-    const auto& wire = module->directory()->wire();
-    const process_counters more{module->counter()->uncounted(), 0,
-                                wire ? &wire->counters() : nullptr};
-    target->update(metrics_text(node, more) + entity_metrics_text(node, module->entities()));
+  const auto update = [module, target, node = member_access::of(self->system())] {
+    target->update(metrics_text(node, {module->counter()->uncounted()}, module->extensions()));
   };
   update();
   return compat::with_idle_handler(self, std::chrono::seconds{1}, update);

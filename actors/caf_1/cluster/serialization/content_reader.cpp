@@ -9,9 +9,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/node_id.hpp>
 
-#include "actors/caf_1/remoting/links/stream_messages.hpp"
+#include "actors/caf_1/cluster/stream_items.hpp"
 #include "actors/cluster/common/serialization/content.hpp"
-#include "actors/remoting/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_typed_streams.hpp"
 

@@ -21,7 +21,7 @@ namespace caf_gossip {
 class content_reader final : public caf::deserializer {
 public:
   /// `sys` and `exposed` are null for a value or a state.
-  content_reader(caf::actor_system* sys, exposed_actors* exposed, std::span<const char> bytes,
+  content_reader(caf::actor_system* sys, handle_numbers* exposed, std::span<const char> bytes,
                  content_use use)
       : input_(bytes, use), exposed_(exposed) {
     context_ = sys;
@@ -97,7 +97,7 @@ private:
   bool read_code(const caf::error& example, std::uint8_t& code);
 
   content_input input_;
-  exposed_actors* const exposed_;
+  handle_numbers* const exposed_;
   message_types::trace* types_ = nullptr;
   next_part next_ = next_part::plain;
   /// Of the next type id.

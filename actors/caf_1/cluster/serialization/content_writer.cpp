@@ -4,10 +4,8 @@
 
 #include <caf/node_id.hpp>
 
-#include "actors/caf_1/entities/serialization/named_writer.hpp"
-#include "actors/caf_1/remoting/links/stream_messages.hpp"
+#include "actors/caf_1/cluster/stream_items.hpp"
 #include "actors/cluster/common/serialization/content.hpp"
-#include "actors/remoting/links/exposed_actors.hpp"
 #include "caf_gossip/caf_fallbacks.hpp"
 #include "caf_gossip/caf_typed_streams.hpp"
 
@@ -16,7 +14,7 @@ namespace caf_gossip {
 bool detail::writes_stored_value(const caf::serializer& sink) {
   const auto* writer = dynamic_cast<const content_writer*>(&sink);
   return writer != nullptr ? writer->use() == content_use::entity_state
-                           : dynamic_cast<const named_writer*>(&sink) != nullptr;
+                           : dynamic_cast<const stored_value_writer*>(&sink) != nullptr;
 }
 
 bool detail::inspect_item_type(caf::serializer& sink, caf::type_id_t type) {

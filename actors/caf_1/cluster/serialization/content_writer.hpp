@@ -14,11 +14,13 @@
 #include "actors/caf_1/cluster/serialization/message_layout.hpp"
 #include "actors/cluster/common/serialization/content_bytes.hpp"
 #include "actors/cluster/common/serialization/message_types.hpp"
+#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {
 
-class exposed_actors;
+/// The base of other serializers whose output is stored.
+class stored_value_writer : public caf::serializer {};
 
 /// Calls `visit` with a number of the list's element type. `numbers` is not `other`.
 template <class Visit>
@@ -80,7 +82,7 @@ class content_writer final : public caf::serializer {
 public:
   /// `sys` is null for a value or a state, which can hold neither handles nor messages. Without
   /// `exposed`, handles keep their ids.
-  content_writer(caf::actor_system* sys, exposed_actors* exposed, std::vector<char>& bytes,
+  content_writer(caf::actor_system* sys, handle_numbers* exposed, std::vector<char>& bytes,
                  content_use use, std::size_t bytes_max = SIZE_MAX)
       : output_(bytes, use, bytes_max), exposed_(exposed), use_(use) {
     context_ = sys;
@@ -146,7 +148,7 @@ private:
   void export_handle();
 
   content_output output_;
-  exposed_actors* const exposed_;
+  handle_numbers* const exposed_;
   const content_use use_;
   message_types::trace* types_ = nullptr;
   next_part next_ = next_part::plain;

@@ -10,11 +10,12 @@
 #include <caf/serializer.hpp>
 #include <caf/type_id.hpp>
 
+#include "actors/caf_1/cluster/serialization/content_writer.hpp"
 #include "actors/entities/serialization/json_builder.hpp"
 
 namespace caf_gossip::detail {
 
-class named_writer final : public caf::serializer {
+class named_writer final : public stored_value_writer {
 public:
   using type_list = caf::span<const caf::type_id_t>;
 

@@ -5,10 +5,10 @@
 #include <vector>
 
 #include <caf/actor.hpp>
-#include <caf/async/batch.hpp>
 #include <caf/error.hpp>
 #include <caf/type_id.hpp>
 
+#include "actors/caf_1/cluster/stream_items.hpp"
 #include "actors/remoting/links/stream_window.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/type_ids.hpp"
@@ -35,20 +35,14 @@ struct stream_chunk {
   caf::error failure;
 };
 
-/// The content of an `encoded_batch`. Its item type travels by name.
-struct stream_items {
-  caf::async::batch batch;
-};
-
 } // namespace caf_gossip
 
-CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip_streams, ::caf_gossip::end_type_id - 8)
+CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip_streams, caf_gossip_stream_items::end)
 
 CAF_ADD_TYPE_ID(caf_gossip_streams, (caf_gossip::stream_subscribe))
 CAF_ADD_TYPE_ID(caf_gossip_streams, (caf_gossip::stream_accepted))
 CAF_ADD_TYPE_ID(caf_gossip_streams, (caf_gossip::stream_pull))
 CAF_ADD_TYPE_ID(caf_gossip_streams, (caf_gossip::stream_chunk))
-CAF_ADD_TYPE_ID(caf_gossip_streams, (caf_gossip::stream_items))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_streams)
 
@@ -59,10 +53,5 @@ CAF_GOSSIP_FIELDS(stream_subscribe, stream_id, message_bytes_max)
 CAF_GOSSIP_FIELDS(stream_accepted, sender, batch_items_max)
 CAF_GOSSIP_FIELDS(stream_pull, next, credit)
 CAF_GOSSIP_FIELDS(stream_chunk, batches, is_last, failure)
-
-template <class Inspector>
-bool inspect(Inspector& f, stream_items& items) {
-  return f.object(items).fields(f.field("batch", items.batch));
-}
 
 } // namespace caf_gossip

@@ -1,16 +1,17 @@
 /// How the module is a part of an actor system of CAF 1.x. The header for 0.17 has the comments.
 #pragma once
 
-#include <memory>
-
 #include <caf/actor_system_module.hpp>
 #include <caf/fwd.hpp>
 
 namespace caf_gossip {
+struct module_factory;
+} // namespace caf_gossip
 
-class topic_registry;
+namespace caf_gossip::compat {
 
-namespace compat {
+/// The module that `member_module` makes for this configuration gets the fields of `factory`.
+void pass_to_module(caf::actor_system_config& cfg, const module_factory& factory);
 
 /// CAF has no slot for other modules. That of the network manager belongs to `caf::net`, so this
 /// uses the one of the legacy `caf::openssl`, and a system cannot have both.
@@ -26,7 +27,7 @@ public:
 protected:
   explicit module_base(caf::actor_system& sys);
 
-  void bind(caf::actor_system_config& cfg, const std::shared_ptr<topic_registry>& topics);
+  void bind(caf::actor_system_config& cfg);
   void on_started();
 
 private:
@@ -34,6 +35,4 @@ private:
   bool is_bound_ = false;
 };
 
-} // namespace compat
-
-} // namespace caf_gossip
+} // namespace caf_gossip::compat

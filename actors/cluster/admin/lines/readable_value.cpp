@@ -9,14 +9,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "actors/entities/messages/entity_messages.hpp"
-#include "actors/entities/region/published_stats.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/decimal_text.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
-#include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip::lines {
 
@@ -117,28 +112,6 @@ std::string readable_bytes(const byte_buffer& value) {
       && is_text({value.begin() + 1, value.end()}))
     return {value.begin() + 1, value.end()};
   return as_number(value).value_or(with_texts(value));
-}
-
-std::string readable_value(const gossip_update& what) {
-  if (what.key == actors_key)
-    if (const auto actor = from_bytes<published_actor>(what.value))
-      return actor->name;
-  if (what.key == entity_stats_key)
-    if (const auto census = from_bytes<entity_census>(what.value))
-      return std::to_string(census->running) + " active entities";
-  if (what.key == entity_health_key)
-    if (const auto text = health_text(what.value))
-      return without_controls(*text);
-  if (what.key == entity_faults_key)
-    if (const auto findings = findings_in(what.value))
-      return std::to_string(findings->size()) + " findings";
-  if (what.key == host_profile_key || what.key == required_profile_key
-      || what.key == candidate_profile_key)
-    if (const auto profile = from_bytes<host_profile>(what.value))
-      return without_controls(
-          "key type " + profile->key_type
-          + (profile->store == store_kind::none ? "" : ", " + profile->store_name));
-  return readable_bytes(what.value);
 }
 
 } // namespace caf_gossip::lines

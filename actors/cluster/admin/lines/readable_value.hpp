@@ -19,12 +19,9 @@ namespace caf_gossip::lines {
 /// that stand in more than `depth` others.
 [[nodiscard]] nlohmann::json value_to_json(const byte_buffer& value, int depth = 4);
 
-/// Returns the name of a published actor, a text or map as it is, and of other bytes what they most
-/// likely are: nothing in them tells the type with which a program has written them
-/// (typed_state.hpp).
-[[nodiscard]] std::string readable_value(const gossip_update& what);
-
-/// The same for bytes: "7", "0.5", "a text", or `0x0007 "name" 0x01` for a struct.
+/// Returns a text or map as it is, and of other bytes what they most likely are: "7", "0.5", or
+/// `0x0007 "name" 0x01` for a struct. Nothing in them tells the type with which a program has
+/// written them (typed_state.hpp).
 [[nodiscard]] std::string readable_bytes(const byte_buffer& value);
 
 } // namespace caf_gossip::lines

@@ -13,8 +13,8 @@
 #include "actors/cluster/admin/lines/event_lines.hpp"
 #include "actors/cluster/admin/lines/readable_value.hpp"
 #include "actors/cluster/common/clocks.hpp"
-#include "actors/entities/tracing/trace_data.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/trace_label.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {

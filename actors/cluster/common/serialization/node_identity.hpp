@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -37,5 +38,21 @@ inline constexpr std::size_t node_host_offset = 12;
 [[nodiscard]] node_bytes bytes_of(const caf::node_id& node);
 /// Returns no id for other bytes.
 [[nodiscard]] caf::node_id node_from(std::span<const std::uint8_t> bytes);
+
+/// The numbers under which the handles of local actors travel.
+class handle_numbers {
+public:
+  /// Gives away an actor whose handle CAF has written. Any other id stays as it is.
+  [[nodiscard]] virtual std::uint64_t number_for(caf::actor_id id) = 0;
+  /// Returns the id under which CAF now finds the actor with this secret number, if there is one.
+  [[nodiscard]] virtual std::optional<caf::actor_id> id_for(std::uint64_t number) = 0;
+  /// The node id in the handles of local actors, as CAF writes it.
+  [[nodiscard]] virtual const node_bytes& node() const = 0;
+  /// The node id with which these handles travel.
+  [[nodiscard]] virtual const caf::node_id& wire_node() const = 0;
+
+protected:
+  ~handle_numbers() = default;
+};
 
 } // namespace caf_gossip

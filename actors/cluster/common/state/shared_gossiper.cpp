@@ -28,7 +28,7 @@ node_outcome shared_gossiper::step(const std::function<void(node_core&, time_poi
 void shared_gossiper::leave(lock& guard, bool is_step) {
   const auto& core = node_->state();
   ++calls_;
-  is_whole_ = core.is_whole() && core.self().incarnation == followed_;
+  is_whole_ = core.is_whole() && (!followed_ || core.self().incarnation == *followed_);
   is_stopping_.store(core.state() == gossiper_state::stopping, std::memory_order_release);
   entries_.store(core.entries(), std::memory_order_release);
   entries_expected_.store(core.entries_expected(), std::memory_order_release);
@@ -53,6 +53,11 @@ gossiper_status shared_gossiper::status() const {
                            core.peers().size(),    is_whole_,   core.entries(),
                            core.entries_expected()};
   });
+}
+
+void shared_gossiper::run_without_follower() {
+  const lock guard{mutex_};
+  followed_.reset();
 }
 
 void shared_gossiper::followed(std::uint64_t incarnation) {

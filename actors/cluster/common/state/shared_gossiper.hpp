@@ -12,6 +12,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -148,6 +149,8 @@ public:
 
   /// The directory has everything that this run of the node had received when it was whole.
   void followed(std::uint64_t incarnation);
+  /// This node has no directory, so `is_whole` does not wait for `followed`.
+  void run_without_follower();
 
   // -- waiting ------------------------------------------------------------------------------------
 
@@ -199,7 +202,8 @@ private:
   /// The revision of the store after the last call, and whether it was whole.
   std::pair<std::uint64_t, bool> stand_;
   /// The run of this node whose state the directory of actors follows.
-  std::uint64_t followed_ = 0;
+  /// Empty without a follower.
+  std::optional<std::uint64_t> followed_ = 0;
   mutable std::atomic<std::uint64_t> waiting_{0};
   std::atomic<bool> is_whole_{false};
   std::atomic<bool> is_stopping_{false};

@@ -1,31 +1,28 @@
-/// Lets an entity see the timers that it starts.
+/// Lets a higher layer see the timers that actors start.
 #pragma once
 
-#include <memory>
-#include <optional>
+#include <atomic>
 
-#include <caf/fwd.hpp>
-
-#include "caf_gossip/base/time.hpp"
-#include "caf_gossip/entities/turn/timer_ledger.hpp"
+#include "seam/clock.hpp"
 
 namespace caf_gossip {
 
-/// A base of each clock that calls `admit_timer`.
+/// A base of the library's clocks. Thread-safe.
 class observed_clock {
 public:
   virtual ~observed_clock() = default;
-  [[nodiscard]] virtual bool sees_messages(caf::actor_control_block&) const { return true; }
+
+  void set_observer(compat::timer_observer* observer) { observer_ = observer; }
 
 protected:
-  /// The entity that runs in this thread, if it tracks its timers.
-  [[nodiscard]] static caf::actor_control_block* observing_actor();
-  /// In the thread that starts the timer. Returns its deadline, or nothing if a pending timer
-  /// stands for this timer. The deadline differs from `due` only if timers have a `handle`.
-  [[nodiscard]] static std::optional<time_point>
-  admit_timer(time_point due, const caf::strong_actor_ptr& receiver,
-              const caf::mailbox_element& element,
-              std::shared_ptr<detail::revocable_timer> handle = {});
+  /// Call it in the thread that starts a timer. Returns false if the timer must not be scheduled.
+  bool observe(auto&... timer) const {
+    auto* const observer = observer_.load(std::memory_order_relaxed);
+    return observer == nullptr || observer(timer...);
+  }
+
+private:
+  std::atomic<compat::timer_observer*> observer_ = nullptr;
 };
 
 } // namespace caf_gossip

@@ -49,7 +49,8 @@ BOOST_AUTO_TEST_CASE(says_nothing_that_the_troubleshooting_page_does_not_explain
   const auto page = text_of("docs/operate/troubleshooting.md");
   int found = 0;
   for (const auto* source :
-       {"actors/cluster/admin/diagnosis.cpp", "caf_gossip/membership/readiness.cpp"}) {
+       {"actors/cluster/admin/diagnosis.cpp", "actors/entities/admin/entity_findings.cpp",
+        "caf_gossip/membership/readiness.cpp"}) {
     const auto joined = std::regex_replace(text_of(source), std::regex{"\"\\s*\n\\s*\""}, "");
     const std::regex text{"\"([^\"\n]*)\""};
     for (std::sregex_iterator one{joined.begin(), joined.end(), text}, end; one != end; ++one) {
@@ -97,39 +98,6 @@ BOOST_AUTO_TEST_CASE(names_the_clocks_that_are_off) {
                        "the clock of c is 7 s ahead of this host"}));
   BOOST_TEST(read({{"b", 301s}, {"c", 300s}, {"d", 299s}})
              == texts{"the clock of this host is 300 s behind most members"});
-}
-
-BOOST_AUTO_TEST_CASE(reports_conditions_of_entities_while_they_last_and_counters_once) {
-  entity_stats host;
-  host.kind = "user";
-  host.member = "a";
-  host.unsaved = 9;
-  BOOST_TEST(read(entity_findings({host}, {})) == texts{}, "write-behind always has some");
-  const auto before = host;
-  host.store_failures = 1;
-  host.store_conflicts = 2;
-  host.dropped = 3;
-  const std::string prefix = "entity type user on a: ";
-  BOOST_TEST(read(entity_findings({host}, {before}))
-             == (texts{prefix + "1 store calls or rows failed since the last check",
-                       prefix + "2 write conflicts since the last check",
-                       prefix + "3 messages were dropped since the last check"}));
-  auto restarted = before;
-  restarted.dropped = 1;
-  BOOST_TEST(read(entity_findings({restarted}, {host}))
-             == texts{prefix + "1 messages were dropped since the last check"});
-  host.problem = "the database is away";
-  host.store_failing = 1;
-  host.store_delay_ms = 4000;
-  host.unreadable = 5;
-  host.overdue_reminders = 6;
-  host.stalled_shards = 7;
-  BOOST_TEST(read(entity_findings({host}, {host}))
-             == (texts{prefix + "the database is away; 9 states are not saved",
-                       prefix + "this host cannot use the store",
-                       prefix + "a call to the store takes 4 s or more; 9 states are not saved",
-                       prefix + "5 states cannot be read", prefix + "6 reminders are overdue",
-                       prefix + "7 shards are stalled"}));
 }
 
 BOOST_AUTO_TEST_CASE(knows_of_a_death_whose_event_is_forgotten) {

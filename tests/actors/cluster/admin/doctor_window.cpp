@@ -10,18 +10,24 @@ namespace caf_gossip::test {
 BOOST_AUTO_TEST_SUITE(doctor_window)
 
 BOOST_AUTO_TEST_CASE(keeps_an_increase_for_one_to_two_minutes) {
-  caf_gossip::doctor_window window;
+  caf_gossip::doctor_window<std::uint64_t> window;
   const auto poll = [&](std::uint64_t wrong_keys, int second) {
-    const auto increase = wrong_keys - window.baseline().network.wrong_key;
-    doctor_baseline counters;
-    counters.network.wrong_key = wrong_keys;
-    window.record(counters, time_point{std::chrono::seconds{second}});
-    return increase;
+    return wrong_keys
+           - window.baseline_for(wrong_keys, true, time_point{std::chrono::seconds{second}});
   };
   BOOST_TEST(poll(0, 1000) == 0U);
   for (int second = 1002; second <= 1120; second += 2)
     BOOST_TEST(poll(3, second) == 3U, second);
   BOOST_TEST(poll(3, 1122) == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(tells_an_operator_each_increase_once_whoever_polls) {
+  caf_gossip::doctor_window<int> window;
+  for (const int minute : {1, 2, 3})
+    (void)window.baseline_for(5, true, time_point{std::chrono::minutes{minute}});
+  BOOST_TEST(window.baseline_for(5, false) == 0);
+  BOOST_TEST(window.baseline_for(7, false) == 5);
+  BOOST_TEST(window.baseline_for(7, true, time_point{std::chrono::minutes{3}}) == 5);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -7,8 +7,6 @@
 #include <boost/test/unit_test.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/remoting/directory/published_actor.hpp"
-#include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip::test {
@@ -41,17 +39,6 @@ BOOST_AUTO_TEST_CASE(shows_a_text_as_it_is) {
   BOOST_TEST(lines::readable_bytes({foreign.begin(), foreign.end()}) == foreign);
   BOOST_TEST(!lines::is_text({0xd7}));
   BOOST_TEST(!lines::is_text({0xa9, 'a'}));
-}
-
-BOOST_AUTO_TEST_CASE(shows_the_names_of_actors) {
-  gossip_update what;
-  what.key = std::string{actors_key};
-  published_actor actor;
-  actor.name = "greeter";
-  what.value = to_bytes(actor).value();
-  BOOST_TEST(lines::readable_value(what) == "greeter");
-  what.value = {0, 1}; // made up by somebody
-  BOOST_TEST(lines::readable_value(what) == "1");
 }
 
 BOOST_AUTO_TEST_CASE(shows_bytes_that_are_no_text_as_digits) {

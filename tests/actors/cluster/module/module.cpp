@@ -193,8 +193,8 @@ BOOST_AUTO_TEST_CASE(may_be_loaded_twice) {
     ++made;
     return std::make_shared<net::memory_transport>(network);
   };
-  load(cfg, factory);
-  load(cfg, factory);
+  load_module(cfg, {factory});
+  load_module(cfg, {factory});
   plain_system host{cfg};
   BOOST_REQUIRE(caf_gossip::cluster_module::of(host.sys) != nullptr);
   BOOST_TEST(made == 1);
@@ -204,7 +204,8 @@ BOOST_AUTO_TEST_CASE(may_be_loaded_twice) {
 BOOST_AUTO_TEST_CASE(lets_one_configuration_serve_two_systems) {
   net::memory_network network;
   caf::actor_system_config cfg;
-  load(cfg, [&](const config&) { return std::make_shared<net::memory_transport>(network); });
+  load_module(cfg,
+              {[&](const config&) { return std::make_shared<net::memory_transport>(network); }});
   for (int i = 0; i < 2; ++i) {
     plain_system host{cfg};
     auto spawned = host.sys.spawn<gossiper_handle>("gossip", caf::make_message());

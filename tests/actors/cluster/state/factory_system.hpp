@@ -26,7 +26,8 @@ struct factory_system {
   factory_system() {
     cfg.add_actor_type("worker", idle_worker);
     cfg.add_actor_type("clerk", idle_worker);
-    load(cfg, [this](const config&) { return std::make_shared<net::memory_transport>(network); });
+    load_module(
+        cfg, {[this](const config&) { return std::make_shared<net::memory_transport>(network); }});
     sys.emplace(cfg);
   }
 

@@ -83,7 +83,7 @@ struct blocking_entity : stored_entity_nodes {
   }
 
   std::uint64_t count_of(request_failure kind) {
-    auto& monitor = owner().owner().entities().find("subject")->monitor();
+    auto& monitor = owner().services().entities().find("subject")->monitor();
     return monitor.measure(world.now()).total.failures[static_cast<std::size_t>(kind)];
   }
 
@@ -122,7 +122,7 @@ BOOST_AUTO_TEST_CASE(the_bytes_for_stuck_entities_leave_room_for_the_others) {
   }
   BOOST_TEST(ask(3, upload).value() == 1 << 20);
   world.advance(11s);
-  BOOST_TEST(owner().owner().entities().find("subject")->mailbox_memory() == 0U);
+  BOOST_TEST(owner().services().entities().find("subject")->mailbox_memory() == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(a_local_burst_of_a_gigabyte_arrives_and_leaves_room_for_remote_senders) {
@@ -148,7 +148,7 @@ BOOST_AUTO_TEST_CASE(each_local_message_beyond_the_limit_is_counted_and_printed)
   world.advance(11s);
   BOOST_TEST(mentions(output.text(), "7 messages were lost"), output.text());
   BOOST_TEST(nodes[2]->ask<int>(handle, 1, 0).value() == 169 * 100'000);
-  BOOST_TEST(nodes[2]->owner().entities().find("small")->mailbox_memory() == 0U);
+  BOOST_TEST(nodes[2]->services().entities().find("small")->mailbox_memory() == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(a_node_with_a_log_prints_no_loss) {
@@ -248,7 +248,7 @@ BOOST_AUTO_TEST_CASE(a_host_can_start_with_its_wakeups_paused) {
   compat::tell(handle, 1, caf::tick_atom{});
   world.advance(10s);
   BOOST_TEST(paused.ask<int>(handle, 1, 0).value() == 0);
-  paused.owner().entities().find("alone")->set_wakeups_paused(false, nullptr);
+  paused.services().entities().find("alone")->set_wakeups_paused(false, nullptr);
   world.advance(1s);
   BOOST_TEST(paused.ask<int>(handle, 1, 0).value() == 100);
 }
@@ -259,7 +259,7 @@ BOOST_AUTO_TEST_CASE(a_host_that_alone_cannot_use_the_store_gives_up_its_shards_
   BOOST_REQUIRE(other.facade().entities<int>("shared", factory(), {.store = other_store}));
   BOOST_REQUIRE(owner().facade().entities<int>("shared", factory(), options));
   world.advance(5s);
-  const auto shards = [&] { return owner().owner().entities().find("shared")->stats().slots; };
+  const auto shards = [&] { return owner().services().entities().find("shared")->stats().slots; };
   const auto before = shards();
   store->is_down = other_store->is_down = true;
   world.advance(30s);

@@ -7,8 +7,10 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/service_actor.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
@@ -264,7 +266,7 @@ BOOST_AUTO_TEST_CASE(continue_when_their_coordinator_leaves) {
 BOOST_AUTO_TEST_CASE(outlast_a_registry_that_lists_a_terminated_coordinator) {
   counting_actor former;
   auto entry = former.in(*nodes[1]);
-  BOOST_REQUIRE(nodes[1]->owner().directory()->publish(
+  BOOST_REQUIRE(nodes[1]->services().directory()->publish(
       transaction_name("late"), caf::actor_cast<caf::strong_actor_ptr>(entry), {}));
   world.advance(1s);
   cut_off(0); // Only gossip is cut.

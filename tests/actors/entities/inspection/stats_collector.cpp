@@ -69,7 +69,7 @@ BOOST_AUTO_TEST_CASE(asks_the_hosts_instead_of_gossiping) {
   BOOST_TEST(running_in(read(0)) == 30U);
   BOOST_TEST(facade(6).entities_of("unknown").value().empty());
   BOOST_TEST(published_entity_stats(facade(6), "user").value().empty());
-  const auto metrics = entity_metrics_text(facade(0), nodes[0]->owner().entities());
+  const auto metrics = entity_metrics_text(facade(0), nodes[0]->services().entities());
   BOOST_TEST(metrics.find("} " + std::to_string(read(0).at(0).slots) + "\n") != std::string::npos);
   world.advance(70s);
   BOOST_TEST(!published_entity_stats(facade(6), "user").value().empty());
@@ -128,10 +128,10 @@ BOOST_AUTO_TEST_CASE(gossips_for_a_member_without_actors) {
 }
 
 BOOST_AUTO_TEST_CASE(gossips_each_change_for_an_older_member) {
-  const auto gate = nodes[6]->owner().directory()->index().find(gate_name)->back();
-  nodes[0]->owner().directory()->index().add(
+  const auto gate = nodes[6]->services().directory()->index().find(gate_name)->back();
+  nodes[0]->services().directory()->index().add(
       make_listed(gate_name, {"old", 1, {}}, gate->id, {}, nullptr,
-                  nodes[0]->owner().directory()->wire()->peer_of(nodes[6]->sys().node()), 1));
+                  nodes[0]->services().directory()->wire()->peer_of(nodes[6]->sys().node()), 1));
   world.advance(1s);
   BOOST_TEST(published_entity_stats(facade(6), "user").value().at(0).running > 0U);
 }
@@ -140,11 +140,11 @@ BOOST_AUTO_TEST_CASE(samples_the_hosts_and_then_asks_only_one_that_matches) {
   for (std::size_t node = 3; node < 7; ++node)
     BOOST_REQUIRE(facade(node).entities<std::string>("user", count_for).has_value());
   world.advance(2s);
-  const auto& sent = nodes[0]->owner().directory()->wire()->counters().messages_sent;
+  const auto& sent = nodes[0]->services().directory()->wire()->counters().messages_sent;
   const auto before = sent.load();
   const auto finds_host_after = [this](duration pause) {
     world.advance(pause);
-    const bool is_found = nodes[0]->owner().entities().stats().has_other_host(
+    const bool is_found = nodes[0]->services().entities().stats().has_other_host(
         nodes[0]->sys(), "user", [](const entity_stats& host) { return host.slots > 0; });
     world.settle();
     return is_found;

@@ -4,8 +4,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/json_writer.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 

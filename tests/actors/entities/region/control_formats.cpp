@@ -6,7 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/control_channel.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
@@ -19,7 +19,7 @@ namespace {
 struct gate_of_a_peer : entity_fixture {
   gate_of_a_peer() {
     world.advance(1s);
-    for (const auto gates = nodes[0]->owner().directory()->index().find(gate_name);
+    for (const auto gates = nodes[0]->services().directory()->index().find(gate_name);
          const auto& listed : *gates)
       if (listed->member.id == nodes[1]->id())
         gate = listed;

@@ -14,6 +14,7 @@
 #include "actors/cluster/common/error.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -227,7 +228,7 @@ BOOST_AUTO_TEST_CASE(keep_their_order_while_the_former_owner_recalls_messages) {
 
 BOOST_AUTO_TEST_CASE(know_whether_earlier_messages_went_to_the_claimant) {
   start({1}, 1);
-  const auto region = nodes[0]->owner().entities().all().front().region;
+  const auto region = nodes[0]->services().entities().all().front().region;
   const auto message = caf::make_message(std::string{"0"}, 1);
   const auto bytes = region->type().key_of(message).value();
   const std::string key{reinterpret_cast<const char*>(bytes.data()), bytes.size()};
@@ -318,7 +319,7 @@ BOOST_AUTO_TEST_CASE(end_on_request_and_with_the_entity) {
   BOOST_TEST(ask("2", caf::leave_atom{}, "news").code() == errc::none);
   world.advance(7s);
   BOOST_TEST(subscriptions_at(1) + subscriptions_at(2) == 0U);
-  BOOST_TEST(nodes[0]->owner().directory()->index().find("caf.topic/news")->empty());
+  BOOST_TEST(nodes[0]->services().directory()->index().find("caf.topic/news")->empty());
 }
 
 BOOST_AUTO_TEST_CASE(do_not_bring_a_deleted_entity_back_with_messages_under_way) {
@@ -356,7 +357,7 @@ BOOST_AUTO_TEST_CASE(are_not_made_for_a_handle) {
 }
 
 BOOST_AUTO_TEST_CASE(are_limited_for_each_entity_and_host) {
-  auto& limits = nodes[1]->owner().topics()->limits();
+  auto& limits = nodes[1]->services().topics()->limits();
   limits.topics_per_entity = 2;
   limits.entity_subscriptions = 3;
   start({1}, 1);

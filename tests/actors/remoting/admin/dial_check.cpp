@@ -17,7 +17,7 @@ BOOST_FIXTURE_TEST_SUITE(dial_check, reaching_nodes)
 
 BOOST_AUTO_TEST_CASE(names_a_member_without_any_traffic_until_it_can_be_dialed_or_is_gone) {
   const auto sut = std::make_shared<detail::dial_check>(
-      std::bind_front(&caf_gossip::remoting::probe, nodes[0]->owner().directory()->wire()));
+      std::bind_front(&caf_gossip::remoting::probe, nodes[0]->services().directory()->wire()));
   const auto findings_after = [&](duration span, bool is_poll) {
     world.advance(span);
     return sut->run(nodes[0]->snapshot(), is_poll, world.now());

@@ -8,6 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/state/store/key.hpp"
@@ -116,7 +117,7 @@ BOOST_AUTO_TEST_CASE(end_at_the_gateway_with_the_last_subscriber_and_with_the_cl
   BOOST_TEST(client.facade().topic("prices")->unsubscribe(actor).has_value());
   world.advance(1s);
   BOOST_TEST(gateway() == 3U);
-  BOOST_TEST(nodes[0]->owner().directory()->index().find("caf.topic/prices")->empty());
+  BOOST_TEST(nodes[0]->services().directory()->index().find("caf.topic/prices")->empty());
   subscribe();
   BOOST_TEST(gateway() < 3U);
   (void)client.stop();
@@ -159,10 +160,10 @@ BOOST_AUTO_TEST_CASE(drop_what_an_earlier_gateway_has_delivered) {
   subscribe();
   const auto first = gateway();
   publish(*nodes[first], 1);
-  const auto origin = nodes[first]->owner().topics()->origin();
+  const auto origin = nodes[first]->services().topics()->origin();
   world.wires->cut(nodes[first]->sys().node(), client.sys().node());
   world.advance(200ms);
-  const auto relays = nodes[gateway()]->owner().directory()->index().find("caf.topic/prices");
+  const auto relays = nodes[gateway()]->services().directory()->index().find("caf.topic/prices");
   const auto& relay = relays->front()->local;
   const auto arrive = [&](const caf::message& delayed) {
     compat::enqueue(relay, nullptr, caf::make_message_id(), delayed, nullptr);
@@ -203,7 +204,7 @@ BOOST_AUTO_TEST_CASE(warn_while_all_members_run_an_earlier_release) {
 BOOST_AUTO_TEST_CASE(are_limited_at_each_member_and_say_so) {
   const captured_stderr output;
   for (auto* member : nodes)
-    member->owner().topics()->limits().client_subscriptions = 1;
+    member->services().topics()->limits().client_subscriptions = 1;
   for (const auto* topic : {"a", "b", "c", "prices"})
     subscribe(topic);
   world.advance(3s);
@@ -224,7 +225,7 @@ BOOST_AUTO_TEST_CASE(leave_half_of_the_state_keys_to_the_gateway) {
   auto& small =
       add({{"actors-enabled", caf::config_value{true}}, {"state-keys-max", caf::config_value{32}}});
   for (std::size_t member = 0; member < 3; ++member)
-    nodes[member]->owner().topics()->limits().client_subscriptions = 0;
+    nodes[member]->services().topics()->limits().client_subscriptions = 0;
   world.advance(2s);
   for (int topic = 0; topic < 17; ++topic)
     BOOST_REQUIRE(client.facade().topic(std::to_string(topic))->subscribe(actor));
@@ -236,7 +237,7 @@ BOOST_AUTO_TEST_CASE(leave_half_of_the_state_keys_to_the_gateway) {
 
 BOOST_AUTO_TEST_CASE(are_refused_beyond_what_all_members_can_forward) {
   for (auto* node : {nodes[0], nodes[1], nodes[2], &client})
-    node->owner().topics()->attach(node->owner().directory(), 8);
+    node->services().topics()->attach(node->services().directory(), 8);
   world.advance(1s);
   for (int topic = 1; topic <= 13; ++topic)
     BOOST_TEST(client.facade().topic(std::to_string(topic))->subscribe(actor).has_value()

@@ -11,6 +11,7 @@
 #include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/remoting/clients/client_guide.hpp"
 #include "actors/remoting/clients/notes.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
 #include "caf_gossip/tracing.hpp"
@@ -299,8 +300,8 @@ BOOST_AUTO_TEST_CASE(lose_no_request_when_members_leave) {
 }
 
 BOOST_AUTO_TEST_CASE(choose_no_actor_whose_name_comes_after_the_farewell_of_its_member) {
-  client->owner().directory()->remote().drain(nodes[other]->sys().node(),
-                                              actor_down_cause::withdrawn, {});
+  client->services().directory()->remote().drain(nodes[other]->sys().node(),
+                                                 actor_down_cause::withdrawn, {});
   BOOST_REQUIRE(facade(other).publish("late", spawn_role(nodes[other]->sys(), slow_echo)));
   BOOST_REQUIRE(hears_of(other));
   BOOST_TEST(!front().find("late"));
@@ -361,7 +362,7 @@ BOOST_AUTO_TEST_CASE(wait_for_their_answers_leave_nothing_behind_and_start_again
   BOOST_TEST(asked.code() == errc::none);
   BOOST_TEST(stopped.code() == errc::none);
   for (auto* one : nodes)
-    BOOST_TEST(!one->owner().directory()->wire()->find_peer(client->sys().node()));
+    BOOST_TEST(!one->services().directory()->wire()->find_peer(client->sys().node()));
   BOOST_REQUIRE(client->start().code() == errc::none);
   BOOST_TEST(hears_of(other));
   BOOST_TEST(front().is_joined());
@@ -406,7 +407,7 @@ BOOST_AUTO_TEST_CASE(learn_that_their_seed_belongs_to_another_cluster) {
 
 BOOST_AUTO_TEST_CASE(are_the_only_ones_whose_questions_count) {
   const auto link_of = [&](virtual_node& from) {
-    auto result = from.owner().directory()->wire()->peer_of(caf_node_of("a"));
+    auto result = from.services().directory()->wire()->peer_of(caf_node_of("a"));
     result->demand_connection();
     world.settle();
     return result;

@@ -7,6 +7,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
@@ -240,7 +241,7 @@ BOOST_AUTO_TEST_CASE(lets_others_wait_for_an_actor) {
 }
 
 BOOST_AUTO_TEST_CASE(bounds_those_who_wait_for_an_actor) {
-  auto& names = nodes[1]->owner().directory()->index();
+  auto& names = nodes[1]->services().directory()->index();
   for (std::size_t i = 0; i < name_index::waiters_max; ++i)
     names.await("never", world.now() + 1s, [](bool) {});
   const await_actor request{"later", {}, 3s};

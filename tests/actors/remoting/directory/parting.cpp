@@ -8,7 +8,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/mailbox.hpp"
@@ -205,7 +205,7 @@ BOOST_AUTO_TEST_CASE(publishes_everything_again_when_the_node_starts_again) {
 BOOST_AUTO_TEST_CASE(ignores_a_late_drain_request_of_a_previous_incarnation) {
   const auto server = quick.in(*nodes[1]);
   BOOST_REQUIRE(facade(1).publish("quick", server).has_value());
-  auto& wire = *nodes[2]->owner().directory()->wire();
+  auto& wire = *nodes[2]->services().directory()->wire();
   const auto previous = wire.peer_of(nodes[1]->sys().node())->proxy_of(remoting::gate_number, {});
   BOOST_TEST(nodes[1]->stop().code() == errc::none);
   BOOST_TEST(nodes[1]->start().code() == errc::none);

@@ -30,7 +30,7 @@
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/serialization/content.hpp"
 #include "actors/cluster/common/serialization/node_identity.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
@@ -166,7 +166,7 @@ struct expected_lines : started_nodes {
     check_line(name, {hex_of(bytes), hex_of(fingerprint_of(sys(), values)),
                       written.fingerprint() == 0 ? "unchecked" : "checked"});
     BOOST_TEST((has_handles || bytes == plain_content(sys(), values)), name);
-    auto& proxies = nodes[0]->owner().directory()->wire()->proxies();
+    auto& proxies = nodes[0]->services().directory()->wire()->proxies();
     const auto loaded = proxies.resolve_handles(
         [&](caf::proxy_registry& registry) {
           return load_content(sys(), &registry, *exposed, bytes, &read);

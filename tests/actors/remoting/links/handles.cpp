@@ -8,6 +8,7 @@
 #include <caf/response_promise.hpp>
 
 #include "actors/cluster/common/ending.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/node/directory_actor.hpp"
 #include "seam/mailbox.hpp"
@@ -291,7 +292,7 @@ BOOST_AUTO_TEST_CASE(that_are_monitored_connect_again_after_a_long_break) {
 }
 
 BOOST_AUTO_TEST_CASE(of_ended_actors_do_not_pile_up_without_a_connection) {
-  const auto directory = nodes[2]->owner().directory();
+  const auto directory = nodes[2]->services().directory();
   const auto link = directory->remote().link_to(facade(0).self().id);
   for (std::uint64_t who = 100; who < 2100; ++who) // as if a third node had brought them
     (void)link->proxy_of(who, {});
@@ -301,9 +302,9 @@ BOOST_AUTO_TEST_CASE(of_ended_actors_do_not_pile_up_without_a_connection) {
 
 BOOST_AUTO_TEST_CASE(of_a_successor_wait_until_its_predecessor_is_gone) {
   auto caller = facade(1).self();
-  BOOST_TEST(admit_peer(*nodes[0]->owner().directory(), {caller}).has_value());
+  BOOST_TEST(admit_peer(*nodes[0]->services().directory(), {caller}).has_value());
   ++caller.incarnation;
-  const auto refused = admit_peer(*nodes[0]->owner().directory(), {caller});
+  const auto refused = admit_peer(*nodes[0]->services().directory(), {caller});
   BOOST_TEST((!refused && refused.error().code == errc::stale_incarnation));
 }
 
@@ -355,7 +356,7 @@ BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {
 }
 
 BOOST_AUTO_TEST_CASE(that_have_no_room_at_the_receiver_fail_the_request_of_their_actor) {
-  const auto link = nodes[0]->owner().directory()->remote().link_to(facade(1).self().id);
+  const auto link = nodes[0]->services().directory()->remote().link_to(facade(1).self().id);
   for (std::size_t i = 0; i < peer_connection::proxies_max; ++i)
     link->add_proxy();
   BOOST_TEST(nodes[1]->ask<int>(board.known, 1).code() == errc::limit_reached);
@@ -364,7 +365,7 @@ BOOST_AUTO_TEST_CASE(that_have_no_room_at_the_receiver_fail_the_request_of_their
 }
 
 BOOST_AUTO_TEST_CASE(give_the_places_of_old_requests_to_new_ones) {
-  const auto directory = nodes[1]->owner().directory();
+  const auto directory = nodes[1]->services().directory();
   const auto link = directory->remote().link_to(facade(0).self().id);
   const auto now = nodes[1]->sys().clock().now();
   while (directory->wire()->requests().add({nullptr, {}, {}, link, 0, false, false, now})) {
@@ -408,7 +409,7 @@ BOOST_AUTO_TEST_CASE(with_an_open_request_keep_only_so_many_farewells_waiting) {
     return caf::behavior{[](int) {}};
   });
   world.settle();
-  const auto wire = cluster_module::of(nodes[2]->sys())->directory()->wire();
+  const auto wire = entity_services::of(nodes[2]->sys())->directory()->wire();
   const auto open = std::make_shared<int>();
   for (std::size_t i = 0; i <= peer_connection::drain_tokens_max; ++i)
     wire->peer_of(nodes[0]->sys().node())->drain(open);
@@ -536,7 +537,7 @@ BOOST_AUTO_TEST_CASE(of_somebody_who_is_no_member_fail_each_time) {
     news.key = actors_key;
     news.map_key = std::to_string(number);
     news.value = to_bytes(published_actor{"ghost", number, {}}).value();
-    nodes[2]->owner().directory()->remote().entry_changed(news);
+    nodes[2]->services().directory()->remote().entry_changed(news);
     compat::tell(router, 1);
     world.advance(11s);
     BOOST_TEST(!facade(2).find("ghost"));

@@ -18,7 +18,7 @@ namespace {
 
 std::shared_ptr<peer_connection> connection(started_nodes& cluster, std::size_t from,
                                             std::size_t to) {
-  return cluster[from].owner().directory()->wire()->peer_of(cluster[to].sys().node());
+  return cluster[from].services().directory()->wire()->peer_of(cluster[to].sys().node());
 }
 
 /// Each node has a server, and a handle of the other node's server.

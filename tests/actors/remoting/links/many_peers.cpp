@@ -38,7 +38,7 @@ struct twelve_servers : reaching_nodes {
     world.wires->black_holes.emplace(nodes[0]->sys().node(), nodes[node]->sys().node());
   }
 
-  const link_counters& counters() { return nodes[0]->owner().directory()->wire()->counters(); }
+  const link_counters& counters() { return nodes[0]->services().directory()->wire()->counters(); }
 
   counting_actor received;
   std::vector<caf::actor> servers;

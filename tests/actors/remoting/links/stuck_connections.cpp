@@ -36,7 +36,7 @@ struct calling_pair : reaching_nodes {
   }
 
   static std::shared_ptr<peer_connection> connection(virtual_node& from, virtual_node& to) {
-    return from.owner().directory()->wire()->peer_of(to.sys().node());
+    return from.services().directory()->wire()->peer_of(to.sys().node());
   }
   void jam(virtual_node& from, virtual_node& to) {
     world.wires->jam(from.sys().node(), to.sys().node());

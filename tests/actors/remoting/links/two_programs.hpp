@@ -80,12 +80,12 @@ struct two_programs : started_nodes {
   /// Delivers a one-way message as a node of 7245f65 sends it.
   caf::error receive_without_fingerprint(const caf::message& content) {
     std::vector<char> bytes;
-    BOOST_REQUIRE(!nodes[0]->owner().directory()->wire()->encode(content, bytes));
+    BOOST_REQUIRE(!nodes[0]->services().directory()->wire()->encode(content, bytes));
     return receive(bytes);
   }
 
   caf::error receive(const std::vector<char>& bytes) {
-    auto& receiver = *nodes[1]->owner().directory()->wire();
+    auto& receiver = *nodes[1]->services().directory()->wire();
     wire::letter envelope{wire::letter_kind::message,
                           receiver.exposed().give(caf::actor_cast<caf::strong_actor_ptr>(server))};
     envelope.content = {reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()};

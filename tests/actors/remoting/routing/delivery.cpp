@@ -4,6 +4,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/remoting/routing/job_nodes.hpp"
 
@@ -21,7 +22,7 @@ struct failing_nodes : job_nodes {
 
   /// Its node refuses what comes for it, as in the moment after its end.
   void hide(std::size_t node, const worker& who) {
-    nodes[node]->owner().directory()->wire()->exposed().forget(who.handle.id());
+    nodes[node]->services().directory()->wire()->exposed().forget(who.handle.id());
   }
 
   caf::actor delegating(std::size_t node, const caf::actor& to) {

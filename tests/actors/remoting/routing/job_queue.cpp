@@ -13,6 +13,7 @@ struct unsendable {};
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(unsendable)
 CAF_GOSSIP_TEST_TYPE("unsendable_job", unsendable)
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "tests/support/captured_stderr.hpp"
 
 namespace caf_gossip::test {
@@ -145,7 +146,7 @@ BOOST_AUTO_TEST_CASE(gives_others_what_has_not_reached_a_lost_node) {
 
 BOOST_AUTO_TEST_CASE(does_not_pour_its_jobs_into_a_worker_that_cannot_be_reached) {
   hire(1);
-  const auto wire = nodes[0]->owner().directory()->wire();
+  const auto wire = nodes[0]->services().directory()->wire();
   wire->peer_of(system_of(1))->block(to_caf({errc::wrong_protocol, "too old"}));
   give(router(route::idle{}), {1, 2});
   BOOST_TEST(fate[1] == "not delivered");
@@ -157,7 +158,7 @@ BOOST_AUTO_TEST_CASE(does_not_pour_its_jobs_into_a_worker_that_cannot_be_reached
 BOOST_AUTO_TEST_CASE(gives_others_what_the_way_to_a_worker_refuses) {
   hire(1);
   const auto& healthy = hire(2);
-  const auto wire = nodes[0]->owner().directory()->wire();
+  const auto wire = nodes[0]->services().directory()->wire();
   wire->peer_of(system_of(1))->block(to_caf({errc::wrong_protocol, "too old"}));
   const auto sut = router(route::idle{});
   give(sut, {1, 2, 3});
@@ -232,7 +233,7 @@ BOOST_AUTO_TEST_CASE(finishes_its_jobs_when_it_is_ended_and_takes_no_more) {
 
 BOOST_AUTO_TEST_CASE(ends_after_its_last_job_when_nobody_holds_it) {
   const auto& one = hire(1);
-  const auto& known_to_others = nodes[0]->owner().directory()->wire()->exposed();
+  const auto& known_to_others = nodes[0]->services().directory()->wire()->exposed();
   const auto before = known_to_others.size();
   compat::tell(router(route::idle{}), 1);
   world.settle();
@@ -245,7 +246,7 @@ BOOST_AUTO_TEST_CASE(fails_its_jobs_when_the_program_ends) {
   hire(1);
   const auto sut = router(route::idle{});
   give(sut, {1, 2});
-  nodes[0]->owner().directory()->close({});
+  nodes[0]->services().directory()->close({});
   give(sut, {3, 4});
   BOOST_TEST(fate[1] == "unknown");
   for (const int job : {2, 3, 4})
@@ -254,7 +255,7 @@ BOOST_AUTO_TEST_CASE(fails_its_jobs_when_the_program_ends) {
 
 BOOST_AUTO_TEST_CASE(prints_the_one_way_jobs_that_come_after_the_program_has_ended) {
   const auto sut = router(route::idle{});
-  nodes[0]->owner().directory()->close({});
+  nodes[0]->services().directory()->close({});
   world.settle();
   const captured_stderr output;
   compat::tell(sut, 1);

@@ -8,6 +8,7 @@
 
 #include <caf/message.hpp>
 
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/topics/topic_relay.hpp"
 #include "seam/mailbox.hpp"
 #include "tests/actors/started_nodes.hpp"
@@ -16,7 +17,7 @@ namespace caf_gossip::test {
 
 /// Sends the bare content to each relay of another node, as that release does.
 inline void publish_unsequenced(virtual_node& from, const std::string& topic, int number) {
-  const auto relays = from.owner().directory()->index().find(relay_name(topic));
+  const auto relays = from.services().directory()->index().find(relay_name(topic));
   for (const auto& relay : *relays)
     if (!relay->local)
       compat::enqueue(relay->handle(), nullptr, caf::make_message_id(), caf::make_message(number),

@@ -8,6 +8,7 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/sending.hpp"
@@ -119,7 +120,7 @@ BOOST_AUTO_TEST_CASE(end_a_subscription_on_request_and_with_its_actor) {
   kill(world, stayer);
   world.advance(1s);
   BOOST_TEST(!facade(0).find("caf.topic/orders"));
-  BOOST_TEST(nodes[1]->owner().topics()->channels().empty());
+  BOOST_TEST(nodes[1]->services().topics()->channels().empty());
   kill(world, leaver);
 }
 
@@ -202,7 +203,7 @@ BOOST_AUTO_TEST_CASE(refuse_a_subscriber_until_the_state_has_room) {
   }
   counting_actor counter;
   auto actor = counter.in(small);
-  const auto& exposed = small.owner().directory()->wire()->exposed();
+  const auto& exposed = small.services().directory()->wire()->exposed();
   const auto before = exposed.size();
   BOOST_TEST(mentions(error_text(orders(3).subscribe(actor)), "state-keys-max"));
   publish(3, 6);

@@ -5,6 +5,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "tests/actors/remoting/links/two_programs.hpp"
 
 namespace caf_gossip::test {
@@ -27,7 +28,7 @@ struct two_codecs : two_programs {
   }
 
   const message_codec& codec(std::size_t node) {
-    return nodes[node]->owner().directory()->wire()->codec();
+    return nodes[node]->services().directory()->wire()->codec();
   }
 
   std::vector<char> encoded(const caf::message& values) {

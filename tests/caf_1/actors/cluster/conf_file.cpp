@@ -148,7 +148,7 @@ BOOST_AUTO_TEST_CASE(takes_the_place_of_an_ini_file_which_is_otherwise_read_or_r
 BOOST_AUTO_TEST_CASE(has_no_unread_setting_in_the_groups_of_caf) {
   write_conf("caf { scheduler { max-threads = 2 }, logger { console { colored = true } } }");
   caf::actor_system_config cfg;
-  load(cfg);
+  load_cluster(cfg);
   BOOST_REQUIRE(parse_command_line(cfg, {}));
   BOOST_TEST(unread_setting(cfg).empty());
   caf::put(cfg.content, "caf.scheduler.threads", 2);

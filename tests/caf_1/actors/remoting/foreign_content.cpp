@@ -12,6 +12,7 @@
 #include "actors/cluster/common/serialization/content_bytes.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/remoting/links/two_programs.hpp"
@@ -101,7 +102,7 @@ BOOST_AUTO_TEST_CASE(with_an_error_of_an_unknown_category_arrives_as_a_runtime_e
   for (const auto& part :
        {bytes_of_error({7, atom_number("nowhere")}), content_of_types("+@i32", 4)})
     bytes.insert(bytes.end(), part.begin(), part.end());
-  const auto content = nodes[1]->owner().directory()->wire()->decode(bytes).value();
+  const auto content = nodes[1]->services().directory()->wire()->decode(bytes).value();
   const auto sent = caf::make_error(caf::sec::runtime_error, 0);
   BOOST_TEST(caf::to_string(content.get_as<caf::error>(0)) == caf::to_string(sent));
 }

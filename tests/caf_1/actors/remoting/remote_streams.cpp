@@ -179,7 +179,7 @@ struct stream_nodes : stream_progress, reaching_nodes {
     world.advance(10ms);
   }
 
-  remoting& wire_of(std::size_t node) { return *nodes[node]->owner().directory()->wire(); }
+  remoting& wire_of(std::size_t node) { return *nodes[node]->services().directory()->wire(); }
   bool is_cleaned_up() { return wire_of(0).streams().size() + wire_of(1).streams().size() == 0; }
   void cut() {
     world.wires->unreachable = {nodes[0]->sys().node(), nodes[1]->sys().node()};

@@ -74,11 +74,11 @@ struct relay_cluster : started_nodes {
   caf::node_id id(std::size_t node) { return nodes[node]->sys().node(); }
   actor_metrics metrics(std::size_t node) { return facade(node).actor_metrics(); }
   std::shared_ptr<peer_connection> link(std::size_t from, std::size_t to) {
-    return nodes[from]->owner().directory()->wire()->find_peer(id(to));
+    return nodes[from]->services().directory()->wire()->find_peer(id(to));
   }
 
   relay_router& router(std::size_t node) {
-    return nodes[node]->owner().directory()->wire()->relays();
+    return nodes[node]->services().directory()->wire()->relays();
   }
 
   void break_link(std::size_t left, std::size_t right) {
@@ -123,7 +123,7 @@ struct relay_cluster : started_nodes {
 
   void connect_directly() {
     world.wires->black_holes.clear();
-    nodes[0]->owner().directory()->wire()->call(member(1), link(0, 1), [](const error&) {});
+    nodes[0]->services().directory()->wire()->call(member(1), link(0, 1), [](const error&) {});
     world.settle();
   }
 
@@ -154,7 +154,7 @@ struct relay_cluster : started_nodes {
 
   std::vector<char> route(const member_ref& origin, const member_ref& target) {
     std::vector<char> payload;
-    BOOST_REQUIRE(!nodes[0]->owner().directory()->wire()->encode(
+    BOOST_REQUIRE(!nodes[0]->services().directory()->wire()->encode(
         caf::make_message(origin.id, origin.incarnation, target.id, target.incarnation), payload));
     return payload;
   }
@@ -287,7 +287,7 @@ BOOST_AUTO_TEST_CASE(returns_to_the_direct_connection_without_failure_or_reorder
   world.wires->stalled = {id(2)};
   const auto text = patterned_text(3U << 20U);
   compat::tell(proxy, text);
-  nodes[0]->owner().directory()->wire()->call(member(1), link(0, 1), [](const error&) {});
+  nodes[0]->services().directory()->wire()->call(member(1), link(0, 1), [](const error&) {});
   send_numbers(1s);
   BOOST_REQUIRE(link(0, 1)->direct_stream());
   BOOST_TEST(numbers.empty());

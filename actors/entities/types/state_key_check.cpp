@@ -1,12 +1,13 @@
-#include "actors/entities/module/state_key_check.hpp"
+#include "actors/entities/types/state_key_check.hpp"
 
 #include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <string_view>
 
-#include "actors/cluster/module/module.hpp"
+#include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/entities/admission/host_admission.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -39,11 +40,11 @@ std::size_t unpublished_host_keys(const cluster& node, const std::string& type,
          + (marks_write_behind ? count_if_missing(node, write_behind_key, type) : 0);
 }
 
-std::size_t reserved_keys(cluster_module& owner) {
+std::size_t reserved_keys(entity_services& owner) {
   return owner.topics()->reserved_relays() + owner.directory()->local().reserved_keys();
 }
 
-std::size_t unpublished_keys(cluster_module& owner, const cluster& node) {
+std::size_t unpublished_keys(entity_services& owner, const cluster& node) {
   auto count = reserved_keys(owner);
   for (const auto& known : owner.entities().all())
     if (const auto& type = known.region->config(); known.region->type().make)
@@ -52,14 +53,14 @@ std::size_t unpublished_keys(cluster_module& owner, const cluster& node) {
   return count;
 }
 
-std::size_t claimed_state_keys(cluster_module& owner, const cluster& node) {
+std::size_t claimed_state_keys(entity_services& owner, const cluster& node) {
   const auto actor_names = owner.directory()->index().size(); // All are local before the start.
   const auto used = owner.state()->read(
       [&](const gossiper& core) { return core.require_running() ? core.own_keys() : actor_names; });
   return used + unpublished_keys(owner, node);
 }
 
-expected<void> check_free_keys(cluster_module& owner, const cluster& node,
+expected<void> check_free_keys(entity_services& owner, const cluster& node,
                                const std::string& subject, std::size_t needed) {
   const auto limit = owner.status()->state_keys_max;
   const auto used = claimed_state_keys(owner, node);
@@ -73,7 +74,7 @@ expected<void> check_free_keys(cluster_module& owner, const cluster& node,
 
 } // namespace
 
-expected<void> check_keys_for_host(cluster_module& owner, const cluster& node,
+expected<void> check_keys_for_host(entity_services& owner, const cluster& node,
                                    const std::string& type, const entity_options& options) {
   if (owner.entities().hosting_manager(type))
     return {}; // A repeated registration has its own error.
@@ -86,14 +87,14 @@ expected<void> check_keys_for_host(cluster_module& owner, const cluster& node,
           + count_if_missing(node, entity_reports_key, entity_report_format));
 }
 
-expected<void> check_keys_for_singleton(cluster_module& owner, const cluster& node,
+expected<void> check_keys_for_singleton(entity_services& owner, const cluster& node,
                                         const std::string& name) {
   constexpr std::size_t manager_and_instance = 2;
   return check_free_keys(owner, node, "the singleton " + in_quotes(name), manager_and_instance);
 }
 
 bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys) {
-  auto* const owner = cluster_module::of(sys);
+  auto* const owner = entity_services::of(sys);
   if (owner == nullptr)
     return false;
   // Far from the limit, a bound saves the lookups for each type.

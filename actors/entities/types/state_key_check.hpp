@@ -15,14 +15,14 @@
 namespace caf_gossip {
 
 class cluster;
-class cluster_module;
+class entity_services;
 struct entity_options;
 
 /// Errors of both: limit_reached.
-[[nodiscard]] expected<void> check_keys_for_host(cluster_module& owner, const cluster& node,
+[[nodiscard]] expected<void> check_keys_for_host(entity_services& owner, const cluster& node,
                                                  const std::string& type,
                                                  const entity_options& options);
-[[nodiscard]] expected<void> check_keys_for_singleton(cluster_module& owner, const cluster& node,
+[[nodiscard]] expected<void> check_keys_for_singleton(entity_services& owner, const cluster& node,
                                                       const std::string& name);
 
 /// See `local_registry::key_claims`.

@@ -1,4 +1,4 @@
-#include "actors/remoting/module/threading.hpp"
+#include "actors/remoting/module/letters.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -9,6 +9,7 @@
 #include <caf/settings.hpp>
 
 #include "actors/cluster/common/actor_thread.hpp"
+#include "caf_gossip/wire/compact_envelope.hpp"
 #include "seam/runtime.hpp"
 
 namespace caf_gossip {
@@ -30,6 +31,24 @@ void configure_threads(caf::actor_system& sys, const config& cfg, net::letter_co
   connections.wrap_thread = [&sys](const std::function<void()>& body) {
     run_as_caf_thread(sys, body);
   };
+}
+
+std::shared_ptr<net::letter_network> make_letters(const letters_context& with) {
+  const auto& cfg = with.cfg;
+  net::letter_config how;
+  how.cluster_name = cfg.cluster_name;
+  how.is_encrypted = !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty();
+  how.self = with.self;
+  how.is_client = is_client(cfg);
+  how.signatures = with.keys;
+  how.message_bytes_max = cfg.actors_message_bytes_max;
+  how.all_waiting_bytes_max = cfg.network_bytes_max / 2;
+  how.waiting_bytes_max = cfg.network_bytes_max / 4;
+  if (cfg.security_keyring_file.empty() && !with.keys)
+    how.features |= wire::link_hello::tls_only;
+  how.features |= wire::detail::compact_feature;
+  configure_threads(with.system, cfg, how);
+  return net::make_letter_network(with.network, std::move(how));
 }
 
 } // namespace caf_gossip

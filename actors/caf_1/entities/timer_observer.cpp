@@ -1,4 +1,4 @@
-#include "actors/caf_1/entities/action_clock.hpp"
+#include "seam/entities/timer_observer.hpp"
 
 #include <cstddef>
 #include <memory>
@@ -10,6 +10,7 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/caf_1/entities/delayed_message.hpp"
+#include "actors/entities/timer_admission.hpp"
 #include "caf_gossip/entities/turn/timer_ledger.hpp"
 
 namespace caf_gossip {
@@ -67,24 +68,23 @@ private:
 
 } // namespace
 
-bool action_clock::sees_messages(caf::actor_control_block& self) const {
+bool compat::sees_timer_messages(caf::actor_control_block& self) {
   return can_read_delayed_messages(self);
 }
 
-void action_clock::observe(time_point& due, caf::action& action) {
+bool compat::observe_timer(time_point& due, caf::action& action) {
   auto* const self = observing_actor();
   auto element = self != nullptr ? copy_delayed_message(action, *self) : nullptr;
   if (!element || element->content().match_elements<caf::timeout_msg>())
-    return;
+    return true;
   const auto& message = *element;
   const caf::strong_actor_ptr receiver{self};
   auto* const timer = new message_timer{receiver, std::move(element)};
   action = caf::action{caf::action::impl_ptr{timer, false}};
-  if (const auto deadline =
-          admit_timer(due, receiver, message, {std::make_shared<caf::action>(action), timer}))
-    due = *deadline;
-  else
-    action.dispose();
+  const auto deadline =
+      admit_entity_timer(due, receiver, message, {std::make_shared<caf::action>(action), timer});
+  due = deadline.value_or(due);
+  return deadline.has_value();
 }
 
 } // namespace caf_gossip

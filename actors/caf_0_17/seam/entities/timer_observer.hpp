@@ -1,0 +1,18 @@
+/// The `timer_observer` of entities.
+#pragma once
+
+#include "actors/entities/timer_admission.hpp"
+
+namespace caf_gossip::compat {
+
+inline bool observe_timer(time_point due, const caf::strong_actor_ptr& receiver,
+                          const caf::mailbox_element& element) {
+  return admit_entity_timer(due, receiver, element).has_value();
+}
+
+/// Can `observe_timer` read the messages that this actor sends itself?
+[[nodiscard]] inline bool sees_timer_messages(caf::actor_control_block&) {
+  return true;
+}
+
+} // namespace caf_gossip::compat

@@ -1,0 +1,109 @@
+#include "actors/entities/module/entities_extension.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "actors/cluster/admin/metric_writer.hpp"
+#include "actors/cluster/common/timers/observed_clock.hpp"
+#include "actors/cluster/module/exit_watchdog.hpp"
+#include "actors/entities/admin/entity_findings.hpp"
+#include "actors/entities/admin/entity_metrics.hpp"
+#include "actors/entities/admin/entity_routes.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/module/node_tracer.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/shares/share_commands.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/tracing.hpp"
+#include "seam/entities/timer_observer.hpp"
+
+namespace caf_gossip {
+
+CAF_GOSSIP_FIELDS(tracing_metrics, spans_exported, spans_dropped, spans_truncated,
+                  traces_rate_limited, headers_malformed, contexts_dropped)
+
+void load(caf::actor_system_config& cfg) {
+  load_module(cfg, {make_asio_transport, actor_extensions()});
+}
+
+extension_factory actor_extensions(letters_factory letters) {
+  return [letters = std::move(letters)](cluster_module& owner, extension_list& extensions) {
+    const auto types = std::make_shared<entity_types>();
+    auto remoting = std::make_unique<remoting_extension>(owner, letters, types);
+    auto entities = std::make_unique<entities_extension>(owner, *remoting, types);
+    extensions.push_back(std::move(remoting));
+    extensions.push_back(std::move(entities));
+  };
+}
+
+entity_services* entity_services::of(caf::actor_system& sys) {
+  const auto* owner = cluster_module::of(sys);
+  return owner == nullptr ? nullptr : owner->find<entities_extension>();
+}
+
+void entities_extension::init(caf::actor_system_config&) {
+  tracer_ = detail::make_node_tracer(owner_.system(), owner_.status().value_or(config{}));
+}
+
+void entities_extension::start() {
+  if (auto* const clock = dynamic_cast<observed_clock*>(&owner_.system().clock()))
+    clock->set_observer(compat::observe_timer);
+}
+
+void entities_extension::stop(stop_phase phase) {
+  switch (phase) {
+    case stop_phase::dismiss_users:
+      return types_->close();
+    case stop_phase::release_objects: // The sink may refer to objects of `main`.
+      owner_.watchdog()->enter("waiting for the span sink to return");
+      return tracer_->set_sink({});
+    case stop_phase::end_actors:
+    case stop_phase::network_stopped:
+      return;
+    case stop_phase::threads_stopped:
+      owner_.watchdog()->enter("exporting the last spans");
+      return tracer_->stop();
+  }
+}
+
+std::optional<hindrance> entities_extension::why_not_ready() const {
+  return types_->why_not_ready(node());
+}
+
+// -- for operators --------------------------------------------------------------------------------
+
+std::vector<admin_route> entities_extension::routes() {
+  return entity_routes(owner_.system(), *types_);
+}
+
+void entities_extension::write_metrics(std::string& text) const {
+  metric_writer{text, "tracing"}.write_fields(tracing_metrics_of(node()));
+  text += entity_metrics_text(node(), *types_);
+}
+
+void entities_extension::diagnose(std::vector<finding>& findings, bool is_poll) {
+  std::ranges::move(diagnose_entities(node(), host_window_, is_poll), std::back_inserter(findings));
+  std::ranges::move(detail::share_findings(owner_.system()), std::back_inserter(findings));
+}
+
+std::optional<std::string> entities_extension::describe(const gossip_update& update) const {
+  if (update.key == entity_stats_key)
+    if (const auto census = from_bytes<entity_census>(update.value))
+      return std::to_string(census->running) + " active entities";
+  if (update.key == entity_health_key)
+    if (const auto text = health_text(update.value))
+      return without_controls(*text);
+  if (update.key == entity_faults_key)
+    if (const auto findings = findings_in(update.value))
+      return std::to_string(findings->size()) + " findings";
+  if (update.key == host_profile_key || update.key == required_profile_key
+      || update.key == candidate_profile_key)
+    if (const auto profile = from_bytes<host_profile>(update.value))
+      return without_controls(
+          "key type " + profile->key_type
+          + (profile->store == store_kind::none ? "" : ", " + profile->store_name));
+  return std::nullopt;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,10 @@
+#include "actors/entities/module/entities_extension.hpp"
+#include "tests/support/actors/deterministic_actors.hpp"
+
+namespace caf_gossip::test {
+
+extension_factory linked_extensions(const deterministic_actors& world) {
+  return actor_extensions(caf_gossip::detail::virtual_letters_on(world.wires));
+}
+
+} // namespace caf_gossip::test
