@@ -90,7 +90,7 @@ http_response show_entity(entity_route_context& at, const admin_request& request
 }
 
 http_response open_calls(entity_route_context& at, const admin_request&) {
-  const auto hosts = survey_calls(at.sys);
+  const auto hosts = survey_hosts(at.sys, calls_request{});
   return hosts ? json_answer(calls_json(*hosts, detail::published_unhosted_types(at.node)))
                : error_response(hosts.error());
 }
@@ -183,7 +183,7 @@ http_response share_answer(entity_route_context& at, const node_id& host,
 }
 
 http_response list_hosts(entity_route_context& at, const admin_request&) {
-  const auto hosts = survey_host_status(at.sys);
+  const auto hosts = survey_hosts(at.sys, share_request{});
   return hosts ? json_answer(host_status_json(*hosts)) : error_response(hosts.error());
 }
 

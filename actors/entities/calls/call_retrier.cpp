@@ -5,6 +5,7 @@
 #include <caf/sec.hpp>
 
 #include "actors/cluster/common/virtual_time.hpp"
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
@@ -35,17 +36,6 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
   return has_host_survived ? transient : disconnect;
 }
 
-/// Returns nothing while the member's gate is unknown. Its other names can arrive first.
-std::optional<std::uint8_t> member_revision(actor_directory& directory, const listed_actor& actor) {
-  if (actor.local)
-    return remoting_revision;
-  const auto gates = directory.index().find(gate_name);
-  for (const auto& gate : *gates)
-    if (gate->link == actor.link)
-      return gate->revision;
-  return std::nullopt;
-}
-
 detail::call_end call_end_of(const retried_call& call, const caf::error& failure) {
   if (call.schedule.is_in_doubt())
     return detail::call_end::unknown;
@@ -61,7 +51,7 @@ caf::message transaction_message(actor_directory& directory, const retried_call&
       call.origin ? caf::make_message(call.request, *call.origin) : caf::make_message(call.request);
   if (!call.trace)
     return message;
-  if (call.coordinator_revision < trace_revision) {
+  if (!supports(call.coordinator_revision, capability::trace_contexts)) {
     ++directory.wire()->counters().contexts_dropped;
     return message;
   }
@@ -167,12 +157,13 @@ caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const
     return call.coordinator.rank(listed.member.id, is_leaving, listed.revision);
   };
   const auto candidates = directory_->index().find(transaction_name(call.target));
+  const host_directory hosts{directory_->index()};
+  const auto needed = call.origin ? capability::durable_requests : capability::none;
   const listed_actor* best = nullptr;
   for (const auto& listed : *candidates) {
     if (best != nullptr && !(rank(*listed) < rank(*best)))
       continue;
-    if (const auto revision = member_revision(*directory_, *listed);
-        revision && (!call.origin || *revision >= inbox_revision)) {
+    if (const auto revision = hosts.revision_of(*listed); revision && supports(*revision, needed)) {
       best = listed.get();
       call.coordinator_revision = *revision;
     }
@@ -211,8 +202,9 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
   if (failure == caf::sec::request_receiver_down)
     call.coordinator.note_unreachable();
   else if (!call.region
-           && call.coordinator.note_error(from_caf(failure),
-                                          call.coordinator_revision >= factory_revision)
+           && call.coordinator.note_error(
+               from_caf(failure),
+               supports(call.coordinator_revision, capability::participant_factories))
            && choose_coordinator(call) && call.coordinator.is_able())
     return set_due(entry, clock().now());
   const auto next = call.schedule.failed(classify_attempt(failure), !not_delivered(failure),

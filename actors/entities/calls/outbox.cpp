@@ -8,6 +8,7 @@
 #include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/entity_ref.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
@@ -16,7 +17,6 @@
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -161,17 +161,11 @@ expected<void> check_request_hosts(const shard_region& local, const std::string&
   const auto directory = local.services().directory();
   if (!directory)
     return fail(errc::already_stopped, "this node is terminating");
-  const auto gates = directory->index().find(gate_name);
-  for (const auto& gate : *gates) {
-    if (gate->local || gate->revision >= inbox_revision)
-      continue;
-    const auto regions = directory->index().find(region_name(type));
-    for (const auto& region : *regions)
-      if (region->member.id == gate->member.id)
-        return fail(errc::wrong_protocol, "the host " + in_quotes(gate->member.id)
-                                              + " of the entity type " + in_quotes(type)
-                                              + " runs 0.5.0 or earlier; upgrade it first");
-  }
+  constexpr auto needed = capability::durable_requests;
+  if (const auto host = host_directory{directory->index()}.host_without(type, needed))
+    return fail(errc::wrong_protocol,
+                "the host " + in_quotes(host->member.id) + " of the entity type " + in_quotes(type)
+                    + " runs " + last_release_without(needed) + " or earlier; upgrade it first");
   return {};
 }
 

@@ -20,13 +20,13 @@
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/messages.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/inspection/page_builder.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -38,31 +38,6 @@ namespace caf_gossip {
 namespace {
 
 constexpr std::chrono::milliseconds inspection_retry{50};
-
-/// The gates of a type's hosts, that of this node first. Errors: disabled, actor_not_found.
-expected<actor_listing> gates_of_hosts(actor_directory& directory, const std::string& type) {
-  if (const auto enabled = directory.require_enabled(); !enabled)
-    return tl::unexpected<error>{enabled.error()};
-  const auto regions = directory.index().find(region_name(type));
-  if (regions->empty())
-    return fail(errc::actor_not_found, "no member hosts this type; see `gossipctl entities`");
-  auto gates = *directory.index().find(gate_name);
-  std::erase_if(gates, [&](const listed_actor_ptr& gate) {
-    return std::ranges::none_of(
-        *regions, [&](const auto& region) { return region->member.id == gate->member.id; });
-  });
-  if (gates.empty())
-    return fail(errc::actor_not_found, "all hosts of this type are leaving");
-  return gates;
-}
-
-bool is_legacy_gate(const listed_actor_ptr& gate) {
-  return !gate->local && gate->revision == 0;
-}
-
-bool knows_inboxes(const listed_actor_ptr& gate) {
-  return gate->local || gate->revision >= inbox_revision;
-}
 
 error legacy_host_error(const listed_actor& gate) {
   return {errc::wrong_protocol, "host " + in_quotes(gate.member.id)
@@ -85,6 +60,13 @@ bool is_rejection_of_listing(const caf::error& failure) {
              || code == errc::limit_reached);
 }
 
+std::chrono::milliseconds& timeout_of(auto& request) {
+  if constexpr (requires { request.query; })
+    return request.query.timeout;
+  else
+    return request.timeout;
+}
+
 class inspector_actor final : public caf::event_based_actor {
 public:
   inspector_actor(caf::actor_config& cfg, std::weak_ptr<actor_directory> directory)
@@ -96,9 +78,9 @@ protected:
   caf::behavior make_behavior() override {
     return {
         [this](list_entities& query) { return begin_listing(std::move(query)); },
-        [this](const describe_entity& query) { return begin_command<entity_info>(query); },
-        [this](const delete_entity& query) { return begin_command<void>(query); },
-        [this](inbox_request& request) { return begin_inbox_task(std::move(request)); },
+        [this](const describe_entity& query) { return begin_entity_command<entity_info>(query); },
+        [this](const delete_entity& query) { return begin_entity_command<void>(query); },
+        [this](inbox_request& request) { return begin_inbox_command(std::move(request)); },
         [](const directory_call& retry) { retry.what(); },
     };
   }
@@ -107,8 +89,9 @@ private:
   /// A request that has no response yet.
   struct operation {
     caf::response_promise promise;
-    /// For example "list the entities 'user'".
+    /// For example "list the entities of type 'user'".
     std::string task;
+    std::string type;
     time_point deadline;
 
     void reject(const error& reason) {
@@ -128,18 +111,38 @@ private:
     bool is_failure_final = false;
   };
 
-  operation begin(std::string task, std::chrono::milliseconds timeout) {
-    return {make_response_promise(), std::move(task), clock().now() + clamp_limit(timeout)};
+  /// A request that one host executes.
+  template <class Request>
+  struct command : operation {
+    Request request;
+    /// For a type without a host: the types whose stores do not have it.
+    std::set<std::string> searched{};
+  };
+
+  /// The type's name completes `action`.
+  operation begin(const std::string& action, const std::string& type,
+                  std::chrono::milliseconds timeout) {
+    return {make_response_promise(), action + " type " + in_quotes(type), type,
+            clock().now() + clamp_limit(timeout)};
   }
 
   [[nodiscard]] caf::timespan time_left(const operation& op) {
     return std::max<caf::timespan>(op.deadline - clock().now(), std::chrono::milliseconds{1});
   }
 
+  /// The result is not empty. Errors: already_stopped, disabled, actor_not_found.
   [[nodiscard]] expected<actor_listing> hosts_of(const std::string& type) const {
-    if (const auto directory = directory_.lock())
-      return gates_of_hosts(*directory, type);
-    return fail(errc::already_stopped, "this program is terminating");
+    const auto directory = directory_.lock();
+    if (!directory)
+      return fail(errc::already_stopped, "this program is terminating");
+    if (const auto enabled = directory->require_enabled(); !enabled)
+      return tl::unexpected<error>{enabled.error()};
+    const host_directory hosts{directory->index()};
+    if (auto gates = hosts.hosts_of(type); !gates.empty())
+      return gates;
+    return fail(errc::actor_not_found, hosts.has_regions(type)
+                                           ? "all hosts of this type are leaving"
+                                           : "no member hosts this type; see `gossipctl entities`");
   }
 
   /// The last attempt keeps some time, so that its error is the cause and not the timeout.
@@ -150,51 +153,38 @@ private:
   }
 
   /// A host publishes itself only when it has joined and has checked its store.
-  void retry_if_hosted_here(operation& op, const std::string& type, const error& reason,
-                            std::function<void()> attempt) {
+  void retry_if_hosted_here(operation& op, const error& reason, std::function<void()> attempt) {
     const auto* services = entity_services::of(system());
     if (reason.code == errc::actor_not_found && services != nullptr
-        && services->entities().hosting_manager(type))
+        && services->entities().hosting_manager(op.type))
       retry_or_reject(op, reason, std::move(attempt));
     else
       op.reject(reason);
   }
 
-  // -- one entity ---------------------------------------------------------------------------------
+  // -- commands for one host ----------------------------------------------------------------------
 
-  template <class Response, class Command>
-  caf::response_promise begin_command(const Command& command) {
-    const std::string verb = std::is_void_v<Response> ? "delete" : "describe";
-    const auto op = std::make_shared<operation>(
-        begin(verb + " an entity of type " + in_quotes(command.entity.type), command.timeout));
-    auto promise = op->promise;
-    send_command<Response>(op, command);
-    return promise;
-  }
-
-  /// Any host routes the command to the entity's owner.
-  template <class Response, class Command>
-  void send_command(const std::shared_ptr<operation>& op, Command command) {
-    const auto hosts = hosts_of(command.entity.type);
-    if (!hosts)
-      return retry_if_hosted_here(*op, command.entity.type, hosts.error(),
-                                  [this, op, command] { send_command<Response>(op, command); });
-    auto gate = std::ranges::find_if(*hosts, knows_inboxes);
-    if (gate == hosts->end())
-      gate = std::ranges::find_if_not(*hosts, is_legacy_gate);
-    if (gate == hosts->end())
-      return op->reject(legacy_host_error(*hosts->front()));
+  /// Asks the host that `choose_gate` returns, and chooses again while a host starts or leaves.
+  template <class Response, class Request>
+  void ask(const std::shared_ptr<command<Request>>& op) {
+    const auto again = [this, op] { ask<Response>(op); };
+    const auto gate = choose_gate(*op);
+    if (!gate)
+      return retry_if_hosted_here(*op, gate.error(), again);
     // The host gives up first, because it knows more about the cause.
-    command.timeout = std::chrono::floor<std::chrono::milliseconds>(time_left(*op) / 10 * 9);
-    const auto on_error = [this, op, command,
-                           host = (*gate)->member.id](const caf::error& failure) {
-      if (!not_delivered(failure))
-        return op->reject(host_error(host, failure));
-      retry_or_reject(*op, host_error(host, failure),
-                      [this, op, command] { send_command<Response>(op, command); });
+    timeout_of(op->request) =
+        std::chrono::floor<std::chrono::milliseconds>(time_left(*op) / 10 * 9);
+    const auto on_error = [this, op, again, host = (*gate)->member.id](const caf::error& failure) {
+      const auto reason = host_error(host, failure);
+      if (not_delivered(failure))
+        return retry_or_reject(*op, reason, again);
+      if constexpr (std::is_same_v<Request, inbox_request>)
+        if (rules_out_store(*op, reason))
+          return again();
+      op->reject(reason);
     };
     auto response = compat::request(this, caf::actor_cast<caf::actor>((*gate)->handle()),
-                                    time_left(*op), command);
+                                    time_left(*op), op->request);
     if constexpr (std::is_void_v<Response>)
       std::move(response).then([op] { fulfil(op->promise); }, on_error);
     else
@@ -202,37 +192,52 @@ private:
                                on_error);
   }
 
-  // -- stored messages ----------------------------------------------------------------------------
-
-  struct inbox_task : operation {
-    inbox_request request;
-    /// For a type without a host: the types whose stores do not have it.
-    std::set<std::string> searched{};
-  };
-
-  caf::response_promise begin_inbox_task(inbox_request request) {
-    auto op = begin((request.is_deletion() ? "delete the entity and its inbox in entity type "
-                                           : "access the messages of entity type ")
-                        + in_quotes(request.query.type),
-                    request.query.timeout);
+  template <class Response, class Request>
+  caf::response_promise begin_command(operation op, Request request) {
     auto promise = op.promise;
-    send_inbox_request(std::make_shared<inbox_task>(inbox_task{std::move(op), std::move(request)}));
+    ask<Response>(
+        std::make_shared<command<Request>>(command<Request>{std::move(op), std::move(request)}));
     return promise;
   }
 
+  template <class Response, class Request>
+  caf::response_promise begin_entity_command(const Request& request) {
+    const auto* action = std::is_void_v<Response> ? "delete an entity of" : "describe an entity of";
+    return begin_command<Response>(begin(action, request.entity.type, request.timeout), request);
+  }
+
+  caf::response_promise begin_inbox_command(inbox_request request) {
+    auto op = begin(request.is_deletion() ? "delete the entity and its inbox in entity"
+                                          : "access the messages of entity",
+                    request.query.type, request.query.timeout);
+    return begin_command<inbox_response>(std::move(op), std::move(request));
+  }
+
+  /// Any host routes the command to the entity's owner. A newer host is preferred.
+  [[nodiscard]] expected<listed_actor_ptr> choose_gate(const operation& op) const {
+    return hosts_of(op.type).and_then([](const actor_listing& gates) -> expected<listed_actor_ptr> {
+      for (const auto needed : {capability::inbox_commands, capability::entity_commands})
+        if (auto gate = first_with(gates, needed))
+          return gate;
+      return tl::unexpected<error>{legacy_host_error(*gates.front())};
+    });
+  }
+
   /// Sets `store_of`. A type without a host is searched in the stores of the other types.
-  [[nodiscard]] expected<listed_actor_ptr> choose_gate(inbox_task& op) {
+  [[nodiscard]] expected<listed_actor_ptr> choose_gate(command<inbox_request>& op) const {
     const auto upgraded_host = [&](const std::string& type) {
       op.request.store_of = type;
       return hosts_of(type).and_then([](const actor_listing& gates) -> expected<listed_actor_ptr> {
-        if (const auto gate = std::ranges::find_if(gates, knows_inboxes); gate != gates.end())
-          return *gate;
-        return fail(errc::wrong_protocol, "all its hosts run caf_gossip 0.5.0 or earlier; upgrade "
-                                          "one, such as "
+        constexpr auto needed = capability::inbox_commands;
+        if (auto gate = first_with(gates, needed))
+          return gate;
+        return fail(errc::wrong_protocol, "all its hosts run caf_gossip "
+                                              + last_release_without(needed)
+                                              + " or earlier; upgrade one, such as "
                                               + in_quotes(gates.front()->member.id));
       });
     };
-    auto own = upgraded_host(op.request.query.type);
+    auto own = upgraded_host(op.type);
     if (own || own.error().code != errc::actor_not_found || op.request.is_deletion())
       return own;
     for (const auto& host :
@@ -245,33 +250,17 @@ private:
                 "0.5.0; `gossipctl messages` lists the types");
   }
 
-  void send_inbox_request(const std::shared_ptr<inbox_task>& op) {
-    const auto again = [this, op] { send_inbox_request(op); };
-    const auto gate = choose_gate(*op);
-    auto& query = op->request.query;
-    if (!gate)
-      return retry_if_hosted_here(*op, query.type, gate.error(), again);
-    query.timeout = std::chrono::floor<std::chrono::milliseconds>(time_left(*op) / 10 * 9);
-    const auto on_error = [this, op, again, host = (*gate)->member.id](const caf::error& failure) {
-      const auto reason = host_error(host, failure);
-      if (not_delivered(failure))
-        return retry_or_reject(*op, reason, again);
-      if (op->request.store_of == op->request.query.type
-          || (reason.code != errc::actor_not_found && reason.code != errc::disabled))
-        return op->reject(reason);
-      op->searched.insert(op->request.store_of);
-      again();
-    };
-    compat::request(this, caf::actor_cast<caf::actor>((*gate)->handle()), time_left(*op),
-                    op->request)
-        .then([op](inbox_response& response) { op->promise.deliver(std::move(response)); },
-              on_error);
+  /// Does the search continue in another type's store after this error?
+  static bool rules_out_store(command<inbox_request>& op, const error& reason) {
+    return op.request.store_of != op.type
+           && (reason.code == errc::actor_not_found || reason.code == errc::disabled)
+           && op.searched.insert(op.request.store_of).second;
   }
 
   // -- listings -----------------------------------------------------------------------------------
 
   caf::response_promise begin_listing(list_entities query) {
-    auto op = begin("list the entities of type " + in_quotes(query.type), query.timeout);
+    auto op = begin("list the entities of", query.type, query.timeout);
     auto promise = op.promise;
     const time_point soft_deadline = op.deadline - time_left(op) / 2;
     if (auto page = page_builder::resume(query.cursor, query.page_size))
@@ -283,12 +272,12 @@ private:
   }
 
   void begin_round(const std::shared_ptr<listing>& op) {
-    auto hosts = hosts_of(op->query.type);
+    auto hosts = hosts_of(op->type);
     if (!hosts)
-      return retry_if_hosted_here(*op, op->query.type, hosts.error(),
-                                  [this, op] { begin_round(op); });
-    if (const auto legacy = std::ranges::find_if(*hosts, is_legacy_gate); legacy != hosts->end())
-      return op->reject(legacy_host_error(**legacy));
+      return retry_if_hosted_here(*op, hosts.error(), [this, op] { begin_round(op); });
+    for (const auto& gate : *hosts)
+      if (!gate->supports(capability::entity_commands))
+        return op->reject(legacy_host_error(*gate));
     if (op->page.position().is_in_store)
       hosts->resize(1);
     const key_batch_request batch_request{op->query.type, op->query.key_type, op->page.position(),

@@ -3,14 +3,11 @@
 #include <algorithm>
 #include <charconv>
 #include <memory>
-#include <optional>
 #include <set>
-#include <string>
 #include <string_view>
 
-#include <caf/event_based_actor.hpp>
-
 #include "actors/entities/feed/event_pages.hpp"
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -19,13 +16,13 @@
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/typed_state.hpp"
-#include "seam/sending.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
 
 constexpr std::string_view feed_report_key = "caf.feed";
+constexpr std::size_t published_followers_max = 32;
 
 expected<feed_report> make_feed_report(shard_region& region, const feed_store& feed) {
   const auto status = feed.status();
@@ -131,50 +128,9 @@ std::string follower_change_text(const feed_request& request, const feed_report&
                 : std::to_string(request.position));
 }
 
-} // namespace
-
-void feed_commands::execute(const feed_request& request,
-                            const std::function<void(expected<feed_response>)>& finish) {
-  const auto feed =
-      feed_store::of(region_.config().has_store() ? region_.store().transactional() : nullptr);
-  if (!feed)
-    return finish(fail(errc::disabled, feed.error().text));
-  const auto response = std::make_shared<feed_response>();
-  jobs_.run(
-      [&region = region_, feed, request, response,
-       deadline = region_.now() + clamp_limit(request.timeout) / 2] {
-        return run_feed_request(region, *feed, request, deadline, *response);
-      },
-      [this, request, response, finish](const expected<void>& result) {
-        if (result && !request.follower.empty())
-          region_.reports().note_operator_action(follower_change_text(request, response->report));
-        finish(result.map([&] { return std::move(*response); }));
-      });
-}
-
-void feed_commands::schedule() {
-  const auto poll = [this] {
-    if (is_responsible())
-      execute({}, std::bind_front(&feed_commands::publish_and_schedule, this));
-    else
-      publish_and_schedule({});
-  };
-  compat::send_after(&manager_, &manager_, poll_interval, directory_call{poll});
-}
-
-/// Any key selects one host of a type. Among the types of a database, the first one reports.
-bool feed_commands::is_responsible() const {
-  return region_.owner("") == region_.own_id()
-         && std::ranges::none_of(published_feeds(cluster::of(region_.system())),
-                                 [&](const auto& published) {
-                                   return published.second.database == region_.store().identity()
-                                          && published.second.type < region_.name();
-                                 });
-}
-
-void feed_commands::publish_and_schedule(expected<feed_response> response) {
-  auto node = cluster::of(region_.system());
-  auto report = response ? std::move(response->report) : feed_report{};
+/// An empty report withdraws the previous report.
+void publish_feed_report(shard_region& region, feed_report report) {
+  auto node = cluster::of(region.system());
   const auto total = report.followers.size();
   bool is_published = false;
   // A small `state-value-bytes-max` leaves fewer followers.
@@ -182,12 +138,50 @@ void feed_commands::publish_and_schedule(expected<feed_response> response) {
        limit /= 2) {
     report.followers.resize(std::min(total, limit));
     report.omitted_followers = total - report.followers.size();
-    is_published = publish_if_changed(node, feed_report_key, region_.name(),
+    is_published = publish_if_changed(node, feed_report_key, region.name(),
                                       to_bytes(report).value_or(byte_buffer{}));
   }
   if (!is_published)
-    publish_if_changed(node, feed_report_key, region_.name(), std::nullopt);
-  schedule();
+    publish_if_changed(node, feed_report_key, region.name(), std::nullopt);
+}
+
+} // namespace
+
+void execute_feed_request(shard_region& region, inspection_jobs& jobs, const feed_request& request,
+                          const std::function<void(expected<feed_response>)>& finish) {
+  const auto feed =
+      feed_store::of(region.config().has_store() ? region.store().transactional() : nullptr);
+  if (!feed)
+    return finish(fail(errc::disabled, feed.error().text));
+  const auto response = std::make_shared<feed_response>();
+  jobs.run(
+      [&region, feed, request, response,
+       deadline = region.now() + clamp_limit(request.timeout) / 2] {
+        return run_feed_request(region, *feed, request, deadline, *response);
+      },
+      [&region, request, response, finish](const expected<void>& result) {
+        if (result && !request.follower.empty())
+          region.reports().note_operator_action(follower_change_text(request, response->report));
+        finish(result.map([&] { return std::move(*response); }));
+      });
+}
+
+void report_feed(shard_region& region, inspection_jobs& jobs, std::function<void()> done) {
+  const auto finish = [&region, done = std::move(done)](expected<feed_response> response) {
+    publish_feed_report(region, response ? std::move(response->report) : feed_report{});
+    done();
+  };
+  // No gossip says which types have events, so the only known rival is a type with a report.
+  std::optional<reporter_id> published;
+  for (const auto& [host, report] : published_feeds(cluster::of(region.system())))
+    if (report.database == region.store().identity())
+      published = {report.type, host};
+  const auto rivals = [&] { return std::set{published ? published->first : region.name()}; };
+  if (host_directory::of(region.system()).reports_for(region.name(), rivals)
+      || stands_in({region.name(), region.own_id()}, region.owner(""), published))
+    execute_feed_request(region, jobs, {}, finish);
+  else
+    finish({});
 }
 
 std::vector<std::pair<node_id, feed_report>> published_feeds(const state_access& node) {

@@ -4,13 +4,11 @@
 /// gossips its `feed_report` under `caf.feed`.
 #pragma once
 
-#include <chrono>
-#include <cstddef>
 #include <functional>
+#include <optional>
+#include <string>
 #include <utility>
 #include <vector>
-
-#include <caf/fwd.hpp>
 
 #include "actors/entities/inspection/inspection_jobs.hpp"
 #include "actors/entities/messages/feed_messages.hpp"
@@ -22,29 +20,22 @@ class state_access;
 
 namespace caf_gossip::detail {
 
-/// A part of the `region_manager`. Only that actor's handlers call it.
-class feed_commands {
-public:
-  static constexpr std::chrono::seconds poll_interval{10};
-  static constexpr std::size_t published_followers_max = 32;
+/// Only the handlers of the region's manager call this function and the next.
+void execute_feed_request(shard_region& region, inspection_jobs& jobs, const feed_request& request,
+                          const std::function<void(expected<feed_response>)>& finish);
 
-  /// The references must outlive this object.
-  feed_commands(caf::event_based_actor& manager, shard_region& region, inspection_jobs& jobs)
-      : manager_(manager), region_(region), jobs_(jobs) {}
+/// Gossips the report if this region is elected or stands in, and otherwise withdraws it.
+void report_feed(shard_region& region, inspection_jobs& jobs, std::function<void()> done);
 
-  void execute(const feed_request& request,
-               const std::function<void(expected<feed_response>)>& finish);
-  /// Starts the polls.
-  void schedule();
+/// An entity type and one of its hosts. Readers prefer the report of the lowest pair.
+using reporter_id = std::pair<std::string, node_id>;
 
-private:
-  [[nodiscard]] bool is_responsible() const;
-  void publish_and_schedule(expected<feed_response> response);
-
-  caf::event_based_actor& manager_;
-  shard_region& region_;
-  inspection_jobs& jobs_;
-};
+/// Hosts of 0.6.0 leave the feed to the owner of the empty key, so an elected host of that release
+/// may report nothing. That owner therefore reports until a preceding region has `published`.
+[[nodiscard]] inline bool stands_in(const reporter_id& self, const std::optional<node_id>& owner,
+                                    const std::optional<reporter_id>& published) {
+  return owner == self.second && self <= published.value_or(self);
+}
 
 /// Returns one report for each database, with the host that has made it.
 [[nodiscard]] std::vector<std::pair<node_id, feed_report>>

@@ -10,7 +10,10 @@
 
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/messages.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/id_text.hpp"
+#include "actors/entities/inspection/feed_commands.hpp"
+#include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -22,6 +25,8 @@
 namespace caf_gossip {
 
 namespace {
+
+constexpr std::chrono::seconds report_interval{10};
 
 std::uint32_t keys_wanted(const key_batch_request& request) {
   return std::clamp<std::uint32_t>(request.limit, 1, key_batch::keys_max);
@@ -57,9 +62,16 @@ host_inspection::host_inspection(caf::event_based_actor& manager,
 
 void host_inspection::start() {
   if (region_->config().has_effects() && inboxes_.is_supported())
-    unhosted_.schedule();
+    schedule_report(detail::report_unhosted_types);
   if (region_->config().has_events)
-    feed_.schedule();
+    schedule_report(detail::report_feed);
+}
+
+void host_inspection::schedule_report(report_poll poll) {
+  compat::send_after(&manager_, &manager_, report_interval, directory_call{[this, poll] {
+    if (entity_services::of(region_->system()) != nullptr)
+      poll(*region_, jobs_, [this, poll] { schedule_report(poll); });
+  }});
 }
 
 void host_inspection::note_parked(std::uint64_t messages) {
@@ -156,7 +168,8 @@ caf::response_promise host_inspection::handle(const inbox_request& request) {
 
 caf::response_promise host_inspection::handle(const detail::feed_request& request) {
   auto promise = manager_.make_response_promise();
-  feed_.execute(request, deliver_to<detail::feed_response>(promise));
+  detail::execute_feed_request(*region_, jobs_, request,
+                               deliver_to<detail::feed_response>(promise));
   return promise;
 }
 

@@ -13,12 +13,11 @@
 #include <caf/fwd.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/entities/inspection/feed_commands.hpp"
 #include "actors/entities/inspection/inbox_commands.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
 #include "actors/entities/inspection/rollback_repair.hpp"
-#include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/messages/feed_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/errc.hpp"
@@ -50,6 +49,10 @@ public:
 
 private:
   using key_list = std::vector<std::string>;
+  using report_poll = void (*)(shard_region&, detail::inspection_jobs&, std::function<void()> done);
+
+  /// Each poll repeats the election of the database's reporter.
+  void schedule_report(report_poll poll);
 
   /// An empty `key_type` fits every type.
   [[nodiscard]] expected<void> check_key_type(const std::string& key_type) const;
@@ -72,8 +75,6 @@ private:
   const caf::actor proxy_;
   detail::inspection_jobs jobs_{manager_, *region_};
   detail::inbox_commands inboxes_{manager_, *region_, jobs_};
-  detail::unhosted_watch unhosted_{manager_, *region_, jobs_};
-  detail::feed_commands feed_{manager_, *region_, jobs_};
   detail::rollback_repair repair_{*region_, jobs_};
 };
 

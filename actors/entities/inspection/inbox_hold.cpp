@@ -7,12 +7,10 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/cluster/common/messages.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/messages/inbox_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "seam/sending.hpp"
@@ -35,20 +33,16 @@ error message_in_progress(std::int64_t position) {
 
 /// Errors: wrong_protocol if the owner knows no `inbox_notice`, and timeout.
 expected<caf::actor> gate_of_owner(shard_region& region, const std::string& key) {
-  if (const auto* services = entity_services::of(region.system())) {
-    const auto owner = region.owner(key);
-    const auto gates = services->directory()->index().find(gate_name);
-    for (const auto& gate : *gates) {
-      if (gate->member.id != owner)
-        continue;
-      if (gate->local || gate->revision >= inbox_revision)
-        return caf::actor_cast<caf::actor>(gate->handle());
-      return fail(errc::wrong_protocol, "its owner " + in_quotes(gate->member.id)
-                                            + " runs caf_gossip 0.5.0 or earlier, and may be "
-                                              "handling its messages; upgrade or drain that host");
-    }
-  }
-  return tl::unexpected<error>{unresponsive_owner()};
+  constexpr auto needed = capability::inbox_commands;
+  const auto owner = region.owner(key).value_or("");
+  const auto gate = host_directory::of(region.system()).member(owner, needed);
+  if (gate)
+    return caf::actor_cast<caf::actor>((*gate)->handle());
+  if (gate.error().code != errc::wrong_protocol)
+    return tl::unexpected<error>{unresponsive_owner()};
+  return fail(errc::wrong_protocol,
+              "its owner " + in_quotes(owner) + " runs caf_gossip " + last_release_without(needed)
+                  + " or earlier, and may be handling its messages; upgrade or drain that host");
 }
 
 } // namespace

@@ -13,10 +13,10 @@
 #include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/runtime.hpp"
@@ -55,12 +55,10 @@ void request_stats(caf::event_based_actor* self, const listed_actor& gate,
 } // namespace
 
 stats_readers stats_readers_of(const cluster& node, actor_directory& directory) {
-  const auto gates = directory.index().find(gate_name);
+  const host_directory hosts{directory.index()};
   const auto members = node.snapshot()->members.size();
-  const auto is_older = [](const auto& gate) {
-    return !gate->local && gate->revision < compact_revision;
-  };
-  return {members, std::ranges::any_of(*gates, is_older), gates->size() < members};
+  return {members, !hosts.all_support(capability::compact_messages),
+          hosts.members().size() < members};
 }
 
 void stats_collector::set_local(const entity_stats& stats) {
@@ -96,16 +94,15 @@ expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys
   std::set<node_id> hosts;
   for (const auto& stats : *result)
     hosts.insert(stats.member);
-  auto gates = *services->directory()->index().find(gate_name);
-  forget_former_members(gates);
-  std::map<node_id, member_ref> members;
-  for (const auto& gate : gates)
-    members.emplace(gate->member.id, gate->member);
-  std::erase_if(gates,
-                [&](const auto& gate) { return gate->local || !hosts.contains(gate->member.id); });
-  request(sys, gates);
-  await_responses(sys);
   const auto self = node.self().id;
+  hosts.erase(self);
+  const host_directory directory{services->directory()->index()};
+  forget_former_members(directory.members());
+  std::map<node_id, member_ref> members;
+  for (const auto& gate : directory.members())
+    members.emplace(gate->member.id, gate->member);
+  request(sys, directory.members(hosts));
+  await_responses(sys);
   const std::lock_guard guard{mutex_};
   for (auto& stats : *result) {
     const auto take_from = [&stats](const stats_by_type& types) {
@@ -135,14 +132,10 @@ bool stats_collector::has_other_host(caf::actor_system& sys, const std::string& 
     return std::ranges::any_of(
         published_entity_stats(node, type).value_or(std::vector<entity_stats>{}),
         [&](const entity_stats& host) { return host.member != self && condition(host); });
-  auto gates = *services->directory()->index().find(gate_name);
-  forget_former_members(gates);
-  const auto regions = services->directory()->index().find(region_name(type));
-  std::set<node_id> hosts;
-  for (const auto& region : *regions)
-    hosts.insert(region->member.id);
-  std::erase_if(gates,
-                [&](const auto& gate) { return gate->local || !hosts.contains(gate->member.id); });
+  const host_directory directory{services->directory()->index()};
+  forget_former_members(directory.members());
+  auto gates = directory.hosts_of(type);
+  std::erase_if(gates, [](const auto& gate) { return gate->local != nullptr; });
   const auto now = sys.clock().now();
   std::unique_lock guard{mutex_};
   const auto match = std::ranges::find_if(gates, [&](const auto& gate) {

@@ -1,54 +1,42 @@
 #include "actors/entities/inspection/unhosted_watch.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 
-#include <caf/event_based_actor.hpp>
-
 #include "actors/entities/admission/host_admission.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/typed_state.hpp"
-#include "seam/sending.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
 
 constexpr std::string_view unhosted_key = "caf.unhosted";
+/// Younger messages may belong to a host that is starting, or to another cluster.
+constexpr std::chrono::milliseconds unhosted_age_min{3000};
+/// What one count examines.
+constexpr std::size_t unhosted_types_max = 32;
+constexpr std::size_t unhosted_messages_max = 10'000;
 
-/// Among the hosts that can poll, the one with the lowest id.
-std::optional<node_id> first_polling_host(actor_directory& directory, const std::string& type) {
-  const auto regions = directory.index().find(region_name(type));
-  const auto gates = directory.index().find(gate_name);
-  std::set<node_id> hosts;
-  for (const auto& region : *regions)
-    hosts.insert(region->member.id);
-  std::optional<node_id> first;
-  for (const auto& gate : *gates)
-    if ((gate->local || gate->revision >= inbox_revision) && hosts.contains(gate->member.id))
-      first = std::min(gate->member.id, first.value_or(gate->member.id));
-  return first;
-}
-
-std::set<std::string> types_with_hosts(const cluster& node, actor_directory& directory) {
+std::set<std::string> types_with_hosts(const cluster& node, const host_directory& hosts) {
   std::set<std::string> types;
   for (const auto& host : published_entity_hosts(node, {}).value_or(std::vector<entity_stats>{}))
     types.insert(host.kind);
-  std::erase_if(
-      types, [&](const auto& type) { return directory.index().find(region_name(type))->empty(); });
+  std::erase_if(types, [&](const auto& type) { return !hosts.has_regions(type); });
   return types;
 }
 
@@ -63,7 +51,7 @@ public:
 
   expected<void> step() {
     if (!types_)
-      return inboxes_->list_types(hosted_, unhosted_watch::types_max)
+      return inboxes_->list_types(hosted_, unhosted_types_max)
           .map([this](std::vector<std::string> types) { types_ = std::move(types); });
     range_.type = (*types_)[index_];
     return inboxes_->read(range_).map([this](const inbox_rows& page) { add(page); });
@@ -79,7 +67,7 @@ private:
   void add(const inbox_rows& page) {
     auto& stats = current_.stats;
     for (const auto& row : page.rows) {
-      current_.is_reported |= !row.age_ms || *row.age_ms >= unhosted_watch::age_min.count();
+      current_.is_reported |= !row.age_ms || *row.age_ms >= unhosted_age_min.count();
       ++(row.is_parked ? stats.parked_messages : stats.inbox_messages);
       if (!row.is_parked)
         stats.inbox_age_seconds = std::max(
@@ -87,8 +75,7 @@ private:
     }
     range_.after = page.next;
     if (page.next
-        && ++current_.pages * range_.limits.messages
-               < unhosted_watch::messages_max / types_->size())
+        && ++current_.pages * range_.limits.messages < unhosted_messages_max / types_->size())
       return;
     stats.kind = range_.type;
     if (current_.is_reported)
@@ -118,49 +105,41 @@ void count_in_steps(inspection_jobs& jobs, const std::shared_ptr<unhosted_count>
            });
 }
 
-} // namespace
-
-void unhosted_watch::schedule() {
-  compat::send_after(&manager_, &manager_, interval, directory_call{[this] { poll(); }});
-}
-
-bool unhosted_watch::is_responsible(actor_directory& directory) const {
-  if (first_polling_host(directory, region_.name()) != region_.own_id())
-    return false;
-  const auto node = cluster::of(region_.system());
-  return std::ranges::none_of(types_with_hosts(node, directory), [&](const std::string& type) {
-    return type < region_.name() && first_polling_host(directory, type)
-           && published_inbox_database(node, type) == region_.store().identity();
-  });
-}
-
-void unhosted_watch::poll() {
-  const auto* services = entity_services::of(region_.system());
-  if (services == nullptr)
-    return;
-  auto& directory = *services->directory();
-  if (!is_responsible(directory)) {
-    publish({});
-    return schedule();
-  }
-  const auto count =
-      std::make_shared<unhosted_count>(region_.store().traits().batching->inboxes(),
-                                       types_with_hosts(cluster::of(region_.system()), directory));
-  count_in_steps(jobs_, count, [this, count](const expected<void>& result) {
-    if (result) // The region's own scan reports an inbox table that cannot be read.
-      publish(count->result());
-    schedule();
-  });
-}
-
-void unhosted_watch::publish(const std::vector<entity_stats>& types) {
+void publish_unhosted_types(shard_region& region, const std::vector<entity_stats>& types) {
   stats_response encoded;
   for (const auto& stats : types)
     encoded.types.push_back(encode_stats(stats));
-  auto node = cluster::of(region_.system());
-  publish_if_changed(node, unhosted_key, region_.name(),
+  auto node = cluster::of(region.system());
+  publish_if_changed(node, unhosted_key, region.name(),
                      types.empty() ? std::nullopt
                                    : std::optional{to_bytes(encoded).value_or(byte_buffer{})});
+}
+
+} // namespace
+
+void report_unhosted_types(shard_region& region, inspection_jobs& jobs,
+                           std::function<void()> done) {
+  const auto node = cluster::of(region.system());
+  const auto hosts = host_directory::of(region.system());
+  const auto types_of_database = [&] {
+    auto types = types_with_hosts(node, hosts);
+    std::erase_if(types, [&](const std::string& type) {
+      return published_inbox_database(node, type) != region.store().identity();
+    });
+    return types;
+  };
+  if (!hosts.reports_for(region.name(), types_of_database)) {
+    publish_unhosted_types(region, {});
+    return done();
+  }
+  const auto count = std::make_shared<unhosted_count>(region.store().traits().batching->inboxes(),
+                                                      types_with_hosts(node, hosts));
+  count_in_steps(jobs, count,
+                 [&region, count, done = std::move(done)](const expected<void>& result) {
+                   if (result) // The region's own scan reports an inbox table that cannot be read.
+                     publish_unhosted_types(region, count->result());
+                   done();
+                 });
 }
 
 std::vector<entity_stats> published_unhosted_types(const state_access& node) {

@@ -1,4 +1,4 @@
-/// The wire format of keyed requests, transactions and notices. Nodes need `effects_revision`.
+/// The wire format of keyed requests, transactions and notices. Needs `capability::effects`.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,7 @@ struct keyed_response {
   std::string response;
 };
 
-/// Follows the `keyed_request` of a durable request to a transaction; needs `inbox_revision`. The
+/// Follows the `keyed_request` of a durable request to a transaction; needs `durable_requests`. The
 /// `keyed_response` is empty after the commit, and otherwise a refusal that the queue has to send.
 struct call_origin {
   /// The identity of the caller's store.

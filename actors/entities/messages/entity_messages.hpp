@@ -34,7 +34,7 @@ struct control_header {
   member_ref from;
 };
 
-/// Replaces the `entity_header` of a message that has a trace context. Needs `trace_revision`.
+/// Replaces the `entity_header` of a message that has a trace context. Needs `trace_contexts`.
 struct traced_header {
   entity_header header;
   /// From `encode_context`.
@@ -59,7 +59,7 @@ struct entity_command {
 };
 
 /// Goes to the gate of a host, and then to the entity like an `entity_command`. Needs
-/// `effects_revision`.
+/// `capability::json_states`.
 struct json_request {
   std::string type;
   /// As text.

@@ -1,4 +1,4 @@
-/// An operator's requests about the event feed. They go to a `caf.gate` of `inbox_revision`.
+/// An operator's requests about the event feed. They need `capability::inbox_commands`.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-/// An operator's requests about stored messages. They go to a `caf.gate` of `inbox_revision`.
+/// An operator's requests about stored messages. They need `capability::inbox_commands`.
 #pragma once
 
 #include <chrono>

@@ -110,7 +110,7 @@ struct pause_request {
   bool is_paused = false;
 };
 
-/// Changes the fields that are set. Its response is a `host_status`. Needs `compact_revision`.
+/// Changes the fields that are set. Its response is a `host_status`. Needs `compact_messages`.
 struct share_request {
   std::optional<std::uint32_t> weight{};
   std::optional<bool> is_draining{};
@@ -120,7 +120,7 @@ struct change_count {
   std::uint64_t count = 0;
 };
 
-// -- only for gates of `compact_revision` ---------------------------------------------------------
+// -- only for gates of `compact_messages` ---------------------------------------------------------
 
 /// Asks for a `stats_response`.
 struct stats_request {};

@@ -6,7 +6,6 @@
 
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip::detail {
@@ -21,8 +20,9 @@ caf::message bundled(const control_bundle& bundle) {
   return caf::make_message(control_channel::bundle_format, encode_bundle(bundle));
 }
 
-caf::message unbundled(std::uint8_t revision, const control_header& header, shard_message message) {
-  if (revision > 0)
+caf::message unbundled(const listed_actor& gate, const control_header& header,
+                       shard_message message) {
+  if (gate.supports(capability::control_extensions))
     return caf::make_message(header, extended_shard_message{std::move(message)});
   strip_plain_headers(message);
   return std::visit([&](auto& bare) { return caf::make_message(header, std::move(bare)); },
@@ -33,12 +33,11 @@ caf::message unbundled(std::uint8_t revision, const control_header& header, shar
 
 bool control_channel::send(const listed_actor_ptr& gate, const std::string& type,
                            entity_action::send_control action, compat::execution_unit* ctx) {
-  if (gate->revision < compact_revision) {
+  if (!gate->supports(capability::compact_messages)) {
     // An older process may have replaced the addressee, and would take a delta for a state.
     if (const auto* change = std::get_if<shard_change>(&action.message);
         change == nullptr || !change->is_delta)
-      send_to_gate(*gate, unbundled(gate->revision, {type, action.from}, std::move(action.message)),
-                   ctx);
+      send_to_gate(*gate, unbundled(*gate, {type, action.from}, std::move(action.message)), ctx);
     return false;
   }
   if (!is_holding_ && control_outbox::is_urgent(action.message)) {

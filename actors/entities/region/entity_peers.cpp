@@ -1,12 +1,8 @@
 #include "actors/entities/region/entity_peers.hpp"
 
-#include <algorithm>
-#include <string_view>
-#include <vector>
-
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/published_share.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip {
@@ -16,22 +12,20 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
   entity_view view{node.snapshot(), {}, node.is_joined()};
   // The node may have restarted between the two calls.
   view.is_joined = view.is_joined && view.membership->joined;
-  const auto gates = directory.index().find(gate_name);
-  const auto regions = directory.index().find(region_name(type));
-  std::vector<std::string_view> hosts;
-  hosts.reserve(regions->size());
-  for (const auto& region : *regions)
-    hosts.emplace_back(region->member.id);
-  std::ranges::sort(hosts);
-  view.reachable.reserve(gates->size());
-  for (const auto& gate : *gates) {
+  const host_directory gates{directory.index()};
+  const auto hosts = gates.hosts_of(type);
+  auto next_host = hosts.begin();
+  view.reachable.reserve(gates.members().size());
+  for (const auto& gate : gates.members()) {
+    const bool is_host = next_host != hosts.end() && *next_host == gate;
+    next_host += is_host ? 1 : 0;
     const auto& member = gate->local ? view.membership->self : gate->member;
     if (gate->local ? !directory.is_leaving() : !gate->link->is_blocked())
       view.reachable.push_back({{member.id, member.incarnation, {}},
-                                std::ranges::binary_search(hosts, std::string_view{member.id}),
-                                !gate->local && gate->revision == 0,
+                                is_host,
+                                !gate->supports(capability::control_extensions),
                                 {},
-                                gate->local || gate->revision >= compact_revision});
+                                gate->supports(capability::compact_messages)});
   }
   detail::apply_shares(detail::published_shares(node), view.reachable);
   return view;

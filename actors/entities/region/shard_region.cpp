@@ -598,7 +598,7 @@ void shard_region::run(entity_action::send_control& action, const action_context
   const auto* gate = context.to.gates.find(action.to.id);
   if (gate == nullptr)
     return;
-  if ((*gate)->revision == 0 && type_.may_use_last_message)
+  if (!(*gate)->supports(capability::control_extensions) && type_.may_use_last_message)
     if (const auto keys = remove_typed_states(action.message); !keys.empty())
       reports_.report_dropped_states(
           keys, "its new host runs version 0.3.0, which keeps no state without `inspect`");
@@ -612,7 +612,8 @@ void shard_region::run(entity_action::forward& action, const action_context& con
   const bool is_keyed = envelope.call != nullptr;
   if (const auto* gate =
           is_keyed || envelope.is_command() ? context.to.gates.find(action.to.id) : nullptr;
-      gate != nullptr && (*gate)->revision < (is_keyed ? effects_revision : 1))
+      gate != nullptr
+      && !(*gate)->supports(is_keyed ? capability::effects : capability::entity_commands))
     return decide([&](entity_core& core, time_point) {
       core.reject(std::move(action.message),
                   {errc::invalid_state,
@@ -624,7 +625,7 @@ void shard_region::run(entity_action::forward& action, const action_context& con
     keep_response_route(wire(), envelope);
   const auto* region = context.to.proxies.find(action.to.id);
   const auto* gate = envelope.trace ? context.to.gates.find(action.to.id) : nullptr;
-  const auto address = gate != nullptr && ((*gate)->local || (*gate)->revision >= trace_revision)
+  const auto address = gate != nullptr && (*gate)->supports(capability::trace_contexts)
                            ? address_with_context
                            : for_region;
   if (envelope.trace && address == for_region && region != nullptr)

@@ -13,7 +13,7 @@ namespace caf_gossip {
 
 class shard_region;
 
-/// Addresses a message to a region that has `trace_revision`. Only a message with a context gets a
+/// Addresses a message to a region that has `trace_contexts`. Only a message with a context gets a
 /// `traced_header`.
 [[nodiscard]] caf::mailbox_element_ptr address_with_context(entity_message&& message);
 

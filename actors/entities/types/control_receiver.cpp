@@ -1,6 +1,5 @@
 #include "actors/entities/types/control_receiver.hpp"
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -8,13 +7,12 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -75,18 +73,15 @@ void control_receiver::respond_as_bystander(bool is_retry) {
     return;
   auto& types = services->entities();
   const auto view = current_entity_view(node, *services->directory(), {});
-  const auto gates = services->directory()->index().find(gate_name);
+  const host_directory hosts{services->directory()->index()};
   const member_ref self{view.membership->self.id, view.membership->self.incarnation, {}};
   const auto is_known = [&](const std::string& type) { return types.find(type) != nullptr; };
   bool needs_flush = false;
-  for (auto& response : bystander_.respond(view.living(), is_known, gate_.clock().now())) {
-    const auto gate = std::ranges::find_if(
-        *gates, [&](const auto& listed) { return listed->member.id == response.peer.id; });
-    if (gate != gates->end())
+  for (auto& response : bystander_.respond(view.living(), is_known, gate_.clock().now()))
+    if (const auto gate = hosts.member(response.peer.id, capability::none))
       needs_flush |=
           types.control().send(*gate, response.type,
                                {self, response.peer, std::move(response.message)}, gate_.context());
-  }
   if (needs_flush)
     types.control().flush(gate_.context());
   if (!bystander_.is_empty() && !std::exchange(is_retry_due_, true))

@@ -21,6 +21,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/node_id.hpp>
 
+#include "actors/remoting/directory/capability.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/errc.hpp"
@@ -51,6 +52,11 @@ struct listed_actor {
 
   [[nodiscard]] bool accepts(const actor_interface& messages) const {
     return std::ranges::includes(interface, messages);
+  }
+
+  /// Only for a `caf.gate`.
+  [[nodiscard]] bool supports(capability needed) const {
+    return local || caf_gossip::supports(revision, needed);
   }
 
   /// Passes on what `chooser` has got, which gets it back if the member leaves before it was sent.

@@ -7,25 +7,12 @@
 
 #include <caf/error.hpp>
 
+#include "actors/remoting/directory/capability.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/fields.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {
-
-/// Which messages between actors a node understands. Nodes of 7245f65 have revision 0.
-inline constexpr std::uint8_t remoting_revision = 4;
-/// The first with keyed requests, durable messages and loans.
-inline constexpr std::uint8_t effects_revision = 2;
-/// The first with the compact messages of version 0.5.0.
-inline constexpr std::uint8_t compact_revision = 3;
-/// The first with the requests of operators about stored messages.
-inline constexpr std::uint8_t inbox_revision = 4;
-/// From this revision on, an owner runs the factory of a new participant, and a coordinator names
-/// the cause `unreadable`.
-inline constexpr std::uint8_t factory_revision = 4;
-/// From this revision on, regions and coordinators take a trace context beside a message.
-inline constexpr std::uint8_t trace_revision = 4;
 
 /// One actor under one name.
 struct published_actor {

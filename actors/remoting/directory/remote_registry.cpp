@@ -61,9 +61,9 @@ void remote_registry::set_actor(const gossip_update& update, peer& owner,
       known != owner.listed.end()
       && (known->second->id != entry.id || known->second->name != entry.name))
     remove_actor(owner, key, actor_down_cause::withdrawn); // The key has been reused.
-  if (entry.name == gate_name && entry.revision() >= 1)
+  if (entry.name == gate_name && supports(entry.revision(), capability::relaying))
     owner.link->enable_relaying({update.member_id, update.incarnation, {}},
-                                entry.revision() >= compact_revision);
+                                supports(entry.revision(), capability::compact_messages));
   // A drain request may overtake the names of its sender.
   if (owner.listed.contains(key)
       || (owner.link->is_draining() && !is_kept_while_leaving(entry.name)))

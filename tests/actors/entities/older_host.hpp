@@ -33,7 +33,7 @@ inline void republish_gate(test_cluster& nodes, const node_id& host, std::uint8_
 }
 
 inline void pose_as_older(test_cluster& nodes, const node_id& host) {
-  republish_gate(nodes, host, compact_revision, [] {});
+  republish_gate(nodes, host, static_cast<std::uint8_t>(capability::compact_messages), [] {});
 }
 
 } // namespace caf_gossip::test

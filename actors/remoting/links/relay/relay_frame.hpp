@@ -47,7 +47,7 @@ enum class relay_frame_type : std::uint8_t {
   close = 10,
   /// The next bytes of the end-to-end handshake, at most `relay_payload_bytes_min`.
   handshake = 11,
-  /// These belong to a connection between nodes of `compact_revision`, and have circuit 0
+  /// These belong to a connection between nodes with `compact_messages`, and have circuit 0
   /// (`connection_usage`). A relayed connection carries them as messages in its data. Value of the
   /// first two: the number of the ping.
   ping = 12,

@@ -9,6 +9,7 @@
 #include <boost/test/unit_test.hpp>
 #include <sqlite3.h>
 
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entity_context.hpp"
@@ -515,6 +516,28 @@ BOOST_AUTO_TEST_CASE(followers_wait_for_the_upgrade_of_all_hosts) {
   nodes.restart("host-2");
   nodes.advance(10s);
   BOOST_TEST(journal() == "1:5 ");
+}
+
+BOOST_AUTO_TEST_CASE(one_host_reports_the_feed_also_if_the_elected_host_does_not) {
+  const auto reporters = [this] {
+    nodes.advance(25s);
+    auto reports = nodes.node().get_merged_map_state("caf.feed").value();
+    std::string hosts;
+    for (const auto& [host, report] : reports["account"])
+      hosts += host;
+    return hosts;
+  };
+  book(1, 5);
+  BOOST_TEST(reporters() == "host-1");
+  const auto owner =
+      entity_services::of(nodes.system("host-1"))->entities().find("account")->owner("");
+  BOOST_REQUIRE(owner != "host-1");
+  // Like a host of 0.6.0 that does not own the empty key, it never polls the feed.
+  nodes.restart("host-1", [this](cluster& node, const store_ptr& store) {
+    const auto make = [this](account_actor* self, int id) { return make_account(self, id); };
+    return node.entities<int>("account", make, {.store = store});
+  });
+  BOOST_TEST(reporters() == owner.value());
 }
 
 BOOST_AUTO_TEST_CASE(each_wrong_use_is_explained) {
