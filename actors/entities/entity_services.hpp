@@ -1,49 +1,66 @@
-/// What entities need from their node. `entities_extension` implements it.
+/// Adds entities and tracing to the cluster module, and gives them what they need from their node.
 #pragma once
 
 #include <memory>
 
-#include <caf/actor.hpp>
-#include <caf/actor_system.hpp>
-
-#include "actors/cluster/common/events/event_stream_actor.hpp"
-#include "caf_gossip/base/config/config.hpp"
-#include "caf_gossip/base/errc.hpp"
+#include "actors/cluster/admin/doctor_window.hpp"
+#include "actors/cluster/module/module.hpp"
+#include "actors/remoting/links/letters.hpp"
+#include "caf_gossip/entities/census.hpp"
 
 namespace caf_gossip {
 
 class actor_directory;
-class actor_thread;
 class entity_types;
-class shared_gossiper;
+class remoting_extension;
 class topic_registry;
 
 namespace detail {
 class tracer;
 } // namespace detail
 
-/// Thread-safe. It lives as long as the scheduler of its actor system.
-class entity_services {
+/// Makes the extensions of the full library.
+[[nodiscard]] extension_factory actor_extensions(letters_factory letters = make_letters);
+
+/// The accessors are thread-safe. It lives as long as the scheduler of its actor system.
+class entity_services final : public extension {
 public:
+  entity_services(cluster_module& owner, const remoting_extension& remoting,
+                  std::shared_ptr<entity_types> types);
+
   /// Returns nullptr before the module starts, after it has stopped, and after `load_cluster`
   /// alone.
   [[nodiscard]] static entity_services* of(caf::actor_system& sys);
 
-  [[nodiscard]] virtual const expected<config>& status() const = 0;
-  [[nodiscard]] virtual const std::shared_ptr<actor_directory>& directory() const = 0;
-  [[nodiscard]] virtual const std::shared_ptr<topic_registry>& topics() const = 0;
-  [[nodiscard]] virtual const std::shared_ptr<shared_gossiper>& state() const = 0;
-  [[nodiscard]] virtual entity_types& entities() const = 0;
-  [[nodiscard]] virtual const event_stream_actor_handle& event_stream() const = 0;
-  /// For the actors that must run while all workers are busy. Null on CAF's test scheduler.
-  [[nodiscard]] virtual const std::shared_ptr<actor_thread>& service_thread() const = 0;
+  [[nodiscard]] const expected<config>& status() const { return owner_.status(); }
+  [[nodiscard]] const std::shared_ptr<actor_directory>& directory() const { return directory_; }
+  [[nodiscard]] const std::shared_ptr<topic_registry>& topics() const { return topics_; }
+  [[nodiscard]] const std::shared_ptr<shared_gossiper>& state() const { return owner_.state(); }
+  [[nodiscard]] entity_types& entities() const { return *types_; }
+  [[nodiscard]] const auto& event_stream() const { return owner_.event_stream(); }
+  [[nodiscard]] const auto& service_thread() const { return owner_.service_thread(); }
   /// Never null.
-  [[nodiscard]] virtual const std::shared_ptr<detail::tracer>& tracer() const = 0;
+  [[nodiscard]] const std::shared_ptr<detail::tracer>& tracer() const { return tracer_; }
   /// Terminates an actor when the module stops.
-  virtual void add(caf::actor actor) = 0;
+  void add(caf::actor actor) { owner_.add(std::move(actor)); }
 
-protected:
-  ~entity_services() = default;
+private:
+  void init(caf::actor_system_config& cfg) override;
+  void start() override;
+  void stop(stop_phase phase) override;
+  [[nodiscard]] std::optional<hindrance> why_not_ready() const override;
+  [[nodiscard]] std::vector<admin_route> routes() override;
+  void write_metrics(std::string& text) const override;
+  void diagnose(std::vector<finding>& findings, bool is_poll) override;
+  [[nodiscard]] std::optional<std::string> describe(const gossip_update& update) const override;
+
+  cluster_module& owner_;
+  /// These two are members of the remoting extension.
+  const std::shared_ptr<actor_directory>& directory_;
+  const std::shared_ptr<topic_registry>& topics_;
+  const std::shared_ptr<entity_types> types_;
+  std::shared_ptr<detail::tracer> tracer_;
+  doctor_window<std::vector<entity_stats>> host_window_;
 };
 
 } // namespace caf_gossip

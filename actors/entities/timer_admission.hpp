@@ -4,10 +4,8 @@
 #include <memory>
 #include <optional>
 
-#include <caf/fwd.hpp>
-
-#include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/turn/timer_ledger.hpp"
+#include "seam/clock.hpp"
 
 namespace caf_gossip {
 
@@ -20,5 +18,12 @@ namespace caf_gossip {
 admit_entity_timer(time_point due, const caf::strong_actor_ptr& receiver,
                    const caf::mailbox_element& element,
                    std::shared_ptr<detail::revocable_timer> handle = {});
+
+// Each version of CAF defines these two.
+
+/// Passes a timer to `admit_entity_timer`.
+compat::timer_observer observe_timer;
+/// Can `observe_timer` read the messages that this actor sends itself?
+[[nodiscard]] bool sees_timer_messages(caf::actor_control_block& self);
 
 } // namespace caf_gossip

@@ -11,8 +11,8 @@
 #include <caf/settings.hpp>
 
 #include "actors/cluster/module/module.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
-#include "actors/entities/module/entities_extension.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/entities/entity_core.hpp"

@@ -11,7 +11,7 @@
 
 #include <caf/node_id.hpp>
 
-#include "actors/remoting/module/letters.hpp"
+#include "actors/remoting/links/letters.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 
 namespace caf_gossip::detail {

@@ -1,6 +1,7 @@
 // What operators get from a node by HTTP, and who gets nothing.
 #include "actors/cluster/admin/admin_endpoint.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -21,6 +22,10 @@
 #include "actors/cluster/admin/lines/readable_value.hpp"
 #include "actors/cluster/admin/page.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
 #include "seam/runtime.hpp"
 #include "tests/support/net/eventually.hpp"
@@ -39,9 +44,11 @@ using nlohmann::json;
 
 /// A running node with an admin endpoint, and its clients.
 struct administered_node {
+  using loader = void(caf::actor_system_config&);
+
   struct configuration : caf::actor_system_config {
-    explicit configuration(const std::string& token_file) {
-      caf_gossip::load(*this);
+    configuration(const std::string& token_file, loader* load_layers) {
+      load_layers(*this);
       set(compat::option_name("scheduler.max-threads"), 2);
       set("gossip.node-id", "n1");
       set("gossip.admin-address", "127.0.0.1:0");
@@ -51,13 +58,17 @@ struct administered_node {
     }
   };
 
-  explicit administered_node(const std::string& token_file = "") : cfg(token_file) {
+  explicit administered_node(const std::string& token_file = "",
+                             loader* load_layers = caf_gossip::load)
+      : cfg(token_file, load_layers) {
     BOOST_REQUIRE(node.start().has_value());
     BOOST_REQUIRE(node.await_joined(patience).has_value());
     BOOST_REQUIRE(node.admin_address().has_value());
   }
 
   [[nodiscard]] std::uint16_t port() const { return port_of(*node.admin_address()); }
+
+  [[nodiscard]] auto routes() { return cluster_module::of(sys)->admin()->routes; }
 
   [[nodiscard]] reply send(const std::string& text) const { return talk_to(port(), text); }
 
@@ -273,7 +284,7 @@ BOOST_AUTO_TEST_CASE(finds_what_looks_wrong) {
 BOOST_AUTO_TEST_CASE(describes_its_requests) {
   administered_node n;
   const auto paths = json::parse(n.ask("GET", "/v1/openapi.json").body)["paths"];
-  for (const auto& one : admin_routes()) {
+  for (const auto& one : n.routes()) {
     std::string method{one.method};
     for (auto& c : method)
       c = static_cast<char>(std::tolower(c));
@@ -282,6 +293,57 @@ BOOST_AUTO_TEST_CASE(describes_its_requests) {
     BOOST_REQUIRE_MESSAGE(paths.contains(path) && paths[path].contains(method), path);
     BOOST_TEST(paths[path][method].contains("parameters") == !name.empty(), path);
   }
+}
+
+BOOST_AUTO_TEST_CASE(says_which_routes_need_the_full_library) {
+  administered_node full;
+  administered_node small{"", load_cluster};
+  std::size_t disabled = 0;
+  for (const auto& route : full.routes()) {
+    if (std::ranges::count(small.routes(), route.path, &admin_route::path) > 0)
+      continue;
+    const auto path = std::string{route.path}.append(route.name);
+    const auto response = small.ask(std::string{route.method}, path);
+    BOOST_TEST(response.status == 409, path << " is missing in `needs_full_library`");
+    BOOST_TEST(response.body.find("disabled: the route " + path) != std::string::npos, path);
+    BOOST_TEST(response.body.find("link caf_gossip::actors") != std::string::npos, path);
+    ++disabled;
+  }
+  BOOST_TEST(disabled == full.routes().size() - small.routes().size());
+  BOOST_TEST(disabled >= 28U);
+  for (const auto* path : {"/v1/entit", "/v1/entities-x", "/v1/", "/entities"})
+    BOOST_TEST(small.ask("GET", path).status == 404, path);
+  BOOST_TEST(full.ask("GET", "/v1/feed/x").status == 404);
+}
+
+BOOST_AUTO_TEST_CASE(gets_metrics_from_each_layer) {
+  const auto full = administered_node{}.ask("GET", "/metrics").body;
+  const auto small = administered_node{"", load_cluster}.ask("GET", "/metrics").body;
+  for (const auto* line : {"caf_gossip_members gauge", "caf_gossip_state_entries gauge"})
+    BOOST_TEST((full.find(line) != std::string::npos && small.find(line) != std::string::npos),
+               line);
+  for (const auto* line :
+       {"caf_gossip_actors_names gauge", "caf_gossip_actors_messages_sent_total counter",
+        "caf_gossip_tracing_spans_dropped_total counter", "# TYPE caf_gossip_entit"})
+    BOOST_TEST((full.find(line) != std::string::npos && small.find(line) == std::string::npos),
+               line);
+}
+
+BOOST_AUTO_TEST_CASE(lets_each_layer_describe_its_values) {
+  administered_node n;
+  const auto text_of = [&](std::string_view key, const byte_buffer& value) {
+    BOOST_REQUIRE(cluster_module::of(n.sys)->state()->with([&](gossiper& core, time_point now) {
+      return core.set_entry(map_entry_key(key, "1"), value, now);
+    }));
+    return json::parse(n.ask("GET", "/v1/state/" + std::string{key}).body).at(0).at("text");
+  };
+  published_actor actor;
+  actor.name = "greeter";
+  BOOST_TEST(text_of(actors_key, to_bytes(actor).value()) == "greeter");
+  BOOST_TEST(text_of(actors_key, {0, 1}) == "1"); // This is no published actor.
+  entity_census stats;
+  stats.running = 7;
+  BOOST_TEST(text_of(entity_stats_key, to_bytes(stats).value()) == "7 active entities");
 }
 
 /// Returns what a pattern finds in the files of a folder.
@@ -299,8 +361,9 @@ std::set<std::string> found_in(const std::string& folder, const std::regex& patt
 }
 
 BOOST_AUTO_TEST_CASE(is_what_the_documentation_lists) {
+  administered_node n;
   std::set<std::string> all{"GET /"};
-  for (const auto& one : admin_routes())
+  for (const auto& one : n.routes())
     all.insert(std::string{one.method}.append(" ").append(one.path));
   // Names that stand for others have capitals.
   const auto listed = found_in("docs/reference", std::regex{"\n\\| `([A-Z]+ /[^`A-Z]*)"});
@@ -308,8 +371,9 @@ BOOST_AUTO_TEST_CASE(is_what_the_documentation_lists) {
 }
 
 BOOST_AUTO_TEST_CASE(has_what_its_own_clients_ask_for) {
+  administered_node n;
   std::set<std::string_view> all;
-  for (const auto& one : admin_routes())
+  for (const auto& one : n.routes())
     all.insert(one.path);
   for (const auto* client : {"tools/gossipctl", "actors/cluster/admin/page"}) {
     const auto asked = found_in(client, std::regex{"[\"`](/[^\"`?$]*)"});

@@ -8,6 +8,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/cluster/admin/admin_endpoint.hpp"
+#include "tests/integration/host.hpp"
 
 namespace caf_gossip::test {
 
@@ -140,10 +141,12 @@ BOOST_AUTO_TEST_SUITE(admin_parity)
 
 BOOST_AUTO_TEST_CASE(each_request_has_its_function) {
   auto functions = functions_in("cluster.hpp");
+  functions.merge(functions_in("member_access.hpp"));
   functions.merge(functions_in("state_access.hpp"));
   BOOST_REQUIRE(functions.size() > 40U);
   names used;
-  for (const auto& one : admin_routes()) {
+  host node{{{"admin-address", caf::config_value{"127.0.0.1:0"}}}};
+  for (const auto& one : cluster_module::of(node.sys())->admin()->routes) {
     const auto request = std::string{one.method} + " " + std::string{one.path};
     BOOST_REQUIRE_MESSAGE(function_of.contains(request), request << " is not in this list");
     const auto& function = function_of.at(request);

@@ -1,5 +1,3 @@
-#include "seam/entities/timer_observer.hpp"
-
 #include <cstddef>
 #include <memory>
 #include <mutex>
@@ -68,11 +66,13 @@ private:
 
 } // namespace
 
-bool compat::sees_timer_messages(caf::actor_control_block& self) {
+bool sees_timer_messages(caf::actor_control_block& self) {
   return can_read_delayed_messages(self);
 }
 
-bool compat::observe_timer(time_point& due, caf::action& action) {
+/// If an entity sends itself a message, this replaces the action. If that timer continues a pending
+/// timer, it also gets the pending timer's deadline.
+bool observe_timer(time_point& due, caf::action& action) {
   auto* const self = observing_actor();
   auto element = self != nullptr ? copy_delayed_message(action, *self) : nullptr;
   if (!element || element->content().match_elements<caf::timeout_msg>())

@@ -31,7 +31,6 @@
 #include "actors/cluster/common/messages.hpp"
 #include "actors/cluster/common/type_ids.hpp"
 #include "actors/cluster/common/worker_canary.hpp"
-#include "actors/cluster/extension/full_library.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/text/lines.hpp"
@@ -523,7 +522,7 @@ http_response answer_by_route(admin_context& at, const net::http_request& what) 
     return result;
   }
   if (at.extensions.empty() && needs_full_library(path))
-    return error_response(detail::missing_full_library("the route " + std::string{path}));
+    return error_response(missing_full_library("the route " + std::string{path}).value());
   return problem(404, "unknown path " + std::string{path} + "; see /v1/openapi.json");
 }
 
@@ -676,7 +675,7 @@ expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const confi
     at->canary->start(service_thread);
   auto keeper = sys.spawn<caf::hidden>(event_keeper, at->events, at->durations, at->labels);
   return at->node.subscribe_prefix(keeper, std::string{down_notice_prefix}).map([&] {
-    return admin_endpoint{std::move(server), std::move(*bound), std::move(keeper)};
+    return admin_endpoint{std::move(server), std::move(*bound), std::move(keeper), at->routes};
   });
 }
 

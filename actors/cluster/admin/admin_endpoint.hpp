@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
 
 #include <caf/actor.hpp>
@@ -26,6 +27,8 @@ struct admin_endpoint {
   std::string address;
   /// Keeps the events that it is sent.
   caf::actor keeper;
+  /// All there are, besides the files of the page. They live as long as the server.
+  std::span<const admin_route> routes;
 };
 
 /// `extensions` must outlive the server. `service_thread` may be null. Errors: invalid_config,

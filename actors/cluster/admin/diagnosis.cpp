@@ -13,7 +13,6 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
-#include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
 

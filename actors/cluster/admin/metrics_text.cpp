@@ -4,11 +4,8 @@
 #include <chrono>
 #include <map>
 #include <string_view>
-#include <utility>
 
 #include "actors/cluster/admin/metric_writer.hpp"
-#include "caf_gossip/inspect.hpp"
-#include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
 

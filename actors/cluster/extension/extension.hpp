@@ -57,4 +57,11 @@ public:
 
 using extension_list = std::vector<std::unique_ptr<extension>>;
 
+/// What a node without extensions says about remote actors and entities.
+[[nodiscard]] inline tl::unexpected<error> missing_full_library(const std::string& subject) {
+  return fail(errc::disabled, subject
+                                  + " needs remote actors or entities; link caf_gossip::actors, "
+                                    "and call caf_gossip::load instead of load_cluster");
+}
+
 } // namespace caf_gossip

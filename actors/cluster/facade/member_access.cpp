@@ -6,7 +6,6 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/messages.hpp"
 #include "actors/cluster/facade/blocking_request.hpp"
 #include "actors/cluster/module/config_file.hpp"

@@ -12,7 +12,7 @@
 #include <caf/config_value.hpp>
 #include <caf/settings.hpp>
 
-#include "actors/cluster/extension/full_library.hpp"
+#include "actors/cluster/extension/extension.hpp"
 #include "actors/cluster/module/config_file.hpp"
 #include "actors/cluster/module/environment.hpp"
 #include "actors/cluster/module/option_names.hpp"
@@ -87,7 +87,7 @@ private:
   /// Settings that only tune the higher layers are no error, because one file may serve all nodes.
   expected<config> without_actors(config settings) {
     const auto problem = [](const std::string& setting) {
-      return detail::missing_full_library(full_setting_name(setting)).text;
+      return missing_full_library(full_setting_name(setting)).value().text;
     };
     if (is_client(settings))
       return fail(errc::invalid_config, problem("mode = \"client\""));

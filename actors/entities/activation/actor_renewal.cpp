@@ -16,7 +16,6 @@
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
-#include "seam/entities/timer_observer.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -46,7 +45,7 @@ bool has_flows(caf::scheduled_actor& self) {
 
 bool sees_timers(caf::actor_control_block& self) {
   return dynamic_cast<observed_clock*>(&self.home_system->clock()) != nullptr
-         && compat::sees_timer_messages(self);
+         && sees_timer_messages(self);
 }
 
 /// Gives the actor an input that runs no handler.

@@ -8,6 +8,7 @@
 #include "actors/entities/inspection/feed_commands.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/shares/share_commands.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {
@@ -130,19 +131,18 @@ std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
   return result;
 }
 
-std::vector<finding> diagnose_entities(const cluster& node,
-                                       doctor_window<std::vector<entity_stats>>& window,
-                                       bool is_poll) {
-  findings result;
+void diagnose_entities(caf::actor_system& sys, doctor_window<std::vector<entity_stats>>& window,
+                       bool is_poll, findings& result) {
+  const auto node = cluster::of(sys);
   check_unhosted_types(node, result);
   for (const auto& [host, feed] : detail::published_feeds(node))
     check_feed(feed, result);
   const auto hosts = node.entities_of().value_or(std::vector<entity_stats>{});
   const auto published = published_entity_findings(node);
-  for (const auto& part : {entity_findings(hosts, window.baseline_for(hosts, is_poll), published),
-                           detail::summarize_deliveries(published, hosts)})
+  for (const auto& part :
+       {entity_findings(hosts, window.baseline_for(hosts, is_poll), published),
+        detail::summarize_deliveries(published, hosts), detail::share_findings(sys)})
     result.insert(result.end(), part.begin(), part.end());
-  return result;
 }
 
 } // namespace caf_gossip

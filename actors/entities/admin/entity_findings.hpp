@@ -9,9 +9,9 @@
 
 namespace caf_gossip {
 
-[[nodiscard]] std::vector<finding>
-diagnose_entities(const cluster& node, doctor_window<std::vector<entity_stats>>& window,
-                  bool is_poll);
+/// Appends to `result`.
+void diagnose_entities(caf::actor_system& sys, doctor_window<std::vector<entity_stats>>& window,
+                       bool is_poll, std::vector<finding>& result);
 
 /// Returns what is wrong with the hosts of entities. Counters count from `before` on.
 /// `published` are the hosts' own findings, which may explain overdue reminders.

@@ -4,14 +4,15 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/extension/full_library.hpp"
 #include "actors/cluster/facade/blocking_request.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/module/entities_extension.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/shares/share_commands.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "actors/entities/types/state_key_check.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 
@@ -21,15 +22,9 @@ namespace {
 
 /// Errors: those of `loaded`; disabled after `load_cluster` alone.
 expected<void> require_entities(const expected<void>& loaded, const cluster_module* owner) {
-  if (loaded && owner->find<entities_extension>() == nullptr)
-    return tl::unexpected<error>{detail::missing_full_library("this call")};
+  if (loaded && owner->find<entity_services>() == nullptr)
+    return missing_full_library("this call");
   return loaded;
-}
-
-expected<host_status> change_share(caf::actor_system& sys, const share_request& request) {
-  if (const auto* owner = cluster_module::of(sys); owner && !owner->find<entities_extension>())
-    return tl::unexpected<error>{detail::missing_full_library("this call")};
-  return detail::execute_share_request(sys, request);
 }
 
 /// The inspector responds within the request's timeout, and its error names the cause.
@@ -74,7 +69,7 @@ expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& ki
                                                            entity_kind_type type,
                                                            const entity_options& how) {
   return require_entities(require_module(), owner()).and_then([&] {
-    auto& services = *owner()->find<entities_extension>();
+    auto& services = *owner()->find<entity_services>();
     const auto& all = services.directory();
     if (how.needs_majority)
       compat::tell(owner()->membership(), enable_voting{});
@@ -92,7 +87,7 @@ expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& ki
 expected<node_id> actor_access::owner_of(const std::string& kind,
                                          const caf::message& letter) const {
   return require_entities(require_module(), owner()).and_then([&]() -> expected<node_id> {
-    const auto known = owner()->find<entities_extension>()->entities().find(kind);
+    const auto known = owner()->find<entity_services>()->entities().find(kind);
     if (!known)
       return fail(errc::actor_not_found, "unknown entity type " + in_quotes(kind));
     const auto key = known->type().key_of(letter);
@@ -107,7 +102,7 @@ expected<node_id> actor_access::owner_of(const std::string& kind,
 
 expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
   return require_entities(require_module(), owner()).and_then([&] {
-    return owner()->find<entities_extension>()->entities().stats().read(system(), kind);
+    return owner()->find<entity_services>()->entities().stats().read(system(), kind);
   });
 }
 
@@ -115,7 +110,7 @@ entity_inspector_handle cluster::entity_inspector() const {
   if (!require_entities(require_module(), owner()))
     return {};
   return caf::actor_cast<entity_inspector_handle>(
-      owner()->find<entities_extension>()->entities().inspector(system()));
+      owner()->find<entity_services>()->entities().inspector(system()));
 }
 
 // -- looking inside entities ----------------------------------------------------------------------
@@ -181,19 +176,21 @@ expected<message_changes> cluster::delete_with_inbox(const caf_gossip::delete_en
 // -- weight and drain -----------------------------------------------------------------------------
 
 expected<void> cluster::set_host_weight(std::uint32_t weight) {
-  return change_share(system(), {.weight = weight}).map([](const host_status&) {});
+  return detail::execute_share_request(system(), {.weight = weight}).map([](const host_status&) {});
 }
 
 expected<void> cluster::drain() {
-  return change_share(system(), {.is_draining = true}).map([](const host_status&) {});
+  return detail::execute_share_request(system(), {.is_draining = true}).map([](const host_status&) {
+  });
 }
 
 expected<void> cluster::undrain() {
-  return change_share(system(), {.is_draining = false}).map([](const host_status&) {});
+  return detail::execute_share_request(system(), {.is_draining = false})
+      .map([](const host_status&) {});
 }
 
 expected<host_status> cluster::hosting() const {
-  return change_share(system(), {});
+  return detail::execute_share_request(system(), {});
 }
 
 } // namespace caf_gossip

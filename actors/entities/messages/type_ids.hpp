@@ -2,9 +2,6 @@
 /// that is spelled here.
 #pragma once
 
-#include <caf/allowed_unsafe_message_type.hpp>
-#include <caf/type_id.hpp>
-
 #include "actors/cluster/common/type_ids.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/call_messages.hpp"
@@ -19,7 +16,6 @@
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/feed_event.hpp"
 #include "caf_gossip/refused.hpp"
-#include "caf_gossip/type_ids.hpp"
 
 namespace caf_gossip {
 

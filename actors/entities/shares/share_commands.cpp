@@ -68,6 +68,8 @@ host_status status_with_share(const cluster& node, const entity_services& servic
 expected<host_status> execute_share_request(caf::actor_system& sys, const share_request& request) {
   const auto node = cluster::of(sys);
   const auto* services = entity_services::of(sys);
+  if (services == nullptr && cluster_module::of(sys) != nullptr)
+    return missing_full_library("this call");
   if (services == nullptr || !services->status())
     return fail(errc::not_started, "this node is not running");
   if (is_client(*services->status()))

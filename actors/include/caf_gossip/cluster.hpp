@@ -4,21 +4,15 @@
 /// in caf_error.hpp.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <type_traits>
 #include <utility>
 
-#include <caf/fwd.hpp>
-
 #include "caf_gossip/actor_access.hpp"
-#include "caf_gossip/actor_handles.hpp"
-#include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/dead_letters.hpp"
-#include "caf_gossip/durations.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/host_status.hpp"
 #include "caf_gossip/member_access.hpp"

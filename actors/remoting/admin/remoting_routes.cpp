@@ -6,8 +6,9 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/admin/route_support.hpp"
-#include "actors/remoting/admin/traffic_json.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
+#include "actors/remoting/links/peer_connection.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -15,9 +16,44 @@ namespace caf_gossip {
 
 namespace {
 
+using nlohmann::json;
+
+std::string_view connection_kind(const peer_connection& peer) {
+  if (peer.direct_stream())
+    return "direct";
+  if (peer.is_connected())
+    return "relayed";
+  return peer.is_connecting() ? "connecting" : "none";
+}
+
+/// Returns the counters of each peer that this node is connected to or has sent a message to,
+/// sorted by node id.
+json traffic_json(const remoting& wire) {
+  json result = json::array();
+  for (const auto& peer : wire.peers()) {
+    auto id = peer->peer_id();
+    const auto& counters = peer->counters();
+    if (id.empty() || !(peer->is_in_use() || peer->has_sent() || counters.connections_lost > 0))
+      continue;
+    result.push_back({{"peer", std::move(id)},
+                      {"client", wire.is_client(*peer)},
+                      {"connection", connection_kind(*peer)},
+                      {"messages_sent", counters.messages_sent.load()},
+                      {"bytes_sent", counters.bytes_sent.load()},
+                      {"messages_received", counters.messages_received.load()},
+                      {"bytes_received", counters.bytes_received.load()},
+                      {"messages_failed", counters.messages_failed.load()},
+                      {"requests_failed", counters.requests_failed.load()},
+                      {"messages_refused", counters.messages_refused.load()},
+                      {"connections_lost", counters.connections_lost.load()}});
+  }
+  std::sort(result.begin(), result.end(),
+            [](const json& lhs, const json& rhs) { return lhs["peer"] < rhs["peer"]; });
+  return result;
+}
+
 /// Nodes that reach no actors of others know them, too.
 net::http_response list_actors(const shared_gossiper& state, const admin_request&) {
-  using nlohmann::json;
   json result = json::array();
   for (const auto& entry :
        state.copy([](const gossiper& core) { return core.read_updates(actors_key, false); })) {
@@ -38,7 +74,7 @@ net::http_response list_actors(const shared_gossiper& state, const admin_request
 std::vector<admin_route> remoting_routes(const shared_gossiper& state,
                                          std::shared_ptr<remoting> wire) {
   const auto traffic = [wire = std::move(wire)](const admin_request&) {
-    return route_support::json_answer(wire ? traffic_json(*wire) : nlohmann::json::array());
+    return route_support::json_answer(wire ? traffic_json(*wire) : json::array());
   };
   return {
       {"GET", "/v1/traffic", "", traffic, "count actor messages and errors per peer"},

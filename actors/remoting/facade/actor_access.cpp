@@ -1,6 +1,5 @@
 #include "caf_gossip/actor_access.hpp"
 
-#include <cstdint>
 #include <variant>
 
 #include <caf/actor_config.hpp>
@@ -10,16 +9,12 @@
 #include "actors/cluster/common/clocks.hpp"
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
-#include "actors/cluster/extension/full_library.hpp"
-#include "actors/cluster/membership/membership_coordinator_actor.hpp"
-#include "actors/cluster/module/module.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/types/state_key_check.hpp"
 #include "actors/remoting/module/remoting_extension.hpp"
 #include "actors/remoting/routing/job_queue.hpp"
 #include "actors/remoting/routing/router.hpp"
 #include "actors/remoting/singleton/singleton_manager.hpp"
-#include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -41,7 +36,7 @@ expected<actor_directory*> directory_of(const expected<void>& loaded, const clus
   return loaded.and_then([&]() -> expected<actor_directory*> {
     if (const auto* layer = owner->find<remoting_extension>())
       return layer->directory().get();
-    return tl::unexpected<error>{detail::missing_full_library("this call")};
+    return missing_full_library("this call");
   });
 }
 

@@ -118,7 +118,7 @@ directory_actor_handle remoting_extension::directory_actor() const {
 }
 
 void remoting_extension::init(caf::actor_system_config& cfg) {
-  binding_.bind(cfg, topics_);
+  binding_ = bind_actor_layers(cfg, topics_);
   if (const auto& settings = owner_.status(); settings && settings->actors_enabled)
     set_node_id(owner_.system(), settings->node_id, node_id_scope(owner_.system(), *settings));
 }

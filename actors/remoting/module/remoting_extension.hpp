@@ -2,22 +2,22 @@
 #pragma once
 
 #include <memory>
-#include <optional>
-#include <string>
-#include <vector>
 
-#include "actors/cluster/extension/extension.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "actors/remoting/admin/dial_check.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/links/letters.hpp"
 #include "actors/remoting/messages/directory_messages.hpp"
-#include "actors/remoting/module/letters.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
-#include "seam/remoting/module/actors_binding.hpp"
 
 namespace caf_gossip {
 
 class entity_types;
+
+/// Each version of CAF defines it. Registers the message types of remoting and entities, and with
+/// CAF 0.17 offers topics as groups until the result is dropped: `cfg` may serve a further system.
+[[nodiscard]] std::shared_ptr<void>
+bind_actor_layers(caf::actor_system_config& cfg, const std::shared_ptr<topic_registry>& topics);
 
 /// Never load it without entities: hosts ask each member that has a gate to grant their claims.
 class remoting_extension final : public extension {
@@ -45,7 +45,7 @@ private:
   void dismiss_users();
 
   cluster_module& owner_;
-  compat::actors_binding binding_;
+  std::shared_ptr<void> binding_;
   const letters_factory make_letters_;
   const std::shared_ptr<topic_registry> topics_;
   const std::shared_ptr<entity_types> entities_;

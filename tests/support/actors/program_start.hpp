@@ -54,7 +54,7 @@ inline audited_settings audit_with(config_parser chosen, std::vector<std::string
     return {fail(errc::invalid_config, explain(failure)), {}};
   }
   arguments.emplace(arguments.begin(), line.argv()[0]);
-  return audit_settings(cfg, arguments);
+  return audit_settings(cfg, arguments, true);
 }
 
 } // namespace caf_gossip::test

@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <string>
-#include <utility>
 
 #include <caf/actor_system_config.hpp>
 #include <caf/atom.hpp>

@@ -1,6 +1,5 @@
 // The functions of content.hpp for values, for CAF 0.17.
 #include "actors/caf_0_17/cluster/serialization/content_streams.hpp"
-#include "actors/cluster/common/serialization/content.hpp"
 
 namespace caf_gossip {
 

@@ -1,14 +1,11 @@
 // The functions of content.hpp for messages, for CAF 0.17.
 #include <algorithm>
 #include <array>
-#include <cstdint>
 #include <cstring>
 #include <optional>
-#include <string>
 #include <string_view>
 #include <typeinfo>
 #include <unordered_map>
-#include <utility>
 #include <vector>
 
 #include <caf/actor_registry.hpp>
@@ -16,7 +13,6 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/execution_unit.hpp>
 #include <caf/scoped_execution_unit.hpp>
-#include <caf/sec.hpp>
 #include <caf/type_nr.hpp>
 #include <caf/uniform_type_info_map.hpp>
 
@@ -25,8 +21,6 @@
 #include "actors/caf_0_17/remoting/links/handle_spy.hpp"
 #include "actors/caf_0_17/remoting/links/received_values.hpp"
 #include "actors/caf_0_17/remoting/links/type_summary.hpp"
-#include "actors/cluster/common/serialization/content.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/remoting/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 

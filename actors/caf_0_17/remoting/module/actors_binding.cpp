@@ -1,10 +1,8 @@
-#include "seam/remoting/module/actors_binding.hpp"
-
 #include <caf/actor_system_config.hpp>
 
 #include "actors/caf_0_17/remoting/topics/topic_group.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/remoting/topics/topic_registry.hpp"
+#include "actors/remoting/module/remoting_extension.hpp"
 
 namespace caf_gossip {
 
@@ -19,21 +17,18 @@ struct topic_factory {
 
 } // namespace
 
-compat::actors_binding::~actors_binding() {
-  if (configuration_ != nullptr)
-    std::erase_if(configuration_->group_module_factories, [this](const auto& known) {
-      const auto* ours = known.template target<topic_factory>();
-      return ours != nullptr && ours->topics.get() == topics_;
-    });
-}
-
-void compat::actors_binding::bind(caf::actor_system_config& cfg,
-                                  const std::shared_ptr<topic_registry>& topics) {
+std::shared_ptr<void> bind_actor_layers(caf::actor_system_config& cfg,
+                                        const std::shared_ptr<topic_registry>& topics) {
   cfg.add_message_types<public_actor_types>();
   cfg.add_message_types<caf::id_block::caf_gossip_actors>();
-  configuration_ = &cfg;
-  topics_ = topics.get();
   cfg.group_module_factories.emplace_back(topic_factory{topics});
+  const auto is_this_factory = [topics](const auto& known) {
+    const auto* factory = known.template target<topic_factory>();
+    return factory != nullptr && factory->topics == topics;
+  };
+  return {nullptr, [&cfg, is_this_factory](void*) {
+            std::erase_if(cfg.group_module_factories, is_this_factory);
+          }};
 }
 
 } // namespace caf_gossip

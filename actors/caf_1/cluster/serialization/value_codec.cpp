@@ -1,6 +1,5 @@
 // The functions of content.hpp for values, and value_search.hpp, for CAF 1.x.
 #include "actors/caf_1/cluster/serialization/content_reader.hpp"
-#include "actors/caf_1/cluster/serialization/content_writer.hpp"
 #include "actors/cluster/common/serialization/content.hpp"
 #include "actors/cluster/common/value_search.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

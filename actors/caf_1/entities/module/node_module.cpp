@@ -2,11 +2,11 @@
 #include <caf/init_global_meta_objects.hpp>
 
 #include "actors/caf_1/remoting/links/stream_messages.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/module/entities_extension.hpp"
+#include "actors/remoting/module/remoting_extension.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/errors.hpp"
-#include "seam/remoting/module/actors_binding.hpp"
 
 static_assert(caf::id_block::caf_gossip_streams::end <= caf::id_block::caf_gossip_seam::begin);
 
@@ -34,7 +34,9 @@ namespace {
 } // namespace
 
 /// The call makes a static link include the initializer above.
-void compat::actors_binding::bind(caf::actor_system_config&,
-                                  const std::shared_ptr<topic_registry>&) {}
+std::shared_ptr<void> bind_actor_layers(caf::actor_system_config&,
+                                        const std::shared_ptr<topic_registry>&) {
+  return nullptr;
+}
 
 } // namespace caf_gossip

@@ -203,7 +203,7 @@ BOOST_AUTO_TEST_CASE(does_not_matter_to_a_program_that_never_reads_it) {
   std::ofstream{path} << "# made by hand\n[gossip]\nport=1 # free\n";
   program old;
   compat::set_config_file(old, path);
-  BOOST_TEST(audit_settings(old, {}).settings.has_value());
+  BOOST_TEST(audit_settings(old, {}, true).settings.has_value());
 }
 
 BOOST_AUTO_TEST_CASE(may_use_braces_and_keeps_the_defaults_of_the_program) {

@@ -31,14 +31,14 @@ BOOST_AUTO_TEST_CASE(loses_nothing_when_the_program_has_read_it_with_caf) {
     std::ofstream{path} << "[gossip]\nsecurity-keyring-file=\"keys\"\n" << last;
     program old;
     (void)old.parse(std::vector<std::string>{}, path.c_str());
-    const auto said = audit_settings(old, {}).settings;
+    const auto said = audit_settings(old, {}, true).settings;
     BOOST_TEST(!said.has_value(), last);
     BOOST_TEST(said.error().text.find("was only partly read: line 3") != std::string::npos, last);
   }
   std::ofstream{path} << "[gossip]\nport=1\nport=2\n";
   program old;
   (void)old.parse(std::vector<std::string>{}, path.c_str());
-  BOOST_TEST(audit_settings(old, {}).settings.has_value(), "the second one counts there");
+  BOOST_TEST(audit_settings(old, {}).settings.has_value(), "the second one counts there", true);
 }
 
 // S2.12.3

@@ -1,4 +1,4 @@
-#include "actors/entities/module/entities_extension.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {

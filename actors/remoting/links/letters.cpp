@@ -1,4 +1,4 @@
-#include "actors/remoting/module/letters.hpp"
+#include "actors/remoting/links/letters.hpp"
 
 #include <algorithm>
 #include <functional>

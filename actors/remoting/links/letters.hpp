@@ -7,10 +7,8 @@
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/base/config/config.hpp"
-#include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/net/keys/node_keys.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
-#include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
 

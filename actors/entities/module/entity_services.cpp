@@ -1,7 +1,4 @@
-#include "actors/entities/module/entities_extension.hpp"
-
-#include <algorithm>
-#include <iterator>
+#include "actors/entities/entity_services.hpp"
 
 #include "actors/cluster/admin/metric_writer.hpp"
 #include "actors/cluster/common/timers/observed_clock.hpp"
@@ -12,11 +9,11 @@
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/module/node_tracer.hpp"
 #include "actors/entities/region/published_stats.hpp"
-#include "actors/entities/shares/share_commands.hpp"
+#include "actors/entities/timer_admission.hpp"
+#include "actors/entities/types/entity_types.hpp"
+#include "actors/remoting/module/remoting_extension.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/cluster.hpp"
 #include "caf_gossip/tracing.hpp"
-#include "seam/entities/timer_observer.hpp"
 
 namespace caf_gossip {
 
@@ -31,27 +28,34 @@ extension_factory actor_extensions(letters_factory letters) {
   return [letters = std::move(letters)](cluster_module& owner, extension_list& extensions) {
     const auto types = std::make_shared<entity_types>();
     auto remoting = std::make_unique<remoting_extension>(owner, letters, types);
-    auto entities = std::make_unique<entities_extension>(owner, *remoting, types);
+    auto entities = std::make_unique<entity_services>(owner, *remoting, types);
     extensions.push_back(std::move(remoting));
     extensions.push_back(std::move(entities));
   };
 }
 
+entity_services::entity_services(cluster_module& owner, const remoting_extension& remoting,
+                                 std::shared_ptr<entity_types> types)
+    : owner_(owner),
+      directory_(remoting.directory()),
+      topics_(remoting.topics()),
+      types_(std::move(types)) {}
+
 entity_services* entity_services::of(caf::actor_system& sys) {
   const auto* owner = cluster_module::of(sys);
-  return owner == nullptr ? nullptr : owner->find<entities_extension>();
+  return owner == nullptr ? nullptr : owner->find<entity_services>();
 }
 
-void entities_extension::init(caf::actor_system_config&) {
+void entity_services::init(caf::actor_system_config&) {
   tracer_ = detail::make_node_tracer(owner_.system(), owner_.status().value_or(config{}));
 }
 
-void entities_extension::start() {
+void entity_services::start() {
   if (auto* const clock = dynamic_cast<observed_clock*>(&owner_.system().clock()))
-    clock->set_observer(compat::observe_timer);
+    clock->set_observer(observe_timer);
 }
 
-void entities_extension::stop(stop_phase phase) {
+void entity_services::stop(stop_phase phase) {
   switch (phase) {
     case stop_phase::dismiss_users:
       return types_->close();
@@ -67,27 +71,27 @@ void entities_extension::stop(stop_phase phase) {
   }
 }
 
-std::optional<hindrance> entities_extension::why_not_ready() const {
-  return types_->why_not_ready(node());
+std::optional<hindrance> entity_services::why_not_ready() const {
+  return types_->why_not_ready(cluster::of(owner_.system()));
 }
 
 // -- for operators --------------------------------------------------------------------------------
 
-std::vector<admin_route> entities_extension::routes() {
+std::vector<admin_route> entity_services::routes() {
   return entity_routes(owner_.system(), *types_);
 }
 
-void entities_extension::write_metrics(std::string& text) const {
-  metric_writer{text, "tracing"}.write_fields(tracing_metrics_of(node()));
-  text += entity_metrics_text(node(), *types_);
+void entity_services::write_metrics(std::string& text) const {
+  const auto node = cluster::of(owner_.system());
+  metric_writer{text, "tracing"}.write_fields(tracing_metrics_of(node));
+  text += entity_metrics_text(node, *types_);
 }
 
-void entities_extension::diagnose(std::vector<finding>& findings, bool is_poll) {
-  std::ranges::move(diagnose_entities(node(), host_window_, is_poll), std::back_inserter(findings));
-  std::ranges::move(detail::share_findings(owner_.system()), std::back_inserter(findings));
+void entity_services::diagnose(std::vector<finding>& findings, bool is_poll) {
+  diagnose_entities(owner_.system(), host_window_, is_poll, findings);
 }
 
-std::optional<std::string> entities_extension::describe(const gossip_update& update) const {
+std::optional<std::string> entity_services::describe(const gossip_update& update) const {
   if (update.key == entity_stats_key)
     if (const auto census = from_bytes<entity_census>(update.value))
       return std::to_string(census->running) + " active entities";
