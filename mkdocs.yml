@@ -149,3 +149,5 @@ nav:
           - internals/decisions/README.md
           - internals/decisions/tools.md
           - repository/CONTRIBUTING.md
+          - internals/recipes.md
+          - internals/caf-pitfalls.md
