@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs entities and transactions on a release from eddcc26 on and on today's code in one cluster.
+"""Runs entities and transactions on the release eddcc26 and on today's code in one cluster.
 
 scripts/check_released calls it. No run may have a violation."""
 
@@ -109,7 +109,8 @@ def roll_with_feed(run, old, new):
     run.workload.burst()
 
 
-def make_plans(old, new, rate):
+def common_plans(old, new, rate):
+    """For each release from eddcc26 on."""
     def ledgers(name, fault, hosts, scenario=LedgerScenario):
         return Plan(f"ledgers-{name}", fault, "majority", ["sqlite", "postgres"], [*hosts, old, new], rate,
                     scenario=scenario)
@@ -120,8 +121,12 @@ def make_plans(old, new, rate):
     yield ledgers("overload-upgrade", functools.partial(roll_under_overload, program=new), [old] * 5, FloodScenario)
     yield ledgers("backlog-crash-upgrade", functools.partial(crash_with_backlog, program=new), [old] * 5)
     yield ledgers("backlog-crash-rollback", functools.partial(crash_with_backlog, program=old), [new] * 5)
-    yield ledgers("feed", functools.partial(roll_with_feed, old=old, new=new), [old, old, new, new, new],
-                  MixedFeedScenario)
+
+
+def make_plans(old, new, rate):
+    yield from common_plans(old, new, rate)
+    yield Plan("ledgers-feed", functools.partial(roll_with_feed, old=old, new=new), "majority", ["sqlite", "postgres"],
+               [old, old, new, new, new, old, new], rate, scenario=MixedFeedScenario)
     yield rollback_plan(old, new, rate)
 
 
