@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Injects faults into clusters of real processes, and checks that entities lose nothing. Docs: internals/fault-test.md.
 
-Without FAULT and --all it runs a short selection."""
+Without FAULT, --all and --rotate it runs a short selection."""
 
 import itertools
 import os
@@ -29,6 +29,8 @@ def parse_arguments():
     parser.add_argument("program", type=os.path.abspath, help="the path of durability_node")
     parser.add_argument("faults", nargs="*", metavar="FAULT", help=", ".join(FAULTS))
     parser.add_argument("--all", action="store_true", help="every fault under every value of in-partition")
+    parser.add_argument("--rotate", type=int, metavar="SEED",
+                        help="every fault once; consecutive seeds give each fault the next value of in-partition")
     parser.add_argument("--in-partition", action="append", choices=STRATEGIES, help="only this value")
     parser.add_argument("--security", action="append", choices=SECURITY,
                         help="default: keyring; with --all, faults that need a relay run with each value")
@@ -37,12 +39,20 @@ def parse_arguments():
     arguments = parser.parse_intermixed_args()
     if unknown := set(arguments.faults) - set(FAULTS):
         parser.error(f"unknown fault {', '.join(sorted(unknown))}; expected one of {', '.join(FAULTS)}")
+    if arguments.rotate is not None and (arguments.all or arguments.faults or arguments.in_partition):
+        parser.error("--rotate selects the faults and strategies; expected no FAULT, --all or --in-partition")
     return arguments
 
 
-def make_plans(arguments):
+def faults_and_strategies(arguments):
+    if arguments.rotate is not None:
+        return [(name, STRATEGIES[index % len(STRATEGIES)]) for index, name in enumerate(FAULTS, arguments.rotate)]
     names = FAULTS if arguments.all else arguments.faults
-    for name, strategy in itertools.product(names, STRATEGIES) if names else SHORT:
+    return itertools.product(names, STRATEGIES) if names else SHORT
+
+
+def make_plans(arguments):
+    for name, strategy in faults_and_strategies(arguments):
         fault, types = FAULTS[name], list(TYPES)
         if arguments.in_partition and strategy not in arguments.in_partition:
             continue
