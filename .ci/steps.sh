@@ -1,28 +1,114 @@
 # The steps of .ci/run. Each stops at its first error, and builds what it needs.
-# shellcheck shell=bash disable=SC2034,SC2154  # .ci/run reads the lists, and sets root, logs and full
-
-quick_steps=(bootstrap lint decoders test format scripts layers seam links site recipes declarations api-docs)
-slow_steps=(sanitize release chaos entities effects sagas install deployment soak includes core-only purity
-            tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing rollout durability patroni
-            reminders opentelemetry)
+# shellcheck shell=bash disable=SC2034,SC2154  # .ci/run reads common_settings, and sets root, logs, mode and seed
 
 jobs=$(scripts/jobs)
 export CCACHE_DIR="${CCACHE_DIR:-${XDG_CACHE_HOME:-${HOME:-$root/build}/.cache}/ccache}"
 export UBSAN_OPTIONS="print_stacktrace=1:${UBSAN_OPTIONS:-}"
-# The linter gets the CPU time that waiting tests leave, if the memory suffices for both.
+strict=(-DCAF_GOSSIP_WERROR=ON -DCAF_GOSSIP_COMPILE_TIMES=ON)
+common_settings="${strict[*]} $UBSAN_OPTIONS"
+
+# The linter, and the steps that mostly wait, run beside the others if the memory suffices.
+idle=main waiting=main
 if ((jobs > 1 && $(CAF_GOSSIP_JOBS='' scripts/jobs 9000) >= jobs)); then
-  background_steps=(lint)
+  idle=idle waiting=waiting
 fi
 
-strict=(-DCAF_GOSSIP_WERROR=ON -DCAF_GOSSIP_COMPILE_TIMES=ON)
+# -- inputs -----------------------------------------------------------------------------------------------------------
 
-configure() { # <preset> <CMake option>...
-  scripts/configure "$1" "build/$1" "${strict[@]}" "${@:2}"
+# A feature is finished when it has its entry under "Added". Rewording an entry or dating a release changes nothing.
+finished_features() {
+  awk '/^#/ { is_added = ($0 == "### Added") } is_added && /^- / { ++count } END { print count + 0 }' CHANGELOG.md
+}
+
+# The headers of the lower layers that the installed headers include, directly or not.
+installed_core_headers() {
+  local headers=(actors/include caf_gossip/wire/codec.hpp caf_gossip/net/{asio,memory}_transport.hpp) count=0
+  while ((count != ${#headers[@]})); do
+    count=${#headers[@]}
+    mapfile -t headers < <({ printf '%s\n' "${headers[@]}"; grep -rhsoP '^#include "\Kcaf_gossip/[^"]+' "${headers[@]}"; } | sort -u)
+  done
+  files_in_snapshot "${headers[@]}"
+}
+
+caf_1() {
+  echo "$CAF_GOSSIP_CAF_1_PREFIX"
+  cat "$CAF_GOSSIP_CAF_1_PREFIX"/include/caf/{config,detail/build_config}.hpp 2>/dev/null || true
+}
+
+check_environment() { # <step>...
+  local step prefix=${CAF_GOSSIP_CAF_1_PREFIX:-}
+  for step in "$@"; do
+    if contains @caf_1 "${inputs_of[$step]}" && [[ $prefix != /* || ! -e $prefix/include/caf/actor_system.hpp ]]; then
+      usage_error "the step $step needs CAF 1.x, but CAF_GOSSIP_CAF_1_PREFIX is '$prefix';" \
+        "expected the absolute path of an installation, which has include/caf/actor_system.hpp"
+    fi
+  done
+}
+
+build_system=(CMakeLists.txt CMakePresets.json cmake)
+sources=("${build_system[@]}" actors benchmarks caf_gossip examples packaging schemas scripts simulator tests tools)
+code=("${sources[@]}" ':!*.md')
+manual=(docs '*.md')
+everything=("${sources[@]}" "${manual[@]}" mkdocs.yml .ci .github)
+simulator=("${build_system[@]}" caf_gossip simulator tools/gossip_sim tests/simulation ':!*.md')
+feature=(@finished_features)
+platform=("${feature[@]}" "${build_system[@]}" packaging scripts/bootstrap actors/include @installed_core_headers ':!*.md')
+
+# -- which steps run when, in which lane, and what their passes depend on ---------------------------------------------
+
+always=plain,full,release
+register $always,nightly alone bootstrap -- scripts/bootstrap
+register $always $idle lint -- "${code[@]}" .clang-tidy
+register $always main decoders -- "${code[@]}"
+register $always main test -- "${code[@]}" .ci
+register $always main format -- "${code[@]}" .clang-format
+register $always main scripts -- "${code[@]}" .ci .eslintrc.json
+register $always main layers seam -- "${code[@]}"
+register $always main links site recipes -- "${everything[@]}"
+register $always main declarations -- "${code[@]}"
+register $always main api-docs -- actors caf_gossip scripts 'docs/Doxyfile*' docs/internals/architecture.md docs/reference/api.md
+
+register release $waiting faults transactions saga-faults previous-release -- "${code[@]}"
+register full,release main release install purity -- "${code[@]}"
+register full,release main chaos entities effects sagas -- "${simulator[@]}"
+register release main sanitize-actors -- "${code[@]}"
+register release main caf-1-actors -- "${code[@]}" @caf_1
+
+register full,release main core-only tests-by-g++ opentelemetry newest-gcc newest-clang -- "${platform[@]}"
+register full,release main debian-13 -- "${platform[@]}" scripts/in_debian
+register full,release main deployment -- "${platform[@]}" scripts/check_deployment tests/deployment .github .dockerignore
+register nightly,release main package -- "${platform[@]}" scripts/package
+register release main caf-1-release -- "${platform[@]}" @caf_1
+register release main manual -- "${sources[@]}" "${manual[@]}" @caf_1
+
+register full,release main sanitize includes tsan tsan-actors -- "${feature[@]}"
+register nightly,release main scenarios -- "${feature[@]}"
+register release main caf-1 -- "${feature[@]}" @caf_1
+register release main mixed-caf -- "${feature[@]}" schemas ':!*.md' @caf_1
+register full,release alone soak timing rollout durability patroni reminders -- "${feature[@]}"
+register nightly,release alone network-faults zones flood -- "${feature[@]}"
+register nightly,release alone all-releases -- "${feature[@]}" scripts/check_released
+
+register nightly main long-chaos endurance -- "${simulator[@]}"
+register nightly alone long-soak -- "${code[@]}"
+
+# -- the steps --------------------------------------------------------------------------------------------------------
+
+configure() { # <preset>
+  local options=("${strict[@]}")
+  case $1 in
+    release) options+=(-DCAF_GOSSIP_BENCHMARKS=ON) ;;
+    caf-1*) local -x CMAKE_PREFIX_PATH=$CAF_GOSSIP_CAF_1_PREFIX${CMAKE_PREFIX_PATH:+:$CMAKE_PREFIX_PATH} ;;
+  esac
+  scripts/configure "$1" "build/$1" "${options[@]}"
 }
 
 build() { # <preset> <target>...
-  configure "$1"
-  cmake --build "build/$1" --target "${@:2}"
+  {
+    flock 9 # Steps in different lanes share build directories.
+    configure "$1"
+    cmake --build "build/$1" --target "${@:2}"
+  } 9>"$logs/$1.lock"
 }
 
 run_tests() { # <preset> <ctest option>...
@@ -51,7 +137,7 @@ step_api_docs() {
 
 step_lint() {
   local options=()
-  if $full; then options=(--all); fi
+  if [[ $mode == full ]]; then options=(--all); fi
   build merged caf_gossip_schema merged_tests
   tests/scripts/lint_cache.py
   scripts/lint build/merged "${options[@]}"
@@ -62,14 +148,27 @@ step_includes() {
   with_self_test check_includes build/merged
 }
 
-test_preset() {
-  if $full; then export CAF_GOSSIP_ALL_ROUNDS=1; fi
-  configure "$1"
-  scripts/test --preset "$1"
+step_test() {
+  if [[ $mode == full ]]; then export CAF_GOSSIP_ALL_ROUNDS=1; fi
+  configure dev
+  scripts/test
 }
 
-step_test() { test_preset dev; }
-step_sanitize() { test_preset sanitize; }
+test_preset() { # <preset> <ctest option>...
+  build "$1" all
+  run_tests "$@"
+}
+
+step_sanitize() { CAF_GOSSIP_ALL_ROUNDS=1 test_preset sanitize; }
+step_sanitize_actors() { test_preset sanitize -L '^(actors|integration)$'; }
+step_caf_1() { test_preset caf-1; }
+step_caf_1_actors() { test_preset caf-1 -L '^(actors|integration)$'; }
+
+step_mixed_caf() {
+  build dev peer_node topic_node durability_node
+  build caf-1 peer_node topic_node durability_node
+  scripts/check_mixed build/dev build/caf-1
+}
 
 step_decoders() {
   build decoders test_wire test_fuzz test_net
@@ -78,8 +177,7 @@ step_decoders() {
 
 # g++ sees the tests in the steps core-only and tests-by-g++.
 step_release() {
-  configure release -DCAF_GOSSIP_BENCHMARKS=ON
-  cmake --build build/release --target {caf_gossip,actors,examples,tools,benchmarks}/all
+  build release {caf_gossip,actors,examples,tools,benchmarks}/all
   benchmarks/feed/run.py build/release/benchmarks/bench_feed_node --only unused
 }
 
@@ -93,23 +191,100 @@ step_tests_by_g__() {
   (cd build/release && printf '%s\n' "${commands[@]}" | xargs -d '\n' -P "$jobs" -I '{}' sh -c '{}')
 }
 
-# Short clusters with mixed faults. The backstop for a hang is an hour per thousand seeds.
-simulate() { # <scenario> <seeds>
-  local seeds=$((($2 + jobs - 1) / jobs))
-  build release gossip_sim
-  seq 1 "$seeds" "$2" | xargs -P "$jobs" -n 1 timeout --foreground $((3600 * $2 / 1000)) \
-    build/release/tools/gossip_sim --scenario "$1" --seeds "$seeds" --seed
+# Divides new seeds among the CPUs. The backstop for a hang is an hour per thousand seeds, and at least an hour.
+simulate() { # <scenario> <seeds> <option of gossip_sim>...
+  local share=$((($2 + jobs - 1) / jobs)) backstop=$((3600 * ($2 > 1000 ? $2 : 1000) / 1000))
+  echo "gossip_sim --scenario $1 --seed $seed --seeds $2 ${*:3}"
+  seq "$seed" "$share" $((seed + $2 - 1)) | xargs -P "$jobs" -n 1 timeout --foreground "$backstop" \
+    build/release/tools/gossip_sim --scenario "$1" "${@:3}" --seeds "$share" --seed
 }
 
-step_chaos() { simulate chaos 1000; }
-step_entities() { simulate entities 10000; }
+prepare_simulator() {
+  draw_seed
+  build release gossip_sim
+}
+
+step_chaos() {
+  prepare_simulator
+  simulate chaos 1000
+}
+
+step_entities() {
+  prepare_simulator
+  simulate entities 10000
+}
+
 step_effects() {
+  prepare_simulator
   simulate effects 10000
   simulate backlog 216
 }
+
 step_sagas() {
+  prepare_simulator
   simulate sagas 10000
   tests/simulation/planted_faults.py build/release
+}
+
+step_long_chaos() {
+  prepare_simulator
+  simulate chaos 5000 --nodes 20 --minutes 1
+  simulate chaos 5000 --nodes 20 --minutes 1 --loss 0.1
+}
+
+step_endurance() {
+  prepare_simulator
+  seq "$seed" $((seed + 19)) | xargs -t -P "$jobs" -n 1 \
+    build/release/tools/gossip_sim --scenario endurance --nodes 100 --minutes 1440 --loss 0.1 --seed
+}
+
+# The bounds belong to the figures in docs/internals/measurements.md, so they use the seeds of these figures.
+expect_bounds() { # <scenario> <seeds> <option of gossip_sim>...
+  echo "gossip_sim --scenario $1 --seeds $2 ${*:3}"
+  build/release/tools/gossip_sim --scenario "$1" --seeds "$2" "${@:3}"
+}
+
+step_scenarios() {
+  local all_have_it=(--expect "time to all nodes max<=2000") nodes minutes
+  prepare_simulator
+  simulate endurance 2 --nodes 100 --minutes 15 --loss 0.1
+  simulate host-loss 20 --nodes 1000 --without-state
+  simulate unstable 20 --nodes 1000 --minutes 3 --without-state
+  simulate links 300 --nodes 50 --without-state
+  simulate partition 20 --nodes 20 --minutes 60
+  simulate reused-address 20
+  simulate flapping 20 --nodes 20
+  simulate chaos 400 --zones 3
+  simulate entities 400 --zones 2
+  simulate entities 400 --types 4
+  simulate entities 80 --nodes 30
+  simulate entities 10 --nodes 300
+
+  expect_bounds update 20 --nodes 100 --expect "time to a node p99<=50" "${all_have_it[@]}"
+  expect_bounds update 20 --nodes 1000 --expect "time to a node p99<=100" "${all_have_it[@]}"
+  for nodes in 100 1000; do expect_bounds update 20 --nodes $nodes --loss 0.3 "${all_have_it[@]}"; done
+  for nodes in 10 100 1000; do expect_bounds idle 20 --nodes $nodes --expect "bytes per node<=300"; done
+  expect_bounds kill 20 --nodes 32 --expect "seen dead after max<=150"
+  expect_bounds kill 20 --nodes 1000 --without-state --expect "seen dead after max<=150"
+  expect_bounds host-loss 20 --nodes 100 --expect "seen dead after max<=3000"
+  expect_bounds join 20 --nodes 1000 --without-state --expect "all see all after<=5000"
+  for minutes in 0.1 1 10; do
+    expect_bounds partition 20 --nodes 6 --minutes $minutes --expect "whole again after<=5000"
+  done
+  expect_bounds partition 20 --nodes 100 --minutes 5 --expect "whole again after<=5000" \
+    --expect "same state again after<=10000"
+  expect_bounds restart 20 --expect "back after 2000 ms<=100"
+  expect_bounds pause 20 --expect "back after a pause of 10 s<=500"
+  expect_bounds unheard 20 --expect "back after 20 s<=3000" --expect "back after 300 s<=3000"
+  expect_bounds survivors 400 --expect "whole after the last start<=5000"
+  expect_bounds form 400 --expect "one cluster after<=10000"
+  expect_bounds zones 1 --nodes 300 --expect "cross-zone bytes of 100 B ratio<=0.25"
+  expect_bounds regions 1 --nodes 300 --set profile=wan --expect "cross-zone bytes of 100 B ratio<=0.25"
+  for nodes in 100 300 1000; do
+    expect_bounds placement 1 --write-through --nodes $nodes \
+      --expect "join messages<=$((6 * nodes + 400))" --expect "kill messages<=800"
+  done
+  expect_bounds kill 1 --nodes 10000 --without-state --expect "peak memory<=4096"
 }
 
 step_soak() {
@@ -117,9 +292,37 @@ step_soak() {
   benchmarks/soak --minutes 2 --picture "$logs/soak.svg"
 }
 
-step_install() {
-  build release {caf_gossip,actors,tools}/all
-  run_tests release -R '^install' --parallel "$jobs"
+step_long_soak() {
+  build release gossipd actor_peer
+  benchmarks/soak --picture "$logs/long-soak.svg"
+}
+
+step_flood() {
+  build release gossipd
+  benchmarks/flood
+}
+
+# With ccache, the tests' own projects compile again only if they or the installed headers have changed.
+test_installation() { # <preset> <seam>
+  build "$1" {caf_gossip,actors,tools}/all
+  CMAKE_CXX_COMPILER_LAUNCHER=ccache run_tests "$1" -R '^install' --parallel "$jobs"
+  tests/install/check_changed_pages.py "$logs/$2.pages" "$2"
+}
+
+step_install() { test_installation release caf_0_17; }
+step_caf_1_release() { test_installation caf-1-release caf_1; }
+step_package() { scripts/package --check; }
+
+# What the steps test, install and caf-1-release would find after a change to documents alone.
+step_manual() {
+  local readers
+  readers=$(grep -rlE '["/]docs["/]|README\.md|CONTRIBUTING\.md' tests --include='*.cpp' --include='*_test.py' \
+    | sed -E 's,.*/,,; s/(_test\.py|\.cpp)$//' | paste -sd '|')
+  test_preset dev -R "\\.($readers)\$"
+  build caf-1 all
+  export CMAKE_CXX_COMPILER_LAUNCHER=ccache
+  tests/install/check_changed_pages.py "$logs/caf_0_17.pages" caf_0_17 build/dev
+  tests/install/check_changed_pages.py "$logs/caf_1.pages" caf_1 build/caf-1
 }
 
 step_deployment() {
@@ -145,6 +348,42 @@ step_durability() {
   tests/durability/durability_test.py build/release/tests/durability/durability_node --all
   tests/durability/transaction_test.py build/release/tests/durability/durability_node --rate 40
   tests/durability/saga_test.py build/release/tests/durability/durability_node --rate 20
+}
+
+# These four assert no promise about time, so they can run beside other steps.
+step_faults() {
+  draw_seed
+  build release durability_node
+  tests/durability/durability_test.py build/release/tests/durability/durability_node --rotate "$seed"
+}
+
+step_transactions() {
+  build release durability_node
+  tests/durability/transaction_test.py build/release/tests/durability/durability_node --rate 40
+}
+
+step_saga_faults() {
+  build release durability_node
+  tests/durability/saga_test.py build/release/tests/durability/durability_node --rate 20
+}
+
+step_previous_release() { check_released --release previous; }
+
+check_released() { # <option>...
+  build release actor_peer cluster_node topic_node durability_node
+  scripts/check_released build/release "$@"
+}
+
+step_all_releases() { CAF_GOSSIP_TIMING=1 check_released; }
+
+step_network_faults() {
+  build release gossipd
+  CAF_GOSSIP_TIMING=1 tests/faults/faults_test.py build/release/tools/gossipd
+}
+
+step_zones() {
+  build release durability_node
+  CAF_GOSSIP_TIMING=1 tests/durability/zones_test.py build/release/tests/durability/durability_node
 }
 
 # The ledgers on the three servers of packaging/patroni, while their primary fails.

@@ -1,4 +1,4 @@
-# Runs .ci/run for each change, and the full run each night. CONTRIBUTING.md lists the steps.
+# Runs .ci/run for each change, and with --full and --nightly each night. CONTRIBUTING.md lists the steps.
 name: CI
 
 on:
@@ -20,14 +20,17 @@ jobs:
   ci:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        mode: ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '["full", "nightly"]' || '["plain"]') }}
     container:
       image: debian:bookworm
       # The fault tests create network and mount namespaces.
       options: --privileged --init --shm-size=1g
     env:
-      FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
       CCACHE_DIR: /ccache
-      XDG_CACHE_HOME: /ccache/xdg # for scripts/lint
+      XDG_CACHE_HOME: /ccache/xdg # for scripts/lint and scripts/check_released
       LANG: C.UTF-8
     steps:
       - name: Install what the actions need
@@ -43,20 +46,22 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /ccache
-          key: ccache-${{ github.run_id }}
-          restore-keys: ccache-
+          key: ccache-${{ matrix.mode }}-${{ github.run_id }}
+          restore-keys: |
+            ccache-${{ matrix.mode }}-
+            ccache-
       - name: Install micromamba for the steps deployment and newest
-        if: env.FULL == 'true'
+        if: matrix.mode == 'full'
         uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - if: env.FULL != 'true'
+      - if: matrix.mode == 'plain'
         run: .ci/run
-      - if: env.FULL == 'true'
-        run: .ci/run --full
+      - if: matrix.mode != 'plain'
+        run: .ci/run --${{ matrix.mode }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: logs-${{ matrix.mode }}
           path: build/ci

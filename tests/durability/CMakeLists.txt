@@ -22,7 +22,7 @@ caf_gossip_test(durability.transactions integration "${CMAKE_CURRENT_SOURCE_DIR}
 caf_gossip_test(durability.saga_history unit "${CMAKE_CURRENT_SOURCE_DIR}/saga_history_test.py")
 caf_gossip_test(durability.sagas integration "${CMAKE_CURRENT_SOURCE_DIR}/saga_test.py"
                 "$<TARGET_FILE:durability_node>" short --rate 5 ${options})
-# Six hosts, because unoptimized hosts are slow. scripts/nightly runs all checks in both layouts.
+# Six hosts, because unoptimized hosts are slow. The step `zones` of .ci/run runs all checks in both layouts.
 caf_gossip_test(durability.zones integration "${CMAKE_CURRENT_SOURCE_DIR}/zones_test.py"
                 "$<TARGET_FILE:durability_node>" --layout regions --check kill --rate 20)
 # The periodic work of seven sanitized nodes takes more than their share of the CPUs beside other tests.

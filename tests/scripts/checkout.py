@@ -8,7 +8,8 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-SETTINGS = ("CI", "CXX", "CMAKE_PREFIX_PATH", "CAF_GOSSIP_JOBS", "CAF_GOSSIP_POSTGRES_BIN")
+SETTINGS = ("CI", "CXX", "CMAKE_PREFIX_PATH", "CAF_GOSSIP_JOBS", "CAF_GOSSIP_POSTGRES_BIN", "CAF_GOSSIP_SEED",
+            "CAF_GOSSIP_CAF_1_PREFIX")
 
 
 class CheckoutTest(unittest.TestCase):
