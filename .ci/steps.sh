@@ -183,7 +183,7 @@ step_release() {
 
 # Checks the tests with g++, without generating code. The step `test` runs them, compiled by clang++.
 step_tests_by_g__() {
-  local programs=(test_{wire,net,threads,actors,stores,postgres,integration,simulation}) commands
+  local programs=(test_{wire,net,threads,cluster,actors,stores,postgres,integration,simulation}) commands
   build release caf_gossip_schema merged_tests
   mapfile -t commands < <(ninja -C build/release -t commands "${programs[@]}" \
     | sed -n '/\/merged\/.* -c /s/ -c / -fsyntax-only -c /p')
@@ -406,7 +406,7 @@ step_opentelemetry() {
 
 core_by_clang() {
   scripts/configure dev build/core-only-clang "${strict[@]}" -DCAF_GOSSIP_CORE_ONLY=ON
-  cmake --build build/core-only-clang --target caf_gossip_core
+  cmake --build build/core-only-clang --target caf_gossip_{core,entity_core}
 }
 
 # S1.5.4, S5.C2: with the steps `test`, `release` and this one both configurations are built, warnings
@@ -429,9 +429,9 @@ step_core_only() {
 
 step_purity() {
   core_by_clang
-  build release caf_gossip_core
-  with_self_test check_purity build/core-only-clang/caf_gossip/libcaf_gossip_core.a
-  scripts/check_purity build/release/caf_gossip/libcaf_gossip_core.a
+  build release caf_gossip_{core,entity_core}
+  with_self_test check_purity build/core-only-clang/caf_gossip/libcaf_gossip_{core,entity_core}.a
+  scripts/check_purity build/release/caf_gossip/libcaf_gossip_{core,entity_core}.a
 }
 
 # Where there are threads, but no CAF. The core and the wire format have none.
@@ -445,7 +445,7 @@ step_tsan() {
 step_tsan_actors() {
   local caf="$root/build/caf-tsan"
   scripts/instrument_caf "$caf"
-  build tsan test_actors test_integration topic_node peer_node ending_node exporting_node
+  build tsan test_cluster test_actors test_integration topic_node peer_node ending_node exporting_node
   export LD_LIBRARY_PATH=$caf TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
   [[ $(ldd build/tsan/tests/test_actors) == *"$caf/libcaf_core"* ]] || { echo "error: CAF is not instrumented"; return 1; }
   run_tests tsan -R '^(actors|integration)\.' -E '^integration\.(page|terminal|metrics|faults|names|package)$'

@@ -38,7 +38,7 @@ BOOST_AUTO_TEST_CASE(loses_nothing_when_the_program_has_read_it_with_caf) {
   std::ofstream{path} << "[gossip]\nport=1\nport=2\n";
   program old;
   (void)old.parse(std::vector<std::string>{}, path.c_str());
-  BOOST_TEST(audit_settings(old, {}).settings.has_value(), "the second one counts there", true);
+  BOOST_TEST(audit_settings(old, {}, true).settings.has_value(), "the second one counts there");
 }
 
 // S2.12.3
