@@ -1,7 +1,7 @@
 # Each directory is a project of its own. This file builds them as a part of caf_gossip.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 
-set(directories bank device_twins least_loaded sessions shop trip without_caf worker_pool)
+set(directories bank device_twins least_loaded members sessions shop trip without_caf worker_pool)
 if(TARGET caf_gossip_postgres)
   list(APPEND directories counter_service)
 endif()
@@ -13,7 +13,8 @@ foreach(directory IN LISTS directories)
   get_directory_property(programs DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
   foreach(program IN LISTS programs)
     caf_gossip_options(${program})
-    if(NOT program STREQUAL "without_caf")
+    # The precompiled header belongs to caf_gossip::actors.
+    if(NOT directory MATCHES "^(members|without_caf)$")
       caf_gossip_use_precompiled(${program} programs)
     endif()
   endforeach()

@@ -9,15 +9,37 @@ import collections
 import concurrent.futures
 import contextlib
 import http.client
+import itertools
 import pathlib
 import shutil
 import sys
 import time
 
-from processes import TIMEOUT, Cluster, Failure, check, show
+from processes import TIMEOUT, Cluster, Failure, Node, check, show
 from timing import wait_until
 
 EXAMPLES = pathlib.Path(__file__).resolve().parents[2] / "examples"
+
+
+def members(cluster):
+    greetings = {"anna": "hello", "ben": "hola", "cleo": "salut", "dan": "ciao"}
+    nodes = {name: cluster.start(f"--gossip.node-id={name}", f"--greeting={greeting}")
+             for name, greeting in greetings.items()}
+    print("anna, ben, cleo and dan join, and each shares a greeting.")
+    for name, node in nodes.items():
+        show(f"members, as {name} sees them", len(node.expect(r"members:((?: \w+){4})\n")[1].split()), 4)
+    for reader, writer in itertools.permutations(nodes, 2):
+        greeting = nodes[reader].expect(f"{writer} says (.*)\n")[1]
+        if reader == "anna":
+            show(f"greeting of {writer}, as anna sees it", greeting, greetings[writer])
+        check(greeting, greetings[writer])
+    print("cleo leaves, and dan is killed.")
+    for name, stop, expected in ("cleo", Node.leave, "left"), ("dan", Node.kill, "is dead"):
+        stop(nodes.pop(name))
+        for observer in "anna", "ben":
+            show(f"what {observer} reports of {name}", nodes[observer].expect(f"{name} (left|is dead)\n")[1], expected)
+            nodes[observer].expect(f"{name} has no greeting\n")
+    show("remaining members", nodes["anna"].expect("(?s)dan is dead\n.*?members: (.*?)\n")[1], "anna ben")
 
 
 def least_loaded(cluster):
@@ -237,8 +259,8 @@ def observables(cluster):
 
 
 def main(program="", *options):
-    scenarios = {scenario.__name__: scenario
-                 for scenario in (bank, device_twins, least_loaded, observables, sessions, shop, trip, worker_pool)}
+    scenarios = {scenario.__name__: scenario for scenario in (
+        bank, device_twins, least_loaded, members, observables, sessions, shop, trip, worker_pool)}
     name = pathlib.Path(program).name
     if name not in scenarios:
         sys.exit(f"{__doc__}\nPROGRAM is the path of one of: {', '.join(scenarios)}")

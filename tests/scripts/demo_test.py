@@ -12,13 +12,14 @@ class Demo(CheckoutTest):
         self.write_program("scripts/bootstrap", "")
         self.write_program("scripts/configure", "")
         self.write_program("bin/cmake", 'echo "[1/1] Linking $4"; [ "$4" != "$BROKEN_TARGET" ]')
-        self.write_program("build/dev/examples/two_nodes", "echo ran membership")
+        self.write_program("build/dev/examples/two_nodes", "echo ran two_nodes")
         self.write_program("tests/demo/driver.py", 'echo "ran ${1##*/}"; [ "${1##*/}" != "$BROKEN_SCENARIO" ]')
 
     def test_runs_scenarios_between_the_progress_lines(self):
         output = self.output("scripts/demo")
-        self.assertRegex(output, "(?s)Linking two_nodes.*ran membership.*Linking shop.*ran shop.*ran bank")
-        self.assertEqual(output.count("\nran "), 7)
+        self.assertRegex(output, "(?s)Linking members.*ran members.*Linking shop.*ran shop.*ran bank.*ran two_nodes")
+        self.assertEqual(output.index("Linking"), output.index("Linking members"))
+        self.assertEqual(output.count("\nran "), 8)
         self.assertIn("Linking shop", (self.root / "build/dev/demo.log").read_text())
 
     def test_fails_with_the_build_or_a_scenario(self):
