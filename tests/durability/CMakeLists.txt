@@ -25,6 +25,10 @@ caf_gossip_test(durability.sagas integration "${CMAKE_CURRENT_SOURCE_DIR}/saga_t
 # Six hosts, because unoptimized hosts are slow. The step `zones` of .ci/run runs all checks in both layouts.
 caf_gossip_test(durability.zones integration "${CMAKE_CURRENT_SOURCE_DIR}/zones_test.py"
                 "$<TARGET_FILE:durability_node>" --layout regions --check kill --rate 20)
+if(TARGET members)
+  caf_gossip_test(durability.cluster_member integration "${CMAKE_CURRENT_SOURCE_DIR}/cluster_member_test.py"
+                  "$<TARGET_FILE:durability_node>" "$<TARGET_FILE:members>")
+endif()
 # The periodic work of seven sanitized nodes takes more than their share of the CPUs beside other tests.
 if(CAF_GOSSIP_SANITIZE)
   set_tests_properties(durability.faults durability.transactions durability.sagas PROPERTIES RUN_SERIAL ON)
