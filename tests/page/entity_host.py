@@ -1,4 +1,4 @@
-"""Processes of durability_node and faulty_node as hosts of entities, with an admin endpoint."""
+"""Processes of durability_node, faulty_node and examples/members, with an admin endpoint."""
 
 import contextlib
 import itertools
@@ -117,3 +117,10 @@ class FaultyHost(EntityHost):
 
     def repair(self):
         self.database.with_name("repaired").touch()
+
+
+class ClusterMember(EntityHost):
+    """A process of examples/members, which has neither remote actors nor entities."""
+
+    def program_options(self, types):
+        return []

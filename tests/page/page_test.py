@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The dashboard in a real browser: page_test.py GOSSIPD DURABILITY_NODE FAULTY_NODE [--screenshots DIRECTORY] [TEST...]."""
+"""The dashboard in a real browser: page_test.py GOSSIPD DURABILITY_NODE FAULTY_NODE MEMBERS [--screenshots DIRECTORY] [TEST...]."""
 
 import argparse
 import contextlib
@@ -17,7 +17,7 @@ import unittest
 import urllib.parse
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from entity_host import EntityHost, FaultyHost
+from entity_host import ClusterMember, EntityHost, FaultyHost
 from gossipd import PATIENCE, Node
 from skipping import require_programs, skip_script
 from timing import patient_options
@@ -35,6 +35,7 @@ parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("gossipd")
 parser.add_argument("durability_node")
 parser.add_argument("faulty_node")
+parser.add_argument("members", help="the program of examples/members")
 parser.add_argument("--screenshots")
 ARGUMENTS, TESTS = parser.parse_known_args()
 ANY_PORTS = ("--gossip.port=0", "--gossip.admin-address=127.0.0.1:0")
@@ -509,6 +510,35 @@ class PageTest(unittest.TestCase):
         node.ask("/v1/quarantine/10.0.0.1:1", "PUT", b"asked for")
         self.wait("the event is shown", "document.getElementById('events').textContent.includes('asked for')")
         self.check_console()
+
+    def test_hides_actors_and_entities_on_a_node_of_the_cluster_library(self):
+        def visible(selector):
+            return [element.text for element in self.browser.find_elements(By.CSS_SELECTOR, selector) if element.is_displayed()]
+
+        def check_view(name, headings):
+            self.assertEqual(headings, visible("h2"))
+            self.assertEqual(["Overview", "Cluster", "Traffic", "Shared state"], visible("#tabs a"))
+            self.assertEqual([], [text for text in visible(".status") if text and not text.startswith("waiting for the node")])
+            self.save_screenshot(f"cluster-only-{name}")
+
+        member = ClusterMember(ARGUMENTS.members, "anna", "", self.folder)
+        self.addCleanup(member.stop)
+        self.browser.get(member.url)
+        self.wait_for_text("#findings-tile", "Healthy")
+        self.wait_for_text("#cluster-tile", "1 of 1 up")
+        self.assertEqual(2, len(visible(".tile")))
+        check_view("overview", ["Findings"])
+        for view, selector, headings in (("cluster", "[data-view=cluster]:not([hidden]) #members tr", ["Members", "Events"]),
+                                         ("network", "#traffic canvas", ["Gossip traffic of this node"]),
+                                         ("shared-state", "#state tr", ["Shared state"])):
+            self.go(view)
+            self.find(selector)
+            check_view(view, headings)
+        for view in ("type", "entities", "entity", "messages", "services", "calls", "dead-letters"):
+            self.browser.get("about:blank")
+            self.browser.get(f"{member.url}#{view}?type=order&id=1")
+            self.wait_for_text("#view", "needs a node that links caf_gossip::actors")
+        self.check_console()  # It lists each request that the node has refused.
 
     def test_wants_the_right_token(self):
         token = "z\u0142oty-0123456789"

@@ -1,7 +1,7 @@
 // The findings of `gossipctl doctor`.
 
 import { count_of, group_by, make, name_of } from "./elements.js";
-import { backlogs, findings, type_after, type_link, type_url } from "./figures.js";
+import { backlogs, findings, if_full_library, type_after, type_link, type_url } from "./figures.js";
 import { element, hint, link, panel, short_name, url_of } from "./panels.js";
 
 const findings_max = 100;
@@ -18,7 +18,7 @@ const finding_list = (all, has_links) => [
   all.length > findings_max && hint(`Showing the first ${findings_max} of ${all.length}.`)];
 
 const findings_panel_with = (signal, draw) =>
-  panel(signal, { id: "findings", title: "Findings", sources: [findings, backlogs] }, (all) => draw(with_types(all)));
+  panel(signal, { id: "findings", title: "Findings", sources: [findings, ...if_full_library(backlogs)] }, (all) => draw(with_types(all)));
 
 // Hidden unless a finding is relevant.
 export const findings_panel = (signal, is_relevant) =>

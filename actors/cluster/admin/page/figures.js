@@ -35,6 +35,11 @@ export const entity_link = (type, { id, label }) => (!id ? short_name(label || "
 
 export const json_source = (path) => new source((signal) => get_json(path, signal));
 
+// A node of caf_gossip::cluster alone has no routes for remote actors and entities. Views are drawn after `api` has loaded.
+export const api = json_source("/v1/openapi.json");
+export const has_full_library = () => "/v1/entities" in api.value.paths;
+export const if_full_library = (...sources) => (has_full_library() ? sources : []);
+
 export const backlogs = json_source("/v1/messages");
 export const calls = json_source("/v1/calls");
 export const feeds = json_source("/v1/feed?poll=true");

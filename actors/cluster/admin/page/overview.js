@@ -2,7 +2,7 @@
 
 import { headlines_panel } from "./doctor.js";
 import { count_of, make } from "./elements.js";
-import { backlogs, calls, feeds, findings, hosts, is_queue_bad, loads, missing_hosts, type_link, type_summaries, type_url } from "./figures.js";
+import { backlogs, calls, feeds, findings, has_full_library, hosts, if_full_library, is_queue_bad, loads, missing_hosts, type_link, type_summaries, type_url } from "./figures.js";
 import { duration_text, rounded, sum } from "./format.js";
 import { membership } from "./members.js";
 import { bad_first, bind, element, link, marked, muted, panel, short_name, table, url_of } from "./panels.js";
@@ -35,10 +35,10 @@ function service_health({ calls: queues, missing }) {
 }
 
 const tiles = (signal) => element("div", "tiles wide",
-  tile(signal, "Health", "findings", [findings, calls, hosts, loads, backlogs], health),
+  tile(signal, "Health", "findings", [findings, ...if_full_library(calls, hosts, loads, backlogs)], health),
   tile(signal, "Members", "cluster", [membership], ({ up, total, not_up }) => [`${up} of ${total} up`, not_up || "none missing", up < total]),
-  tile(signal, "Services", "services", [calls], service_health),
-  tile(signal, "Dead letters", "dead-letters", [backlogs],
+  has_full_library() && tile(signal, "Services", "services", [calls], service_health),
+  has_full_library() && tile(signal, "Dead letters", "dead-letters", [backlogs],
     (types) => [rounded(sum(types, "parked")), `in ${count_of(types.filter(({ parked }) => parked).length, "type")}`, sum(types, "parked") > 0]));
 
 function types_panel(signal, filter_text) {
@@ -61,7 +61,7 @@ const follower_table = (databases) => table(bad_first(databases.flatMap(({ follo
   ["Parked", ({ parked }) => marked(parked > 0, rounded(parked)), "number"]]);
 
 export const overview_view = (signal, { filter = "" }) => ({
-  panels: [tiles(signal), headlines_panel(signal), types_panel(signal, filter), element("div", "row wide",
+  panels: !has_full_library() ? [tiles(signal), headlines_panel(signal)] : [tiles(signal), headlines_panel(signal), types_panel(signal, filter), element("div", "row wide",
     panel(signal, { id: "queues", title: "Services and transactions", sources: [calls] }, (open) => open.calls.length > 0 && [queue_table(open.calls, false), missing_hosts(open)]),
     panel(signal, { id: "followers", title: "Feed followers", sources: [feeds] }, follower_table))],
 });

@@ -5,6 +5,7 @@ import { findings_view } from "./doctor.js";
 import { at, set_text } from "./elements.js";
 import { entity_view } from "./entity.js";
 import { on_news } from "./events.js";
+import { api, has_full_library } from "./figures.js";
 import { membership } from "./members.js";
 import { dead_letters_view, messages_view } from "./messages.js";
 import { overview_view } from "./overview.js";
@@ -19,9 +20,14 @@ import { entities_view, type_view } from "./type.js";
 
 // For the sections of index.html, which their sources draw. The keys are ids in these sections.
 const fixed_view = (sources) => (signal) => {
-  for (const [id, input] of Object.entries(sources)) show_status(at(id).closest("section"), [input], signal);
+  for (const [id, input] of Object.entries(sources)) {
+    if (!at(id).closest(".cluster-only .full-library")) show_status(at(id).closest("section"), [input], signal);
+  }
   return {};
 };
+
+const full_library_view = (view) => (signal, parameters) => (has_full_library() ? view(signal, parameters)
+  : { trail: ["Not available"], panels: [hint("This view needs a node that links caf_gossip::actors.")] });
 
 const counters = new source(refresh_traffic);
 
@@ -29,13 +35,13 @@ const counters = new source(refresh_traffic);
 const views = new Map(Object.entries({
   overview: overview_view,
   findings: findings_view,
-  type: type_view,
-  entities: entities_view,
-  entity: entity_view,
-  messages: messages_view,
-  services: services_view,
-  calls: calls_view,
-  "dead-letters": dead_letters_view,
+  type: full_library_view(type_view),
+  entities: full_library_view(entities_view),
+  entity: full_library_view(entity_view),
+  messages: full_library_view(messages_view),
+  services: full_library_view(services_view),
+  calls: full_library_view(calls_view),
+  "dead-letters": full_library_view(dead_letters_view),
   cluster: fixed_view({ members: membership, events: membership, actors: new source(refresh_actors) }),
   network: fixed_view({ peers: new source(refresh_peers), messages: counters, traffic: counters }),
   "shared-state": fixed_view({ state: new source(refresh_state) }),
@@ -46,6 +52,7 @@ const unknown_view = () => ({ trail: ["Not found"], panels: [hint("This address 
 let visit = new AbortController();
 
 function show_view() {
+  if (!api.value) return;
   const [, name, query] = /^#([^?]*)(.*)$/.exec(location.hash || url_of("overview"));
   const previous = visit;
   visit = new AbortController();
@@ -81,4 +88,11 @@ addEventListener("hashchange", () => {
 });
 document.addEventListener("visibilitychange", () => document.hidden || refresh_all());
 on_login(refresh_all);
-show_view();
+
+const startup = new AbortController();
+api.watch(() => {
+  if (!api.value) return;
+  startup.abort();
+  document.body.classList.toggle("cluster-only", !has_full_library());
+  show_view();
+}, startup.signal);
