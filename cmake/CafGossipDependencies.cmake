@@ -36,7 +36,7 @@ if(NOT CAF_GOSSIP_CORE_ONLY)
   endif()
   if(CAF_GOSSIP_TESTS OR CAF_GOSSIP_EXAMPLES)
     caf_gossip_require("SQLite 3 (libsqlite3-dev)" SQLite3)
-  else()
+  elseif(NOT CAF_GOSSIP_CLUSTER_ONLY)
     find_package(SQLite3 QUIET)
   endif()
   # CMake 4 deprecates the only name that CMake 3 knows, and would warn for each test program.

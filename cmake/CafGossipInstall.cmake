@@ -1,15 +1,35 @@
 # Installs the layers that were built, their public headers, the programs, and the package
 # configuration for find_package(caf_gossip).
+#
+# Each component is a Debian package. cluster_library and cluster_development are complete without the others.
 
 include(CMakePackageConfigHelpers)
 set(config_dir "${CMAKE_INSTALL_LIBDIR}/cmake/caf_gossip")
 get_property(CAF_GOSSIP_LAYERS GLOBAL PROPERTY CAF_GOSSIP_LAYERS)
 
+# caf_gossip_install_headers(<component> <headers> <headers of the component below>)
+function(caf_gossip_install_headers component public elsewhere)
+  install(CODE "set(CAF_GOSSIP_PUBLIC \"${public}\")
+set(CAF_GOSSIP_ELSEWHERE \"${elsewhere}\")
+set(CAF_GOSSIP_ROOTS \"${PROJECT_SOURCE_DIR}/actors/include;${PROJECT_SOURCE_DIR}\")
+set(CAF_GOSSIP_INCLUDEDIR \"${CAF_GOSSIP_INCLUDEDIR}\")" COMPONENT ${component})
+  install(SCRIPT "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/CafGossipInstallHeaders.cmake" COMPONENT ${component})
+endfunction()
+
 # Where there is no CAF, the cores are what users build on. Beside CAF they are private, like
 # everything else that no public header includes.
 if(CAF_GOSSIP_CORE_ONLY)
-  set(public caf_gossip/planes/node_core.hpp caf_gossip/version.hpp)
+  set(cluster_public planes/node_core version)
+  list(REMOVE_ITEM CAF_GOSSIP_LAYERS entity_core) # None of its headers is installed.
 else()
+  set(cluster_public member_access cluster_main program_end messages transport_actor portable caf_error flows version
+                     wire/codec net/asio_transport net/memory_transport)
+endif()
+list(TRANSFORM cluster_public REPLACE ".+" "caf_gossip/\\0.hpp")
+caf_gossip_install_headers(cluster_development "${cluster_public}" "")
+
+set(public "")
+if("actors" IN_LIST CAF_GOSSIP_LAYERS)
   file(GLOB public RELATIVE "${PROJECT_SOURCE_DIR}/actors/include" CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/actors/include/caf_gossip/*.hpp")
   list(REMOVE_ITEM public caf_gossip/postgres_store.hpp)
@@ -19,12 +39,10 @@ else()
   if(NOT "test_kit" IN_LIST CAF_GOSSIP_LAYERS)
     list(REMOVE_ITEM public caf_gossip/test_kit.hpp caf_gossip/test_response.hpp caf_gossip/sqlite_store.hpp)
   endif()
-  list(APPEND public caf_gossip/wire/codec.hpp caf_gossip/net/asio_transport.hpp
-       caf_gossip/net/memory_transport.hpp)
 endif()
-# The headers of earlier versions, and those of today that they include.
+# The headers of earlier versions, and those of today that they include. No such version had the cluster library.
 set(headers "")
-if(CAF_GOSSIP_DEPRECATED)
+if(CAF_GOSSIP_DEPRECATED AND NOT CAF_GOSSIP_CLUSTER_ONLY)
   install(DIRECTORY "${CAF_GOSSIP_DEPRECATED}/" DESTINATION "${CAF_GOSSIP_INCLUDEDIR}-deprecated"
           COMPONENT development)
   file(GLOB_RECURSE headers "${CAF_GOSSIP_DEPRECATED}/*.hpp")
@@ -34,10 +52,7 @@ foreach(header IN LISTS headers)
   list(TRANSFORM lines REPLACE "^#include \"([^\"]+)\".*" "\\1")
   list(APPEND public ${lines})
 endforeach()
-install(CODE "set(CAF_GOSSIP_PUBLIC \"${public}\")
-set(CAF_GOSSIP_ROOTS \"${PROJECT_SOURCE_DIR}/actors/include;${PROJECT_SOURCE_DIR}\")
-set(CAF_GOSSIP_INCLUDEDIR \"${CAF_GOSSIP_INCLUDEDIR}\")" COMPONENT development)
-install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/CafGossipInstallHeaders.cmake" COMPONENT development)
+caf_gossip_install_headers(development "${public}" "${cluster_public}")
 
 # This archive and the actors name each other, so they share an export set.
 set(CAF_GOSSIP_SQLITE_LIBS "")
@@ -48,18 +63,38 @@ if("sqlite" IN_LIST CAF_GOSSIP_LAYERS)
           ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT development)
 endif()
 foreach(layer IN LISTS CAF_GOSSIP_LAYERS)
-  # What needs libpq goes into packages of its own.
+  # The cluster library, and what needs libpq, go into packages of their own.
   set(group "")
-  if(layer STREQUAL "postgres")
+  if(layer MATCHES "^(core|wire|net|cluster)$")
+    set(group cluster_)
+  elseif(layer STREQUAL "postgres")
     set(group postgres_)
+  endif()
+  set(namelink NAMELINK_COMPONENT ${group}development)
+  if(layer STREQUAL "actors")
+    set(namelink NAMELINK_SKIP)
   endif()
   install(TARGETS caf_gossip_${layer} EXPORT caf_gossip_${layer}
           ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT ${group}development
-          LIBRARY DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT ${group}library
-                  NAMELINK_COMPONENT ${group}development)
+          LIBRARY DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT ${group}library ${namelink})
   install(EXPORT caf_gossip_${layer} NAMESPACE caf_gossip:: DESTINATION "${config_dir}"
           FILE caf_gossip-${layer}-targets.cmake COMPONENT ${group}development)
 endforeach()
+
+# Handwritten link lines name only -lcaf_gossip_actors, and a linker takes no symbol from a shared library that is
+# not named. So the development name is a linker script, like libc.so. ldconfig recognizes it by its first words.
+if(BUILD_SHARED_LIBS AND "actors" IN_LIST CAF_GOSSIP_LAYERS)
+  set(script "${CMAKE_CURRENT_BINARY_DIR}/linker_script/$<CONFIG>/$<TARGET_LINKER_FILE_NAME:caf_gossip_actors>")
+  file(GENERATE OUTPUT "${script}" CONTENT "/* GNU ld script: caf_gossip::actors includes the libraries below it. */
+GROUP ( $<TARGET_SONAME_FILE_NAME:caf_gossip_actors>
+        AS_NEEDED ( $<TARGET_SONAME_FILE_NAME:caf_gossip_entity_core> $<TARGET_SONAME_FILE_NAME:caf_gossip_cluster> ) )
+")
+  # Earlier versions installed a symbolic link, which CMake would keep if its target had the script's time stamp.
+  install(CODE "set(directory \"${CMAKE_INSTALL_LIBDIR}\")
+cmake_path(ABSOLUTE_PATH directory BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}/\")
+file(REMOVE \"\$ENV{DESTDIR}\${directory}/$<TARGET_LINKER_FILE_NAME:caf_gossip_actors>\")" COMPONENT development)
+  install(FILES "${script}" DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT development)
+endif()
 
 # Programs for people: a node as a service, what steers it, and the simulator.
 foreach(program IN ITEMS gossipctl gossipd gossip_sim)
@@ -96,10 +131,10 @@ configure_package_config_file("${CMAKE_CURRENT_LIST_DIR}/caf_gossip-config.cmake
 write_basic_package_version_file(caf_gossip-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES "${CMAKE_CURRENT_BINARY_DIR}/caf_gossip-config.cmake"
               "${CMAKE_CURRENT_BINARY_DIR}/caf_gossip-config-version.cmake"
-        DESTINATION "${config_dir}" COMPONENT development)
-if("actors" IN_LIST CAF_GOSSIP_LAYERS)
+        DESTINATION "${config_dir}" COMPONENT cluster_development)
+if("cluster" IN_LIST CAF_GOSSIP_LAYERS)
   install(FILES "${CMAKE_CURRENT_LIST_DIR}/FindCAF.cmake" DESTINATION "${config_dir}"
-          COMPONENT development)
+          COMPONENT cluster_development)
   # Relative, so that the installed files can be moved.
   cmake_path(SET CAF_GOSSIP_PREFIX "/")
   cmake_path(RELATIVE_PATH CAF_GOSSIP_PREFIX
@@ -114,6 +149,14 @@ if("actors" IN_LIST CAF_GOSSIP_LAYERS)
   # CAF has no .pc file. Its directory comes first, because ours may hold another version of it.
   list(TRANSFORM CAF_GOSSIP_CAF_LIBRARY_DIRS PREPEND -L OUTPUT_VARIABLE directories)
   string(JOIN " " CAF_GOSSIP_LIBRARY_DIRS ${directories} "-L\${prefix}/${CMAKE_INSTALL_LIBDIR}")
+  list(TRANSFORM CAF_GOSSIP_CAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE directories)
+  list(TRANSFORM CAF_GOSSIP_CAF_DEFINITIONS PREPEND -D OUTPUT_VARIABLE definitions)
+  string(JOIN " " CAF_GOSSIP_CFLAGS ${directories} ${definitions})
+  configure_file("${CMAKE_CURRENT_LIST_DIR}/caf_gossip-cluster.pc.in" caf_gossip-cluster.pc @ONLY)
+  install(FILES "${CMAKE_CURRENT_BINARY_DIR}/caf_gossip-cluster.pc"
+          DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" COMPONENT cluster_development)
+endif()
+if("actors" IN_LIST CAF_GOSSIP_LAYERS)
   set(CAF_GOSSIP_CAF_LIBS -lcaf_core)
   if(TARGET CAF::io AND CAF_GOSSIP_SEAM STREQUAL "caf_0_17")
     # In the other order, CAF cannot load a timespan in a nested message.
@@ -121,13 +164,9 @@ if("actors" IN_LIST CAF_GOSSIP_LAYERS)
   elseif(TARGET CAF::io)
     set(CAF_GOSSIP_CAF_LIBS "-lcaf_io -lcaf_core")
   endif()
-  list(TRANSFORM CAF_GOSSIP_CAF_INCLUDE_DIRS PREPEND -I OUTPUT_VARIABLE CAF_GOSSIP_CFLAGS)
-  list(TRANSFORM CAF_GOSSIP_CAF_DEFINITIONS PREPEND -D OUTPUT_VARIABLE definitions)
-  list(APPEND CAF_GOSSIP_CFLAGS ${definitions})
   if(CAF_GOSSIP_DEPRECATED)
-    list(APPEND CAF_GOSSIP_CFLAGS -idirafter "\${prefix}/${CAF_GOSSIP_INCLUDEDIR}-deprecated")
+    string(APPEND CAF_GOSSIP_CFLAGS " -idirafter \${prefix}/${CAF_GOSSIP_INCLUDEDIR}-deprecated")
   endif()
-  list(JOIN CAF_GOSSIP_CFLAGS " " CAF_GOSSIP_CFLAGS)
   configure_file("${CMAKE_CURRENT_LIST_DIR}/caf_gossip.pc.in" caf_gossip.pc @ONLY)
   install(FILES "${CMAKE_CURRENT_BINARY_DIR}/caf_gossip.pc"
           DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" COMPONENT development)
@@ -149,4 +188,4 @@ if("postgres" IN_LIST CAF_GOSSIP_LAYERS)
           DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" COMPONENT postgres_development)
 endif()
 install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DOCDIR}"
-        COMPONENT library)
+        COMPONENT cluster_library)

@@ -4,7 +4,7 @@ set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_CONTACT "the authors of caf_gossip")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "${PROJECT_DESCRIPTION}")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
-set(CPACK_COMPONENTS_ALL library development tools)
+set(CPACK_COMPONENTS_ALL cluster_library cluster_development library development tools)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
@@ -13,18 +13,41 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS "${PROJECT_BINARY_DIR}/caf_gossip"
                                                 "${PROJECT_BINARY_DIR}/actors")
 
+set(CPACK_DEBIAN_CLUSTER_LIBRARY_PACKAGE_NAME
+    "libcaf-gossip-cluster${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
+set(CPACK_DEBIAN_CLUSTER_LIBRARY_PACKAGE_SECTION libs)
+# Earlier libraries stay installed for their programs, and share only the license file. Versions 0.1 to 0.3 have one name.
+set(CPACK_DEBIAN_CLUSTER_LIBRARY_PACKAGE_REPLACES
+    "libcaf-gossip0.1, libcaf-gossip0.4, libcaf-gossip0.5, libcaf-gossip0.6")
+foreach(minor RANGE ${PROJECT_VERSION_MINOR})
+  if(minor GREATER 6 AND minor LESS PROJECT_VERSION_MINOR)
+    string(APPEND CPACK_DEBIAN_CLUSTER_LIBRARY_PACKAGE_REPLACES ", libcaf-gossip-cluster0.${minor}")
+  endif()
+endforeach()
+set(CPACK_COMPONENT_CLUSTER_LIBRARY_DESCRIPTION "The libraries for membership and shared state.")
+
+set(CPACK_DEBIAN_CLUSTER_DEVELOPMENT_PACKAGE_NAME libcaf-gossip-cluster-dev)
+set(CPACK_DEBIAN_CLUSTER_DEVELOPMENT_PACKAGE_SECTION libdevel)
+set(CPACK_DEBIAN_CLUSTER_DEVELOPMENT_PACKAGE_DEPENDS "libcaf-dev (>= 0.17.6), libexpected-dev")
+# Up to 0.6.0, its files were in libcaf-gossip-dev.
+set(CPACK_DEBIAN_CLUSTER_DEVELOPMENT_PACKAGE_REPLACES "libcaf-gossip-dev (<= 0.6.0)")
+set(CPACK_DEBIAN_CLUSTER_DEVELOPMENT_PACKAGE_BREAKS "libcaf-gossip-dev (<< ${PROJECT_VERSION})")
+set(CPACK_COMPONENT_CLUSTER_DEVELOPMENT_DEPENDS cluster_library)
+set(CPACK_COMPONENT_CLUSTER_DEVELOPMENT_DESCRIPTION
+    "Headers for membership and shared state, and files for CMake and pkg-config.")
+
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME
     "libcaf-gossip${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libs)
-# Earlier libraries stay installed for their programs, and share only the license file. Versions 0.1 to 0.3 have one name.
-set(CPACK_DEBIAN_LIBRARY_PACKAGE_REPLACES "libcaf-gossip0.1, libcaf-gossip0.4, libcaf-gossip0.5")
-set(CPACK_COMPONENT_LIBRARY_DESCRIPTION "The libraries that programs load.")
+set(CPACK_COMPONENT_LIBRARY_DEPENDS cluster_library)
+set(CPACK_COMPONENT_LIBRARY_DESCRIPTION "The libraries for remote actors and entities.")
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libcaf-gossip-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libcaf-dev (>= 0.17.6), libexpected-dev, libsqlite3-dev")
-set(CPACK_COMPONENT_DEVELOPMENT_DEPENDS library)
-set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "Headers, the test kit, and files for CMake and pkg-config.")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS libsqlite3-dev)
+set(CPACK_COMPONENT_DEVELOPMENT_DEPENDS library cluster_development)
+set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION
+    "Headers for remote actors and entities, the test kit, and files for CMake and pkg-config.")
 
 set(CPACK_DEBIAN_TOOLS_PACKAGE_NAME caf-gossip-tools)
 set(CPACK_DEBIAN_TOOLS_PACKAGE_SECTION net)

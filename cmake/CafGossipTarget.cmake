@@ -92,6 +92,10 @@ function(caf_gossip_layer name)
   set_target_properties(caf_gossip_${name} PROPERTIES EXPORT_NAME ${name}
                         VERSION "${PROJECT_VERSION}" INSTALL_RPATH "$ORIGIN"
                         SOVERSION "${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
+  # Another project compiles only the layers that it links, unless it installs ours.
+  if(NOT PROJECT_IS_TOP_LEVEL AND NOT CAF_GOSSIP_INSTALL)
+    set_target_properties(caf_gossip_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
   set(map "${PROJECT_SOURCE_DIR}/cmake/exported_symbols.map")
   if(BUILD_SHARED_LIBS)
     # A library has its own copy of Asio's state, so it must call its own copies of our inline functions,

@@ -22,8 +22,10 @@ if(CAF_GOSSIP_HELP2MAN)
   set(help2man "${CAF_GOSSIP_HELP2MAN}" --no-info "--version-string=${PROJECT_VERSION}")
   caf_gossip_printed(gossipctl.1 "${CMAKE_INSTALL_MANDIR}/man1" gossipctl ${help2man}
                      "--name=show and steer a node of a caf_gossip cluster" $<TARGET_FILE:gossipctl>)
-  caf_gossip_printed(gossipd.1 "${CMAKE_INSTALL_MANDIR}/man1" gossipd ${help2man}
-                     "--name=member of a caf_gossip cluster as a service" $<TARGET_FILE:gossipd>)
+  if(TARGET gossipd)
+    caf_gossip_printed(gossipd.1 "${CMAKE_INSTALL_MANDIR}/man1" gossipd ${help2man}
+                       "--name=member of a caf_gossip cluster as a service" $<TARGET_FILE:gossipd>)
+  endif()
 endif()
 get_property(documents GLOBAL PROPERTY CAF_GOSSIP_TOOL_DOCUMENTS)
 add_custom_target(caf_gossip_tool_documents ALL DEPENDS ${documents})

@@ -5,18 +5,43 @@ cd /tmp
 export DEBIAN_FRONTEND=noninteractive
 apt-get update -qq
 install_packages() { apt-get install -qq "$@" >install.log 2>&1 || { cat install.log; exit 1; }; }
+purge_packages() { apt-get purge -qq "$@" >remove.log 2>&1 || { cat remove.log; exit 1; }; }
 
-# The library package of the previous minor version owns the same license file.
+# The cluster library alone.
+install_packages ./libcaf-gossip-cluster*.deb
+for package in libsqlite3-0 libsqlite3-dev libpq5; do
+  if dpkg --status $package >/dev/null 2>&1; then
+    echo "the cluster packages must not depend on $package"
+    exit 1
+  fi
+done
+g++ cluster_program.cpp -o cluster_program $(pkg-config --cflags --libs caf_gossip-cluster)
+./cluster_program
+purge_packages 'libcaf-gossip*'
+
+# The rest is an upgrade. The library package of the previous minor version owns the same license file, and
+# up to 0.6.0 libcaf-gossip-dev has the files of libcaf-gossip-cluster-dev.
+build_stand_in() { # <directory> <package> <version>
+  install -d "$1/DEBIAN"
+  printf '%s\n' "Package: $2" "Version: $3" "Architecture: $(dpkg --print-architecture)" "Maintainer: none" \
+    "Description: stand-in" >"$1/DEBIAN/control"
+  dpkg-deb --build "$1" >/dev/null
+}
 IFS=. read -r major minor _ <<<"$(dpkg-deb --field libcaf-gossip[0-9]*.deb Version)"
 previous=$major.$((minor - 1))
+license_owner=libcaf-gossip-cluster$previous
+((minor > 7)) || license_owner=libcaf-gossip$previous
 install -D -m 644 /dev/null previous/usr/share/doc/caf_gossip/LICENSE
-install -d previous/DEBIAN
-printf '%s\n' "Package: libcaf-gossip$previous" "Version: $previous.0" "Architecture: all" "Maintainer: none" \
-  "Description: stand-in" >previous/DEBIAN/control
-dpkg-deb --build previous >/dev/null
-install_packages ./previous.deb
+build_stand_in previous "$license_owner" "$previous.0"
+dpkg-deb --extract libcaf-gossip-cluster-dev_*.deb previous-dev
+ln -s libcaf_gossip_actors.so.0.6 "previous-dev/usr/lib/$(g++ -print-multiarch)/libcaf_gossip_actors.so"
+build_stand_in previous-dev libcaf-gossip-dev 0.6.0~stand-in
+install_packages ./previous.deb ./previous-dev.deb
 
-install_packages ./libcaf-gossip[0-9]*.deb ./libcaf-gossip-dev_*.deb ./caf-gossip-tools_*.deb
+install_packages ./libcaf-gossip-cluster*.deb ./libcaf-gossip[0-9]*.deb ./libcaf-gossip-dev_*.deb ./caf-gossip-tools_*.deb
+if ldconfig 2>&1 | grep gossip; then
+  exit 1
+fi
 if dpkg --status libpq5 >/dev/null 2>&1; then
   echo "only the PostgreSQL packages may depend on libpq"
   exit 1
@@ -40,6 +65,12 @@ wait || true
 # A program of the user's own.
 g++ program.cpp -o program $(pkg-config --cflags --libs caf_gossip)
 ./program
+# A handwritten link line, which names none of the libraries that were split off.
+for name in program sqlite_program; do
+  g++ -std=c++20 -I/usr/include/caf_gossip-0 $name.cpp -o handwritten -lcaf_gossip_sqlite -lcaf_gossip_actors \
+    -lcaf_gossip_net -lcaf_gossip_wire -lcaf_gossip_core -lcaf_core -lcaf_io -lsqlite3
+  ./handwritten
+done
 g++ unit_test.cpp -o unit_test $(pkg-config --cflags --libs caf_gossip-test-kit)
 ./unit_test
 install_packages ./libcaf-gossip-postgres*.deb
@@ -48,7 +79,7 @@ g++ postgres_program.cpp -o postgres_program $(pkg-config --cflags --libs caf_go
 gossip_store --version
 systemd-analyze --version >/dev/null 2>&1 && systemd-analyze verify gossipd.service
 
-apt-get purge -qq 'libcaf-gossip*' caf-gossip-tools >remove.log 2>&1 || { cat remove.log; exit 1; }
+purge_packages 'libcaf-gossip*' caf-gossip-tools
 left=$(find /usr /etc -name '*gossip*' -not -path '*/doc/*')
 [[ -z $left ]] || { echo "left behind: $left"; exit 1; }
 echo "package: installed, used and removed"

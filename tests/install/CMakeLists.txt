@@ -30,11 +30,11 @@ endif()
 
 find_program(PKG_CONFIG_PROGRAM NAMES pkg-config)
 
-# caf_gossip_install_test(<folder> [CHECK_HEADERS] [PKG_CONFIG <package> <source>]
+# caf_gossip_install_test(<folder> [CHECK_HEADERS] [CLUSTER_ONLY] [PKG_CONFIG <package> <source>]
 #                         [CONFIGURE_ARGS <argument>...])
 function(caf_gossip_install_test folder)
   cmake_path(GET folder FILENAME consumer)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "CHECK_HEADERS" "" "PKG_CONFIG;CONFIGURE_ARGS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "CHECK_HEADERS;CLUSTER_ONLY" "" "PKG_CONFIG;CONFIGURE_ARGS")
   set(pkg_config "")
   if(arg_PKG_CONFIG)
     set(pkg_config "${PKG_CONFIG_PROGRAM}")
@@ -47,7 +47,7 @@ function(caf_gossip_install_test folder)
       "-DCONSUMER=${CMAKE_CURRENT_SOURCE_DIR}/${folder}" "-DCAF_DIR=${caf_dir}"
       "-DWORK_DIR=${CMAKE_CURRENT_BINARY_DIR}/${consumer}" "-DGENERATOR=${CMAKE_GENERATOR}"
       "-DCXX=${CMAKE_CXX_COMPILER}" "-DCXX_FLAGS=${flags}" "-DBUILD_TYPE=${CMAKE_BUILD_TYPE}"
-      "-DINCLUDE_DIR=${CAF_GOSSIP_INCLUDEDIR}" "-DCHECK_HEADERS=${arg_CHECK_HEADERS}"
+      "-DINCLUDE_DIR=${CAF_GOSSIP_INCLUDEDIR}" "-DCHECK_HEADERS=${arg_CHECK_HEADERS}" "-DCLUSTER_ONLY=${arg_CLUSTER_ONLY}"
       "-DPROGRAMS=$<AND:$<TARGET_EXISTS:gossipd>,$<TARGET_EXISTS:gossip_sim>>"
       "-DPKG_CONFIG=${pkg_config}" "-DPKG_CONFIG_PACKAGE=${package}"
       "-DPKG_CONFIG_SOURCE=${CMAKE_CURRENT_SOURCE_DIR}/${source}" "-DFORBIDDEN=${forbidden}"
@@ -60,6 +60,11 @@ endfunction()
 
 if(CAF_GOSSIP_INSTALL AND NOT CAF_GOSSIP_CORE_ONLY AND NOT CAF_GOSSIP_SANITIZE)
   caf_gossip_install_test(sqlite_consumer PKG_CONFIG "caf_gossip sqlite3" sqlite_consumer/main.cpp)
+  # What is compiled, installed and found with and without the layers above caf_gossip::cluster.
+  add_test(NAME install.components
+           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_components.py"
+                   "${PROJECT_SOURCE_DIR}" "${CMAKE_CXX_COMPILER}" "${caf_dir}")
+  set_tests_properties(install.components PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT})
 endif()
 
 # The rest checks how programs compile and link. The examples and the integration tests run the same calls.
@@ -85,6 +90,8 @@ else()
   endif()
   caf_gossip_install_test(${CAF_GOSSIP_SEAM}/consumer CHECK_HEADERS PKG_CONFIG caf_gossip ${pkg_config_source}
                           CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_PostgreSQL=ON)
+  caf_gossip_install_test(cluster_consumer CLUSTER_ONLY PKG_CONFIG caf_gossip-cluster cluster_consumer/main.cpp
+                          CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_SQLite3=ON)
   caf_gossip_install_test(test_kit_consumer PKG_CONFIG caf_gossip-test-kit test_kit_consumer/main.cpp)
   if(TARGET caf_gossip_postgres)
     caf_gossip_install_test(postgres_consumer

@@ -30,6 +30,12 @@ class Bootstrap(CheckoutTest):
         self.assertNotIn("chromium-driver", self.apt_arguments())
         self.output("scripts/bootstrap", "--ci", status=1)
 
+    def test_cluster_needs_no_database(self) -> None:
+        self.add_apt()
+        self.output("scripts/bootstrap", "--cluster")
+        self.assertIn("libcaf-dev", self.apt_arguments())
+        self.assertNotRegex(" ".join(self.apt_arguments()), "sqlite|libpq|postgresql")
+
     def test_keeps_the_caf_and_postgresql_of_the_user(self):
         self.add_apt()
         self.write("caf/include/caf/actor_system.hpp", "")
