@@ -370,7 +370,7 @@ step_saga_faults() {
 step_previous_release() { check_released --release previous; }
 
 check_released() { # <option>...
-  build release actor_peer cluster_node topic_node durability_node
+  build release actor_peer cluster_node topic_node durability_node members
   scripts/check_released build/release "$@"
 }
 

@@ -11,7 +11,7 @@ NEW_PROGRAM = "<!-- new program -->"
 TUTORIALS = ("docs/start/tutorial.md", "docs/guide/membership.md", "docs/guide/sharing-state.md",
              "docs/guide/complete-service.md")
 FENCE = re.compile(r"^( *)```([^\n]*)\n(.*?)^\1```$", re.MULTILINE | re.DOTALL)
-MAIN = re.compile(r"int main\(|CAF_MAIN\(|CAF_GOSSIP_MAIN\(|BOOST_TEST_MODULE")
+MAIN = re.compile(r"int main\(|CAF_MAIN\(|CAF_GOSSIP_(CLUSTER_)?MAIN\(|BOOST_TEST_MODULE")
 
 
 @dataclasses.dataclass

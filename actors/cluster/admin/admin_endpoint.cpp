@@ -32,7 +32,6 @@
 #include "actors/cluster/common/type_ids.hpp"
 #include "actors/cluster/common/worker_canary.hpp"
 #include "caf_gossip/base/authority.hpp"
-#include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/member_access.hpp"
@@ -312,8 +311,7 @@ http_response quarantine(admin_context& at, const admin_request&) {
 http_response add_quarantine(admin_context& at, const admin_request& what) {
   unsigned seconds = 0;
   const auto text = query_value(what.request.target, "seconds");
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  if (!text.empty() && (read.ec != std::errc{} || read.ptr != text.data() + text.size()))
+  if (!text.empty() && !parse_whole(text, seconds))
     return problem(400, "seconds must be a number; 0 means the maximum");
   return done(parse_authority(what.name).and_then([&](const authority& where) {
     const auto& reason = what.request.body;

@@ -41,7 +41,7 @@ check_parameters(const parameter_list& given, std::initializer_list<std::string_
                                                       const std::string& allowed);
 
 template <class Number>
-bool parse_whole(const std::string& text, Number& number) {
+bool parse_whole(std::string_view text, Number& number) {
   const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
   return parsed.ec == std::errc{} && parsed.ptr == text.data() + text.size();
 }

@@ -47,13 +47,16 @@ struct driven_config : caf::actor_system_config {
   return dynamic_cast<const driven_config*>(&sys.config());
 }
 
+[[nodiscard]] inline std::uint64_t random_bits() {
+  std::random_device device;
+  return std::uniform_int_distribution<std::uint64_t>{}(device);
+}
+
 /// For whatever decides the order of events. The test kit can repeat these seeds in another
 /// cluster.
 [[nodiscard]] inline std::uint64_t timing_seed(const caf::actor_system& sys) {
-  if (const auto* kit = test_kit_of(sys))
-    return kit->hooks.next_seed();
-  std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>{}(device);
+  const auto* kit = test_kit_of(sys);
+  return kit != nullptr ? kit->hooks.next_seed() : random_bits();
 }
 
 /// Fails a test in strict mode, after the running actor has returned.

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <cstdio>
 #include <iostream>
-#include <random>
 #include <string>
 #include <utility>
 
@@ -49,15 +48,10 @@ constexpr std::chrono::seconds end_limit{5};
 /// For the actors after one that was left behind: they may all wait for the same stuck workers.
 constexpr std::chrono::milliseconds end_limit_when_stuck{100};
 
-std::uint64_t random_bits() {
-  std::random_device device;
-  return (std::uint64_t{device()} << 32U) | device();
-}
-
 std::string random_node_id() {
   std::array<char, 24> text{};
-  const auto length =
-      std::snprintf(text.data(), text.size(), "node-%08x", static_cast<unsigned>(random_bits()));
+  const auto length = std::snprintf(text.data(), text.size(), "node-%08x",
+                                    static_cast<unsigned>(detail::random_bits()));
   return {text.data(), static_cast<std::size_t>(length)};
 }
 
@@ -436,16 +430,12 @@ std::vector<caf::strong_actor_ptr> cluster_module::added_actors() const {
 }
 
 std::vector<caf::strong_actor_ptr> cluster_module::core_actors() const {
-  std::vector<caf::strong_actor_ptr> result;
-  const auto add = [&](const auto& who) {
-    if (who)
-      result.push_back(caf::actor_cast<caf::strong_actor_ptr>(who));
+  const auto pointer = [](const auto& actor) {
+    return caf::actor_cast<caf::strong_actor_ptr>(actor);
   };
-  add(delegate_);
-  add(gossiper_);
-  add(membership_);
-  add(transport_);
-  add(stream_);
+  std::vector result{pointer(delegate_), pointer(gossiper_), pointer(membership_),
+                     pointer(transport_), pointer(stream_)};
+  std::erase(result, nullptr);
   return result;
 }
 

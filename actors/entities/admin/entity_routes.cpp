@@ -1,7 +1,6 @@
 #include "actors/entities/admin/entity_routes.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -46,10 +45,8 @@ std::optional<std::uint32_t> limit_in(const net::http_request& request, std::uin
                                       std::uint32_t highest) {
   const auto text = query_value(request.target, "limit");
   auto limit = fallback;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), limit);
-  const bool is_number = read.ec == std::errc{} && read.ptr == text.data() + text.size();
-  return text.empty() || (is_number && limit >= 1 && limit <= highest) ? std::optional{limit}
-                                                                       : std::nullopt;
+  const bool is_valid = parse_whole(text, limit) && limit >= 1 && limit <= highest;
+  return text.empty() || is_valid ? std::optional{limit} : std::nullopt;
 }
 
 http_response wrong_limit(std::uint32_t highest) {
@@ -99,8 +96,7 @@ http_response start_purge(entity_route_context& at, const admin_request& request
   std::optional<std::chrono::seconds> grace;
   if (const auto text = query_value(request.request.target, "grace_seconds"); !text.empty()) {
     std::uint32_t seconds = 0;
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), seconds);
-    if (parsed.ec != std::errc{} || parsed.ptr != text.data() + text.size())
+    if (!parse_whole(text, seconds))
       return problem(400, "grace_seconds must be 0 to 4294967295");
     grace = std::chrono::seconds{seconds};
   }
@@ -166,12 +162,9 @@ http_response resume_parked(entity_route_context& at, const admin_request& reque
   return json_answer(resumed_json(*counts));
 }
 
-http_response pause_wakeups(entity_route_context& at, const admin_request& request) {
-  return done(request_on_host(at.sys, request.name, pause_request{true}));
-}
-
-http_response resume_wakeups(entity_route_context& at, const admin_request& request) {
-  return done(request_on_host(at.sys, request.name, pause_request{false}));
+http_response set_paused(entity_route_context& at, const admin_request& request) {
+  return done(
+      request_on_host(at.sys, request.name, pause_request{request.request.method == "PUT"}));
 }
 
 // -- weights and drains ---------------------------------------------------------------------------
@@ -192,20 +185,14 @@ http_response show_host(entity_route_context& at, const admin_request& request) 
 }
 
 http_response set_weight(entity_route_context& at, const admin_request& request) {
-  const auto& text = request.request.body;
   std::uint32_t weight = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), weight);
-  if (parsed.ec != std::errc{} || parsed.ptr != text.data() + text.size())
+  if (!parse_whole(request.request.body, weight))
     return problem(400, "the weight must be a whole number from 1 to 10000");
   return share_answer(at, request.name, {.weight = weight});
 }
 
-http_response drain(entity_route_context& at, const admin_request& request) {
-  return share_answer(at, request.name, {.is_draining = true});
-}
-
-http_response undrain(entity_route_context& at, const admin_request& request) {
-  return share_answer(at, request.name, {.is_draining = false});
+http_response set_draining(entity_route_context& at, const admin_request& request) {
+  return share_answer(at, request.name, {.is_draining = request.request.method == "PUT"});
 }
 
 } // namespace entity_answers
@@ -219,9 +206,7 @@ std::vector<admin_route> entity_routes(caf::actor_system& sys, const entity_type
   const auto with = [&](auto* answer) {
     return [at, answer](const admin_request& request) { return answer(*at, request); };
   };
-  const auto on_node = [&](auto* answer) {
-    return [at, answer](const admin_request& request) { return answer(at->node, request); };
-  };
+  const auto on_node = [&](auto* answer) { return std::bind_front(answer, at->node); };
   const auto on_system = [&](auto* answer) { return std::bind_front(answer, std::ref(sys)); };
   return {
       {"GET", "/v1/entities", "", with(entities), "show entity and migration counts per host"},
@@ -258,13 +243,13 @@ std::vector<admin_route> entity_routes(caf::actor_system& sys, const entity_type
       {"GET", "/v1/parked", "", with(parked), "list the parked entities", slow_read},
       {"DELETE", "/v1/parked/", "type", with(resume_parked),
        "resume the parked entity given by `?id=`, or all with `?all=true`"},
-      {"PUT", "/v1/wakeups-paused/", "id", with(pause_wakeups), "pause the wakeups of a host"},
-      {"DELETE", "/v1/wakeups-paused/", "id", with(resume_wakeups), "resume the wakeups of a host"},
+      {"PUT", "/v1/wakeups-paused/", "id", with(set_paused), "pause the wakeups of a host"},
+      {"DELETE", "/v1/wakeups-paused/", "id", with(set_paused), "resume the wakeups of a host"},
       {"GET", "/v1/hosts", "", with(list_hosts), "list the weight and shards of each entity host"},
       {"GET", "/v1/hosts/", "id", with(show_host), "show a host and the progress of its drain"},
       {"PUT", "/v1/weight/", "id", with(set_weight), "set the weight of a host to the body"},
-      {"PUT", "/v1/drain/", "id", with(drain), "start to move all shards off a host"},
-      {"DELETE", "/v1/drain/", "id", with(undrain), "end the drain of a host"},
+      {"PUT", "/v1/drain/", "id", with(set_draining), "start to move all shards off a host"},
+      {"DELETE", "/v1/drain/", "id", with(set_draining), "end the drain of a host"},
   };
 }
 

@@ -21,19 +21,23 @@ namespace caf_gossip {
 namespace {
 
 /// Errors: those of `loaded`; disabled after `load_cluster` alone.
-expected<void> require_entities(const expected<void>& loaded, const cluster_module* owner) {
-  if (loaded && owner->find<entity_services>() == nullptr)
+expected<entity_services*> require_entities(const expected<void>& loaded,
+                                            const cluster_module* owner) {
+  return loaded.and_then([&]() -> expected<entity_services*> {
+    if (auto* const services = owner->find<entity_services>())
+      return services;
     return missing_full_library("this call");
-  return loaded;
+  });
 }
 
-/// The inspector responds within the request's timeout, and its error names the cause.
+/// The inspector responds within `timeout`, and its error names the cause.
 template <class Response, class Request>
-expected<Response> ask_inspector(const expected<void>& loaded, caf::actor_system& sys,
-                                 const entity_inspector_handle& inspector, Request request) {
-  if (!loaded)
-    return tl::unexpected<error>{loaded.error()};
-  const auto limit = clamp_limit(request.timeout) + detail::command_limit;
+expected<Response> ask_inspector(const expected<entity_services*>& services, caf::actor_system& sys,
+                                 Request request, std::chrono::milliseconds timeout) {
+  if (!services)
+    return tl::unexpected<error>{services.error()};
+  const auto inspector = caf::actor_cast<caf::actor>((*services)->entities().inspector(sys));
+  const auto limit = clamp_limit(timeout) + detail::command_limit;
   if constexpr (std::is_void_v<Response>) {
     return detail::ask_and_wait(sys, inspector, limit, std::move(request), [] {});
   } else {
@@ -45,22 +49,9 @@ expected<Response> ask_inspector(const expected<void>& loaded, caf::actor_system
   }
 }
 
-expected<inbox_response> ask_about_inboxes(const expected<void>& loaded, caf::actor_system& sys,
-                                           const entity_inspector_handle& inspector,
-                                           inbox_request request) {
-  const auto limit = clamp_limit(request.query.timeout) + detail::command_limit;
-  inbox_response result;
-  const auto take = [&](inbox_response& response) { result = std::move(response); };
-  return loaded
-      .and_then([&] {
-        return detail::ask_and_wait(sys, caf::actor_cast<caf::actor>(inspector), limit,
-                                    std::move(request), take);
-      })
-      .map([&] { return std::move(result); });
-}
-
-message_changes changes_in(inbox_response response) {
-  return std::move(response.changes);
+expected<inbox_response> ask_about_inboxes(const expected<entity_services*>& services,
+                                           caf::actor_system& sys, const inbox_request& request) {
+  return ask_inspector<inbox_response>(services, sys, request, request.query.timeout);
 }
 
 } // namespace
@@ -68,73 +59,73 @@ message_changes changes_in(inbox_response response) {
 expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& kind,
                                                            entity_kind_type type,
                                                            const entity_options& how) {
-  return require_entities(require_module(), owner()).and_then([&] {
-    auto& services = *owner()->find<entity_services>();
-    const auto& all = services.directory();
+  return require_entities(require_module(), owner()).and_then([&](entity_services* services) {
+    const auto& all = services->directory();
     if (how.needs_majority)
       compat::tell(owner()->membership(), enable_voting{});
     return all->require_enabled()
         .and_then(
             [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })
         .and_then([&] {
-          return type.make ? check_keys_for_host(services, cluster::of(system()), kind, how)
+          return type.make ? check_keys_for_host(*services, cluster::of(system()), kind, how)
                            : expected<void>{};
         })
-        .and_then([&] { return services.entities().add(system(), kind, std::move(type), how); });
+        .and_then([&] { return services->entities().add(system(), kind, std::move(type), how); });
   });
 }
 
 expected<node_id> actor_access::owner_of(const std::string& kind,
                                          const caf::message& letter) const {
-  return require_entities(require_module(), owner()).and_then([&]() -> expected<node_id> {
-    const auto known = owner()->find<entity_services>()->entities().find(kind);
-    if (!known)
-      return fail(errc::actor_not_found, "unknown entity type " + in_quotes(kind));
-    const auto key = known->type().key_of(letter);
-    if (!key)
-      return fail(errc::invalid_argument,
-                  "the ids of entity type " + in_quotes(kind) + " have a different type");
-    if (auto who = known->owner({key->begin(), key->end()}))
-      return std::move(*who);
-    return fail(errc::actor_not_found, "no member hosts entity type " + in_quotes(kind));
-  });
+  return require_entities(require_module(), owner())
+      .and_then([&](entity_services* services) -> expected<node_id> {
+        const auto known = services->entities().find(kind);
+        if (!known)
+          return fail(errc::actor_not_found, "unknown entity type " + in_quotes(kind));
+        const auto key = known->type().key_of(letter);
+        if (!key)
+          return fail(errc::invalid_argument,
+                      "the ids of entity type " + in_quotes(kind) + " have a different type");
+        if (auto who = known->owner({key->begin(), key->end()}))
+          return std::move(*who);
+        return fail(errc::actor_not_found, "no member hosts entity type " + in_quotes(kind));
+      });
 }
 
 expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
-  return require_entities(require_module(), owner()).and_then([&] {
-    return owner()->find<entity_services>()->entities().stats().read(system(), kind);
+  return require_entities(require_module(), owner()).and_then([&](entity_services* services) {
+    return services->entities().stats().read(system(), kind);
   });
 }
 
 entity_inspector_handle cluster::entity_inspector() const {
-  if (!require_entities(require_module(), owner()))
-    return {};
-  return caf::actor_cast<entity_inspector_handle>(
-      owner()->find<entity_services>()->entities().inspector(system()));
+  const auto services = require_entities(require_module(), owner());
+  return services
+             ? caf::actor_cast<entity_inspector_handle>((*services)->entities().inspector(system()))
+             : entity_inspector_handle{};
 }
 
 // -- looking inside entities ----------------------------------------------------------------------
 
 expected<entity_key_page> cluster::list_entities(caf_gossip::list_entities request) const {
   return ask_inspector<entity_key_page>(require_entities(require_module(), owner()), system(),
-                                        entity_inspector(), std::move(request));
+                                        request, request.timeout);
 }
 
 expected<entity_info> cluster::describe_entity(caf_gossip::describe_entity request) const {
-  return ask_inspector<entity_info>(require_entities(require_module(), owner()), system(),
-                                    entity_inspector(), std::move(request));
+  return ask_inspector<entity_info>(require_entities(require_module(), owner()), system(), request,
+                                    request.timeout);
 }
 
 expected<void> cluster::delete_entity(caf_gossip::delete_entity request) {
-  return ask_inspector<void>(require_entities(require_module(), owner()), system(),
-                             entity_inspector(), std::move(request));
+  return ask_inspector<void>(require_entities(require_module(), owner()), system(), request,
+                             request.timeout);
 }
 
 // -- stored messages ------------------------------------------------------------------------------
 
 expected<message_page> cluster::list_messages(const message_query& query) const {
   return ask_about_inboxes(require_entities(require_module(), owner()), system(),
-                           entity_inspector(), {inbox_operation::list, query})
+                           {inbox_operation::list, query})
       .map([](inbox_response response) {
         return message_page{std::move(response.messages), std::move(response.changes.next)};
       });
@@ -148,7 +139,7 @@ expected<message_type_page> cluster::list_message_types(const message_query& que
                           .page_size = message_query::page_size_max,
                           .timeout = query.timeout};
   return ask_about_inboxes(require_entities(require_module(), owner()), system(),
-                           entity_inspector(), {inbox_operation::count_types, all})
+                           {inbox_operation::count_types, all})
       .map([](inbox_response response) {
         return message_type_page{std::move(response.types), std::move(response.changes.next)};
       });
@@ -156,21 +147,21 @@ expected<message_type_page> cluster::list_message_types(const message_query& que
 
 expected<message_changes> cluster::retry_messages(const message_query& query) {
   return ask_about_inboxes(require_entities(require_module(), owner()), system(),
-                           entity_inspector(), {inbox_operation::retry, query})
-      .map(changes_in);
+                           {inbox_operation::retry, query})
+      .map(&inbox_response::changes);
 }
 
 expected<message_changes> cluster::discard_messages(const message_query& query) {
   return ask_about_inboxes(require_entities(require_module(), owner()), system(),
-                           entity_inspector(), {inbox_operation::discard, query})
-      .map(changes_in);
+                           {inbox_operation::discard, query})
+      .map(&inbox_response::changes);
 }
 
 expected<message_changes> cluster::delete_with_inbox(const caf_gossip::delete_entity& request,
                                                      inbox_disposal inbox) {
   return ask_about_inboxes(require_entities(require_module(), owner()), system(),
-                           entity_inspector(), deletion_request(request, inbox))
-      .map(changes_in);
+                           deletion_request(request, inbox))
+      .map(&inbox_response::changes);
 }
 
 // -- weight and drain -----------------------------------------------------------------------------

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <random>
 #include <utility>
 
 #include <caf/actor_cast.hpp>
@@ -38,11 +37,6 @@ constexpr std::string_view remoting_gauges[] = {"names",
 
 bool is_killed_by_test(const detail::driven_config* kit) {
   return kit != nullptr && kit->is_killed;
-}
-
-std::uint64_t random_topic_origin() {
-  std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>{}(device);
 }
 
 /// Gives relayed connections the credentials of direct ones.
@@ -110,7 +104,7 @@ remoting_extension::remoting_extension(cluster_module& owner, letters_factory ma
                                        std::shared_ptr<entity_types> entities)
     : owner_(owner),
       make_letters_(std::move(make_letters)),
-      topics_(std::make_shared<topic_registry>(owner.system(), random_topic_origin())),
+      topics_(std::make_shared<topic_registry>(owner.system(), detail::random_bits())),
       entities_(std::move(entities)) {}
 
 directory_actor_handle remoting_extension::directory_actor() const {

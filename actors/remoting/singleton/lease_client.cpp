@@ -1,12 +1,12 @@
 #include "actors/remoting/singleton/lease_client.hpp"
 
-#include <random>
 #include <utility>
 
 #include <caf/actor_system.hpp>
 #include <caf/behavior.hpp>
 
 #include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/stores/storage_worker.hpp"
 #include "actors/stores/store_backend.hpp"
@@ -18,8 +18,7 @@ namespace caf_gossip {
 namespace {
 
 std::string unique_holder_prefix(const std::string& node) {
-  std::random_device device;
-  return node + '/' + std::to_string(std::uniform_int_distribution<std::uint64_t>{}(device)) + '/';
+  return node + '/' + std::to_string(detail::random_bits()) + '/';
 }
 
 } // namespace
