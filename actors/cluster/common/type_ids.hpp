@@ -13,7 +13,7 @@ namespace caf_gossip {
 /// The public types of this layer, as an id block.
 struct public_cluster_types {
   static constexpr caf::type_id_t begin = caf::id_block::caf_gossip::begin;
-  static constexpr caf::type_id_t end = caf::type_id_v<actor_up>;
+  static constexpr caf::type_id_t end = caf::type_id<actor_up>::value;
 };
 
 } // namespace caf_gossip
