@@ -9,6 +9,7 @@
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/net/memory_transport.hpp"
 #include "tests/actors/started_nodes.hpp"
+#include <caf/stateful_actor.hpp>
 
 namespace caf_gossip::test {
 
@@ -20,7 +21,7 @@ bool needs_load(const expected<T>& result) {
          && result.error().text.find("call caf_gossip::load") != std::string::npos;
 }
 
-caf::behavior echo(caf::event_based_actor*, const int& id) {
+caf::behavior echo(caf::stateful_actor<int>*, const int& id) {
   return {[id](int) { return id; }};
 }
 

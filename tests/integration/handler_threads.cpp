@@ -202,7 +202,12 @@ BOOST_AUTO_TEST_CASE(of_the_node_service_include_the_reader) {
   host node{{}, true};
   BOOST_REQUIRE(node.facade().start().has_value());
   auto& module = *cluster_module::of(node.sys());
-  const auto gate = module.directory()->wire()->exposed().find(remoting::gate_number).who;
+  const auto gate = entity_services::of(node.sys())
+                        ->directory()
+                        ->wire()
+                        ->exposed()
+                        .find(remoting::gate_number)
+                        .who;
   const caf::scoped_actor self{node.sys()};
   compat::request(self, caf::actor_cast<caf::actor>(gate), patience, client_subscription{})
       .receive([] {}, [](const caf::error&) {});

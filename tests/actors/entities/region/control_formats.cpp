@@ -32,7 +32,7 @@ struct gate_of_a_peer : entity_fixture {
   std::uint64_t received() {
     world.settle();
     const std::uint64_t total = nodes[1]
-                                    ->owner()
+                                    ->services()
                                     .directory()
                                     ->wire()
                                     ->peer_of(nodes[0]->sys().node())

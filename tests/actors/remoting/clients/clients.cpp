@@ -252,7 +252,7 @@ BOOST_AUTO_TEST_CASE(follow_a_drain_unless_an_older_client_suspends_it) {
   BOOST_REQUIRE(facade(1).drain());
   BOOST_TEST(is_drained_after(2s));
   auto& older = add_client("older");
-  older.owner()
+  older.services()
       .directory()
       ->wire()
       ->peer_of(caf_node_of("a"))
