@@ -13,10 +13,6 @@
 #include <caf_gossip/transport_actor.hpp>
 #include <caf_gossip/version.hpp>
 
-#if CAF_GOSSIP_CAF_1
-#  include <caf_gossip/flows.hpp>
-#endif
-
 using caf_gossip::or_throw;
 
 int caf_main(caf::actor_system& sys) {
