@@ -62,7 +62,8 @@ def build(tree, scratch):
     commands = subprocess.check_output(["ninja", "-t", "commands", "gossip_sim"], cwd=tree, text=True).splitlines()
     source, unit, program = (str(scratch / name) for name in ("planted.cpp", "planted.o", "gossip_sim"))
     pathlib.Path(source).write_text(planted_source())
-    compile_core = shlex.split(next(line for line in commands if "caf_gossip_entity_core.dir" in line and " -c " in line))
+    core_commands = (line for line in commands if "caf_gossip_entity_core.dir" in line and " -c " in line)
+    compile_core = shlex.split(next(core_commands))
     subprocess.run([*compile_core[:compile_core.index("-MD")], "-O0", "-w", "-o", unit, "-c", source],
                    cwd=tree, check=True)
     link = shlex.split(commands[-1].split("&&")[1])
