@@ -178,7 +178,6 @@ void client_world::send(host from, host to, connections::action call) {
 
 std::string client_world::divergence() const {
   const auto members = world_.living();
-  const auto& first = world_.node(members.at(0));
   for (const auto& [number, one] : clients_) {
     const auto& node = world_.node(number);
     const auto& table = node.membership->table();
@@ -191,7 +190,11 @@ std::string client_world::divergence() const {
     if (!node.membership->is_joined() || table.active_count() != members.size()
         || !std::ranges::all_of(members, is_known))
       return "the client " + node.self.id + " has other members\n";
-    if (!node.state->is_whole() || node.state->state_hash() != first.state->state_hash())
+    // Members with equal state may differ in which of the empty heartbeats they only imply.
+    const auto is_copied = [&](host member) {
+      return world_.node(member).state->mirror_hash() == node.state->mirror_hash();
+    };
+    if (!node.state->is_whole() || std::ranges::none_of(members, is_copied))
       return "the client " + node.self.id + " has another state\n";
   }
   return {};

@@ -485,6 +485,13 @@ expected<void> simulator::set(std::uint32_t number, const std::string& key,
   });
 }
 
+expected<void> simulator::set_labels(std::uint32_t number, const label_map& labels,
+                                     const std::vector<std::string>& remove) {
+  return call(number, [&](sim_node& node, time_point now) {
+    return node.membership->change_labels(labels, remove, now);
+  });
+}
+
 // -- a converged start ----------------------------------------------------------------------------
 
 // The nodes get what they would have got in the end, as messages past the network: the whole

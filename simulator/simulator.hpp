@@ -127,6 +127,8 @@ public:
   }
   /// Sets a key of a node.
   expected<void> set(std::uint32_t number, const std::string& key, const std::string& value);
+  expected<void> set_labels(std::uint32_t number, const label_map& labels,
+                            const std::vector<std::string>& remove = {});
 
   /// Sends a message as if the membership core of a node had wanted it.
   void send_for(std::uint32_t number, membership_outbound out);

@@ -43,6 +43,8 @@ public:
   [[nodiscard]] const std::shared_ptr<detail::tracer>& tracer() const { return tracer_; }
   /// Terminates an actor when the module stops.
   void add(caf::actor actor) { owner_.add(std::move(actor)); }
+  /// Terminates such an actor now.
+  void retire(const caf::actor& actor) const { owner_.retire(actor); }
 
 private:
   void init(caf::actor_system_config& cfg) override;

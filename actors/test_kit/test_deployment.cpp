@@ -112,8 +112,13 @@ void test_deployment::launch(machine& target) {
                          [this](const std::string& text) { strict_.report(text); },
                          [&](const std::string& text) { count_step(target.name, text); },
                          [this](const span_record& span) { spans_.add(span); }};
-  auto& process =
-      processes_.emplace_back(*this, target.name, target.address, options_.configure, hooks);
+  const auto configure = [&](caf::actor_system_config& cfg) {
+    if (options_.configure)
+      options_.configure(cfg);
+    if (options_.configure_host)
+      options_.configure_host(target.name, cfg);
+  };
+  auto& process = processes_.emplace_back(*this, target.name, target.address, configure, hooks);
   target.process = &process;
   const auto fault = [&] {
     needs_check_ = true;

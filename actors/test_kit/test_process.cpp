@@ -62,8 +62,7 @@ test_process::test_process(virtual_world& world, const node_id& name, const auth
     : world_(world) {
   caf_gossip::load(config_);
   caf::put(config_.content, "gossip.quarantine-ttl", caf::timespan{0});
-  if (configure)
-    configure(config_);
+  configure(config_);
   // After `configure`, which may be the program's own and call `load`.
   virtual_world::load_module(
       config_, name, address,
@@ -94,8 +93,12 @@ std::vector<std::shared_ptr<shard_region>> test_process::regions() {
 }
 
 time_point test_process::next_work() {
+  const auto& owner = *cluster_module::of(*system_);
   auto next =
-      first_timer_except(scheduler_of(*system_), polling_actors(*cluster_module::of(*system_)));
+      std::min(first_timer_except(scheduler_of(*system_), polling_actors(owner)),
+               owner.state()->read([](const gossiper& core) { return core.next_expiry(); }));
+  if (const auto& directory = entity_services::of(*system_)->directory())
+    next = std::min(next, directory->index().next_deadline());
   for (const auto& region : regions()) {
     region->decide(
         [&](const entity_core& core, time_point) { next = std::min(next, core.next_work()); });

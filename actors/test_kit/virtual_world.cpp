@@ -20,6 +20,7 @@ void end_module(caf::actor_system& sys) {
   scheduler_of(sys).run();
   if (owner == nullptr)
     return;
+  owner->supervision().stop();
   for (const auto& actor : owner->actors()) {
     compat::send_exit(actor, caf::exit_reason::user_shutdown);
     scheduler_of(sys).run();

@@ -17,17 +17,29 @@ void lost_members::learn(const member_status_changed& what) {
     deaths_.pop_front();
   if (what.to != member_status::up)
     return;
-  const auto replaced = std::erase_if(
-      deaths_, [&](const auto& one) { return one.member.address == what.member.address; });
+  const auto had_address = [&](const auto& death) {
+    return death.member.address == what.member.address;
+  };
+  const auto replaced =
+      std::erase_if(deaths_, had_address)
+      + std::erase_if(replaced_, [&](const auto& item) { return had_address(item.second); });
   const bool has_come = what.from.value_or(member_status::joining) == member_status::joining;
-  if (meet(what.member.id) && has_come && !was_lost && replaced == 0 && !deaths_.empty())
-    deaths_.pop_front(); // It has taken the place of the first one.
+  const bool is_new = meet(what.member.id) && has_come && !was_lost && replaced == 0;
+  if (!is_new || deaths_.empty())
+    return;
+  replaced_.emplace(++replacements_, deaths_.front());
+  deaths_.pop_front();
+  if (replaced_.size() > remembered_max)
+    replaced_.erase(replaced_.begin());
 }
 
 bool lost_members::give_up(const node_id& who, unix_time at) {
   while (!deaths_.empty() && deaths_.front().stamp.observed_at < at - told_for_)
     deaths_.pop_front();
-  return std::erase_if(deaths_, [&](const auto& one) { return one.member.id == who; }) > 0;
+  return std::erase_if(deaths_, [&](const auto& one) { return one.member.id == who; })
+             + std::erase_if(replaced_,
+                             [&](const auto& item) { return item.second.member.id == who; })
+         > 0;
 }
 
 bool lost_members::give_up_remotely(const node_id& id, std::uint64_t incarnation) {
@@ -37,6 +49,7 @@ bool lost_members::give_up_remotely(const node_id& id, std::uint64_t incarnation
   const auto is_covered = [&](const auto& death) {
     return death.member.id == id && death.member.incarnation <= incarnation;
   };
+  std::erase_if(replaced_, [&](const auto& item) { return is_covered(item.second); });
   return std::erase_if(deaths_, is_covered) > 0;
 }
 
@@ -61,6 +74,15 @@ std::vector<member_status_changed> lost_members::all(const membership_snapshot& 
     if (one.stamp.observed_at >= at - told_for_ && std::ranges::none_of(now.members, has_its_place))
       result.push_back(one);
   }
+  return result;
+}
+
+std::vector<member_status_changed> lost_members::replaced_after(std::uint64_t count,
+                                                                unix_time at) const {
+  std::vector<member_status_changed> result;
+  for (auto item = replaced_.upper_bound(count); item != replaced_.end(); ++item)
+    if (item->second.stamp.observed_at >= at - told_for_)
+      result.push_back(item->second);
   return result;
 }
 

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <set>
 #include <utility>
 #include <vector>
@@ -16,8 +17,9 @@
 
 namespace caf_gossip {
 
-/// A death is over when the member is back or removed, when another one has its address, when a
-/// new member has come since, or when it is older than `told_for`.
+/// A death is over when the member is back or removed, when another one has its address, or when it
+/// is older than `told_for`. A new member counts as the replacement of one dead member. It may be a
+/// scale-up instead, so such a death is kept for `replaced_after`.
 class lost_members {
 public:
   /// Of deaths, of members given up elsewhere, and of the names of those that have been members.
@@ -37,12 +39,21 @@ public:
   [[nodiscard]] std::vector<member_status_changed> all(const membership_snapshot& now,
                                                        unix_time at) const;
 
+  /// Counts the deaths that a new member has replaced.
+  [[nodiscard]] std::uint64_t replacements() const { return replacements_; }
+  /// Returns those after the first `count` that are not over.
+  [[nodiscard]] std::vector<member_status_changed> replaced_after(std::uint64_t count,
+                                                                  unix_time at) const;
+
 private:
   /// Returns whether it has never been a member.
   bool meet(const node_id& who);
 
   const std::chrono::milliseconds told_for_;
   std::deque<member_status_changed> deaths_;
+  /// By the value of `replacements_` after each.
+  std::map<std::uint64_t, member_status_changed> replaced_;
+  std::uint64_t replacements_ = 0;
   std::deque<std::pair<node_id, std::uint64_t>> given_up_;
   std::set<node_id> known_;
   std::deque<node_id> known_in_order_;

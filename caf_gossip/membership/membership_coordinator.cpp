@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 #include <variant>
 
@@ -39,6 +40,30 @@ std::string reason_of(cause_kind death) {
 /// happens several times a second, and a TLS handshake for each probe would delay the heartbeats.
 probe_mode confirmation_mode(const config& cfg) {
   return cfg.security_certificate_file.empty() ? probe_mode::at_once : probe_mode::ping_first;
+}
+
+/// An outdated topology must neither remove a member that it does not know, nor bring one back.
+expected<void> check_against(const member_table& table, const member_ref& self,
+                             const topology& update) {
+  const auto refuse = [](const member_ref& member, const char* reason) {
+    return fail(errc::invalid_topology, to_string(member) + reason);
+  };
+  std::set<member_ref> named{update.members.begin(), update.members.end()};
+  if (!named.contains(self))
+    return refuse(self, " is this node, and must be in members");
+  for (const auto& member : update.members) {
+    const auto* known = table.find(member.id);
+    if (known == nullptr || known->rec->incarnation < member.incarnation)
+      continue;
+    if (ref_of(*known->rec) != member || !is_active(known->rec->status))
+      return refuse(member, " is in members, but has left, died or been replaced");
+  }
+  named.insert(update.left.begin(), update.left.end());
+  named.insert(update.dead.begin(), update.dead.end());
+  for (const auto& member : table.members())
+    if (!named.contains(member))
+      return refuse(member, " is a member, and must be in members, left or dead");
+  return {};
 }
 
 } // namespace
@@ -284,6 +309,63 @@ expected<void> membership_coordinator::clear_quarantine(const authority& who, ti
   return {};
 }
 
+expected<void> membership_coordinator::change_labels(const label_map& set,
+                                                     const std::vector<std::string>& remove,
+                                                     time_point now) {
+  if (is_client(node_.cfg))
+    return not_for_clients("have labels");
+  if (node_.is<life::leaving>())
+    return fail(errc::invalid_state, "this node is leaving, so its labels cannot change");
+  auto labels = detail::parse_labels(node_.cfg.labels);
+  for (const auto& key : remove)
+    labels.erase(key);
+  for (const auto& [key, value] : set)
+    labels[key] = value;
+  return detail::format_labels(labels).map([&](std::vector<std::string>&& texts) {
+    node_.cfg.labels = std::move(texts);
+    has_unpublished_labels_ = true;
+    if (proceed(now))
+      publish_labels();
+  });
+}
+
+/// Waits until this node is up, because the record of its admission replaces each version of a
+/// joining record.
+void membership_coordinator::publish_labels() {
+  const auto* own = has_unpublished_labels_ ? table().find(node_.self.id) : nullptr;
+  if (own == nullptr || own->rec->status != member_status::up || node_.is_declared_dead())
+    return;
+  has_unpublished_labels_ = false;
+  auto next = *own->rec;
+  detail::write_labels(next, node_.cfg.labels);
+  if (next.attrs == own->rec->attrs)
+    return;
+  ++next.version;
+  node_.members.apply_own(std::move(next));
+}
+
+expected<void> membership_coordinator::apply(const topology& update, time_point now) {
+  auto result = proceed_as_member(now).and_then([&] { return validate(update); }).and_then([&] {
+    return check_against(table(), node_.self, update);
+  });
+  const auto is_member = [this](const member_ref& member) {
+    const auto* entry = table().find(member.address);
+    return entry != nullptr && ref_of(*entry->rec) == member;
+  };
+  for (const auto& member : update.left)
+    if (result && is_member(member))
+      result = leave(member.address, now);
+  for (const auto& member : update.dead)
+    if (result && is_member(member))
+      result = down(member.address, now);
+  for (const auto& member : update.members)
+    if (result && !is_member(member))
+      result =
+          join({member.id, member.address, member.incarnation, 0, member_status::joining, {}}, now);
+  flush_topology(now);
+  return result;
+}
+
 expected<void> membership_coordinator::change_settings(const config& wanted, time_point now) {
   advance(now);
   return allow_change(node_.cfg, wanted).map([&] {
@@ -398,8 +480,10 @@ expected<void> membership_coordinator::require_sender(const envelope& head, bool
     return {};
   parts_->joining.is_known_to(sender.id);
   parts_->self_check.received_from(sender.id);
-  if (proves_receiving)
+  if (proves_receiving) {
+    parts_->probing.note_channel(head.correlation);
     heard_from(*entry, parts_->probing.is_answer(head.correlation));
+  }
   if (head.roster_hash != 0 && parts_->dissemination.is_peer(sender.id)
       && parts_->reconciliation.reported(sender.id, head.roster_hash))
     parts_->dissemination.confirm(sender.id);
@@ -582,6 +666,7 @@ expected<void> membership_coordinator::on(const envelope& head, const sync_respo
 expected<void> membership_coordinator::on(const envelope& head, const heartbeat& what) {
   const auto& sender = head.sender;
   parts_->heartbeats.heartbeat_from(sender.id);
+  parts_->probing.datagram_received(sender.id);
   if (parts_->heartbeats.watches(sender.id))
     parts_->self_check.went_well(); // A heartbeat in time is what an acknowledged ping is to SWIM.
   // Lifeguard 4.3: the suspect is told first, so that it refutes for everybody.
@@ -922,6 +1007,7 @@ void membership_coordinator::tick_member() {
   parts_->leaving.tick();
   parts_->bootstrap.tick();
   parts_->voting.tick();
+  publish_labels();
 }
 
 void membership_coordinator::tick_probes() {
@@ -984,6 +1070,10 @@ bool membership_coordinator::is_joined() const {
 
 std::vector<quarantine_entry> membership_coordinator::quarantined(time_point now) const {
   return parts_->admission.quarantined().list(std::max(now, node_.now));
+}
+
+std::vector<node_id> membership_coordinator::stream_only_members() const {
+  return parts_->probing.stream_only_members();
 }
 
 bool membership_coordinator::has_formed() const {

@@ -123,6 +123,16 @@ public:
   /// Errors: not_started, unknown_authority when nothing is quarantined there.
   expected<void> clear_quarantine(const authority& who, time_point now);
 
+  /// Removes labels of this node, and then sets others, also while the node is stopped. Errors:
+  /// those of `format_labels`; invalid_state (client, or leaving). Nothing has changed then.
+  expected<void> change_labels(const label_map& set, const std::vector<std::string>& remove,
+                               time_point now);
+
+  /// Admits the new members of a topology, and removes those that it lists as left or dead. Errors:
+  /// invalid_topology, which changes nothing; those of `join`, `leave` and `down`, which keep the
+  /// changes before.
+  expected<void> apply(const topology& update, time_point now);
+
   /// Changes settings while the node runs or is stopped. Errors are those of `allow_change`.
   expected<void> change_settings(const config& wanted, time_point now);
 
@@ -181,6 +191,8 @@ public:
   [[nodiscard]] membership_snapshot summary() const;
   [[nodiscard]] membership_snapshot snapshot() const;
   [[nodiscard]] std::vector<quarantine_entry> quarantined(time_point now) const;
+  /// Returns the members that respond to probes over TCP, but not over UDP.
+  [[nodiscard]] std::vector<node_id> stream_only_members() const;
   /// Returns the last refused changes of status, oldest first.
   [[nodiscard]] const std::deque<transition_refused>& refusals() const {
     return node_.members.refusals();
@@ -272,6 +284,7 @@ private:
   void advance(time_point now);
   void tick_member();
   void tick_probes();
+  void publish_labels();
   void poll();
   /// Has this node received the roster, or formed a cluster? Clients know what they have polled.
   [[nodiscard]] bool knows_cluster() const { return node_.is<life::client>() || node_.has_roster; }
@@ -287,6 +300,7 @@ private:
   sender_limit newcomers_;
   /// Of the questions that begin or continue one.
   sender_limit comparisons_;
+  bool has_unpublished_labels_ = false;
 };
 
 } // namespace caf_gossip

@@ -12,6 +12,8 @@
 #include <utility>
 
 #include "caf_gossip/base/text/lines.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/net/asio/addresses.hpp"
 #include "caf_gossip/net/text_file.hpp"
 
@@ -55,6 +57,33 @@ struct question {
 
 /// A host has addresses without ports, all of the same priority.
 using name_answer = expected<std::vector<service_host>>;
+
+/// The function of the program is a service with this name, which no setting can have.
+constexpr const char* function_name = "the seed function";
+
+name_answer call(const seed_function& function) {
+  const auto refuse = [](const std::string& reason) {
+    return fail(errc::network_error, std::string{function_name} + " " + reason);
+  };
+  expected<std::vector<std::string>> seeds;
+  if (const auto thrown = thrown_by([&] { seeds = function(); }))
+    return refuse("threw an exception: " + printable(*thrown));
+  if (!seeds)
+    return refuse("failed: " + printable(seeds.error().text));
+  if (seeds->empty())
+    return fail(errc::unknown_authority, std::string{function_name} + " returned no address");
+  if (seeds->size() > addresses_max)
+    return refuse("returned " + std::to_string(seeds->size()) + " addresses; the limit is "
+                  + std::to_string(addresses_max));
+  std::vector<service_host> result;
+  for (const auto& seed : *seeds) {
+    const auto address = parse_authority(seed);
+    if (!address || !is_reachable(*address))
+      return refuse("returned " + in_quotes(seed) + "; expected HOST:PORT");
+    result.push_back({0, *address});
+  }
+  return result;
+}
 
 name_answer ask(const question& what, const host_lookup& look_up) {
   if (what.is_service)
@@ -104,11 +133,15 @@ struct seed_lookup::shared : std::enable_shared_from_this<shared> {
                                   std::vector<missing_seed>& without);
   void begin(const question& what, name& to);
   void answered(const question& what, name_answer answer);
+  name_answer call_function();
 
   std::mutex mutex;
   std::vector<seed_source> sources;
   std::function<void()> told;
   host_lookup look_up;
+  /// Held while `function` runs or changes. Never taken with `mutex`.
+  std::mutex function_mutex;
+  seed_function function;
   std::map<std::string, file> files;
   std::map<question, name> names;
   std::size_t threads = 0;
@@ -177,7 +210,8 @@ std::vector<service_host> seed_lookup::shared::known(const question& what, const
     begin(what, one);
   if (!one.answer)
     without.push_back({missing_seed::kind::awaited, seed, errc::timeout,
-                       "no DNS response yet for '" + what.name + "'"});
+                       what.name == function_name ? what.name + " has not returned yet"
+                                                  : "no DNS response yet for '" + what.name + "'"});
   else if (!*one.answer)
     without.push_back(missing(seed, one.answer->error()));
   else
@@ -189,7 +223,8 @@ void seed_lookup::shared::begin(const question& what, name& to) {
   to.sought_in = turn;
   try {
     std::thread{[self = shared_from_this(), what] {
-      self->answered(what, ask(what, self->look_up));
+      self->answered(what,
+                     what.name == function_name ? self->call_function() : ask(what, self->look_up));
     }}.detach();
     to.is_sought = true;
     ++threads;
@@ -198,6 +233,11 @@ void seed_lookup::shared::begin(const question& what, name& to) {
       to.answer = fail(errc::network_error,
                        "cannot resolve '" + what.name + "': no thread: " + failure.what());
   }
+}
+
+name_answer seed_lookup::shared::call_function() {
+  const std::lock_guard guard{function_mutex};
+  return function ? call(function) : name_answer{};
 }
 
 void seed_lookup::shared::answered(const question& what, name_answer answer) {
@@ -216,8 +256,11 @@ void seed_lookup::shared::answered(const question& what, name_answer answer) {
 }
 
 seed_lookup::seed_lookup(std::vector<seed_source> sources, std::function<void()> told,
-                         host_lookup look_up)
+                         host_lookup look_up, seed_function function)
     : shared_(std::make_shared<shared>()) {
+  if (function)
+    sources.push_back({seed_source::kind::srv, function_name, 0});
+  shared_->function = std::move(function);
   shared_->sources = std::move(sources);
   shared_->told = std::move(told);
   shared_->look_up = std::move(look_up);
@@ -254,8 +297,11 @@ found_seeds seed_lookup::known() const {
 }
 
 void seed_lookup::stop() {
-  const std::lock_guard guard{shared_->mutex};
+  std::unique_lock guard{shared_->mutex};
   shared_->told = nullptr;
+  guard.unlock();
+  const std::lock_guard calling{shared_->function_mutex};
+  shared_->function = nullptr;
 }
 
 } // namespace caf_gossip::net

@@ -9,6 +9,7 @@
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/seed_function.hpp"
 #include "caf_gossip/membership/admission/seed_list.hpp"
 #include "caf_gossip/net/transport.hpp"
 
@@ -37,9 +38,10 @@ struct found_seeds {
 class seed_lookup {
 public:
   /// `told` is called on any thread when an answer has come. It must not call this object. Without
-  /// `look_up` the system looks up hosts.
+  /// `look_up` the system looks up hosts. `function` is a last source, and is called like a name
+  /// server.
   seed_lookup(std::vector<seed_source> sources, std::function<void()> told,
-              host_lookup look_up = {});
+              host_lookup look_up = {}, seed_function function = {});
   /// Leaves look-ups behind that are under way.
   ~seed_lookup() { stop(); }
 
@@ -53,7 +55,7 @@ public:
   /// Returns what is known now.
   [[nodiscard]] found_seeds known() const;
 
-  /// `told` is not called any more.
+  /// `told` and `function` are not called any more. Waits for a running call of `function`.
   void stop();
 
 private:

@@ -1,5 +1,6 @@
 #include "caf_gossip/net/text_file.hpp"
 
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -43,14 +44,17 @@ bool may_read_file(const std::string& file) {
 }
 
 expected<std::string> read_raw_file(const std::string& file, std::size_t bytes_max) {
-  std::string text(bytes_max + 1, '\0');
   // The mode "e" is close-on-exec, which std::ifstream lacks.
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> in{std::fopen(file.c_str(), "rbe"),
                                                            std::fclose};
-  const auto size = in ? std::fread(text.data(), 1, text.size(), in.get()) : 0;
+  std::string text;
+  std::array<char, 4096> chunk{};
+  for (auto size = chunk.size(); in && size == chunk.size() && text.size() <= bytes_max;) {
+    size = std::fread(chunk.data(), 1, chunk.size(), in.get());
+    text.append(chunk.data(), size);
+  }
   if (!in || std::ferror(in.get()) != 0) // a folder can be opened, but not read
     return refuse("cannot be read: " + std::string{std::strerror(errno)});
-  text.resize(size);
   if (text.size() > bytes_max)
     return refuse("is longer than " + std::to_string(bytes_max) + " bytes");
   return text;

@@ -8,7 +8,7 @@ std::optional<client_news> answer_client(const client_question& what,
   result.number = what.number;
   if (!roster.joined || roster.is_isolated || !state.is_whole())
     return result;
-  if (what.roster == roster.version && what.position.hash == state.state_hash())
+  if (what.roster == roster.version && what.position.hash == state.mirror_hash())
     return std::nullopt;
   result.page = state.mirror().page_after(what.position.watermark, what.state_hash);
   result.roster = roster.version;

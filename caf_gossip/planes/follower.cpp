@@ -98,7 +98,7 @@ void follower::ask(const gossiper& state, time_point now) {
     return;
   guide_->answer.reset();
   const client_question what{++asked_, guide_->roster, state.mirror().position(),
-                             state.state_hash()};
+                             state.mirror_hash()};
   guide_->answers_until = what.roster == 0 || what.position.hash == 0 ? now + *limit : never;
   out_.question = {guide_->id, what};
 }

@@ -276,7 +276,12 @@ void gossiper::report(std::string what, std::string reason, time_point now) {
 // -- reads ----------------------------------------------------------------------------------------
 
 expected<gossip_values> gossiper::get_state(std::string_view key) const {
-  return require_running().map([&] { return node_.store.get(key); });
+  return require_running().map([&] {
+    auto values = node_.store.get(key);
+    if (is_client() && key == heartbeat_key) // The store implies one for this node too.
+      values.erase(node_.store.self());
+    return values;
+  });
 }
 
 expected<gossip_key_value> gossiper::get_state(const node_id& member, std::string_view key) const {

@@ -117,21 +117,22 @@ public:
   /// unless it is set again; 1 ms to `state_ttl_max`.
   expected<void> set_state(std::string_view key, byte_buffer value, time_point now,
                            std::optional<milliseconds> ttl = {}) {
-    return set_entry(to_stored_key(key), std::move(value), now, ttl);
+    return set_entry(to_stored_key(key).and_then(require_user_key), std::move(value), now, ttl);
   }
   expected<void> set_map_state(std::string_view key, std::string_view map_key, byte_buffer value,
                                time_point now, std::optional<milliseconds> ttl = {}) {
-    return set_entry(to_stored_key(key, map_key), std::move(value), now, ttl);
+    return set_entry(to_stored_key(key, map_key).and_then(require_user_key), std::move(value), now,
+                     ttl);
   }
   /// Removes a value, or a whole map. Removing what is not there changes nothing.
   expected<void> remove_state(std::string_view key, time_point now) {
-    return remove_entry(to_stored_key(key), now);
+    return remove_entry(to_stored_key(key).and_then(require_user_key), now);
   }
   expected<void> remove_map_state(std::string_view key, std::string_view map_key, time_point now) {
-    return remove_entry(to_stored_key(key, map_key), now);
+    return remove_entry(to_stored_key(key, map_key).and_then(require_user_key), now);
   }
 
-  /// The same for stored keys (key.hpp), or the error instead of one. Only the directory of actors
+  /// The same for stored keys (key.hpp), or the error instead of one. Only the library
   /// calls them, for keys that users cannot write.
   expected<void> set_entry(const expected<std::string>& stored, byte_buffer value, time_point now,
                            std::optional<milliseconds> ttl = {});
@@ -213,6 +214,8 @@ public:
   /// was missed is left out.
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
+  /// When the next entry of this node reaches its time to live.
+  [[nodiscard]] time_point next_expiry() const { return expiries_.next(); }
   [[nodiscard]] bool is_round_due(time_point now) const { return now >= next_round_; }
   [[nodiscard]] gossiper_outcome take_outcome() { return std::exchange(node_.outcome, {}); }
   [[nodiscard]] bool has_outcome() const { return !node_.outcome.empty(); }
@@ -230,6 +233,8 @@ public:
   [[nodiscard]] std::uint64_t state_hash() const {
     return is_active() ? node_.store.wire_hash() : 0;
   }
+  /// The hash that clients compare.
+  [[nodiscard]] std::uint64_t mirror_hash() const { return node_.store.mirror_hash(); }
   [[nodiscard]] state_holders holders() const { return exchange_.holders(); }
   /// Makes `holders` cover the host entries of this node in a large cluster, which costs traffic.
   void confirm_host_entries() { broadcasts_.confirm_host_entries(); }

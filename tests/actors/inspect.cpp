@@ -61,6 +61,9 @@ auto answers() {
       blocked_view{"id", 5, block_reason::expired_heartbeat, unix_time{milliseconds{77}}},
       std::vector<blocked_view>{
           {"id", 5, block_reason::gracefully_left, unix_time{milliseconds{77}}}},
+      member_view{full, unix_time{milliseconds{5}}, why},
+      std::vector<member_view>{{full, unix_time{milliseconds{5}}, why}},
+      gossip_key_value{{1, 2, 3}, 4, 5, {}, true},
       counted};
 }
 
@@ -83,6 +86,9 @@ auto events() {
       quarantine_cleared{stamp, "id", {"host", 80}},
       tombstones_forgotten{stamp, {someone}},
       rejoin_refused{stamp, someone, errc::stale_incarnation, "reason"},
+      labels_changed{stamp, someone, {{"gpu", "a100"}}},
+      oldest_changed{stamp, "worker", someone},
+      oldest_changed{stamp, "worker", std::nullopt},
       topology_updated{stamp, change},
       topology_apply_failed{stamp, "reason"},
       disseminated{stamp, {"one", "two"}, 5},
@@ -131,7 +137,7 @@ auto plain_samples() {
                     get_gossiper_status{},
                     loop_tick{},
                     shut_down_membership{},
-                    remove_voter_seat{{"host", 7}},
+                    remove_voter{{"host", 7}},
                     leave_cluster{},
                     get_membership{},
                     get_quarantine{},
@@ -154,6 +160,36 @@ auto plain_samples() {
                     get_state_metrics{},
                     subscribe_state{nullptr, "key", true, start_with::snapshot},
                     unsubscribe_state{nullptr}};
+}
+
+/// The same for the node actor, with its responses.
+auto node_samples() {
+  const member_heartbeat counts{{{"worker", 2}}};
+  return std::tuple{await_joined{milliseconds{5}},
+                    await_converged{milliseconds{6}},
+                    get_node_status{},
+                    node_status{someone, true, "reason", "host:81", 2, {3, 4}, 5, {6, 7, 8}},
+                    reload_keys{},
+                    change_labels{{{"gpu", "a100"}}, {"rack"}},
+                    get_members{"worker", {{"gpu", "a100"}}},
+                    get_member{"id", 7},
+                    get_oldest{"worker"},
+                    get_member_state{"id", "key"},
+                    set_map_entry{"key", "map key", {1}},
+                    set_map_entry{"key", "map key", {1}, milliseconds{5}},
+                    get_merged_map_entry{"key", "map key"},
+                    unsubscribe_key{nullptr, "key", true},
+                    set_actor_counts{counts},
+                    set_actor_counts{std::nullopt},
+                    get_actor_statistics{},
+                    actor_statistics{{{"id", counts}}, counts.actor_counts},
+                    watch_agreement{nullptr, {"one", "two"}},
+                    unwatch_agreement{7},
+                    await_agreement{{"one", "two"}, milliseconds{5}},
+                    agreement_changed{{"key"}, std::vector<byte_buffer>{{1}}},
+                    agreement_changed{{"key"}, std::nullopt},
+                    collected_responses{{{someone, caf::make_message(5), {}},
+                                         {someone, {}, to_caf({errc::timeout, "reason"})}}}};
 }
 
 struct serializing_fixture {
@@ -208,6 +244,7 @@ BOOST_FIXTURE_TEST_CASE(brings_every_message_back, serializing_fixture) {
     BOOST_TEST((write(travel(value)) == write(value)), typeid(T).name());
   };
   std::apply([&](const auto&... value) { (check(value), ...); }, plain_samples());
+  std::apply([&](const auto&... value) { (check(value), ...); }, node_samples());
 }
 
 BOOST_FIXTURE_TEST_CASE(brings_a_write_back_with_and_without_its_time_to_live,

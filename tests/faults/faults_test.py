@@ -140,6 +140,36 @@ class Faults(unittest.TestCase):
             miss = f"back after {seconds:.1f} s; expected less than {RETURN_MAX} s"
             self.assertFalse(seconds >= RETURN_MAX and miss_counts(miss, seconds - RETURN_MAX, repaired), miss)
 
+    def lost_datagrams(self, index):
+        return [finding["what"] for finding in self.nodes[index].ask("/v1/doctor") if "UDP datagrams" in finding["what"]]
+
+    def check_blocked_udp(self, rules, reporters):
+        """`rules` maps a host to its input filter, and `reporters` a node to a text of its finding."""
+        self.assertEqual([], [text for index in self.nodes for text in self.lost_datagrams(index)])
+        for index, rule in rules.items():
+            self.network.filter(index, rule)
+        begin = time.monotonic()
+        for index, text in reporters.items():
+            self.wait(f"doctor on n{index} says '{text}'", lambda: text in "".join(self.lost_datagrams(index)))
+        print(f"reported after {time.monotonic() - begin:.1f} s")
+        self.settle()
+        for index in rules:
+            self.network.filter(index)
+        begin = time.monotonic()
+        self.wait("the findings end", lambda: not any(map(self.lost_datagrams, self.nodes)))
+        print(f"cleared after {time.monotonic() - begin:.1f} s")
+
+    def test_udp_blocked_everywhere(self):
+        self.check_blocked_udp({index: "meta l4proto udp drop" for index in self.nodes},
+                               {index: "are lost, while TCP works" for index in self.nodes})
+
+    def test_udp_blocked_towards_one_host(self):
+        self.check_blocked_udp({4: "meta l4proto udp drop"}, {4: "are lost, while TCP works"})
+
+    def test_udp_blocked_from_one_host(self):
+        self.check_blocked_udp({index: f"ip saddr {self.network.address(4)} meta l4proto udp drop" for index in range(4)},
+                               {0: "between this node and n4"})
+
     @without_deaths
     def test_loss_of_30_percent(self):
         for index in self.nodes:

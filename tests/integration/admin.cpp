@@ -28,6 +28,7 @@
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
 #include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/net/frames.hpp"
 #include "tests/support/net/http_talk.hpp"
@@ -134,6 +135,64 @@ BOOST_AUTO_TEST_CASE(says_why_the_node_is_not_ready) {
   BOOST_TEST(json::parse(n.ask("GET", "/v1/node").body)["why_not_ready"] == reason);
   BOOST_TEST(json::parse(n.ask("GET", "/v1/doctor").body)[0]["what"] == reason);
   BOOST_TEST(n.ask("GET", "/metrics").body.find("\ncaf_gossip_ready 0\n") != std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(fails_both_probes_after_an_own_actor_was_killed) {
+  const auto check = [](const std::string& name, auto actor_of) {
+    administered_node n;
+    BOOST_TEST(n.ask("GET", "/health/live").status == 200, name);
+    compat::send_exit(actor_of(*cluster_module::of(n.sys)), caf::exit_reason::kill);
+    BOOST_REQUIRE(eventually([&] { return n.ask("GET", "/health/live").status == 503; }));
+    const auto reason = "this node has failed: its " + name;
+    for (const auto* path : {"/health/live", "/health/ready"}) {
+      const auto response = n.ask("GET", path);
+      BOOST_TEST(response.status == 503, name << " " << path);
+      BOOST_TEST(response.body.starts_with(reason), name << " " << response.body);
+    }
+    const auto finding = json::parse(n.ask("GET", "/v1/doctor").body).at(0);
+    BOOST_TEST(finding.at("what").template get<std::string>().starts_with(reason), finding);
+    BOOST_TEST(finding.at("advice").template get<std::string>().starts_with("restart the process"));
+    BOOST_TEST(n.ask("GET", "/metrics").body.find("\ncaf_gossip_ready 0\n") != std::string::npos,
+               name);
+  };
+  check("gossiper", [](const cluster_module& owner) { return owner.gossiper(); });
+  check("membership coordinator", [](const cluster_module& owner) { return owner.membership(); });
+  check("transport actor", [](const cluster_module& owner) { return owner.transport(); });
+  check("event stream", [](const cluster_module& owner) { return owner.event_stream(); });
+  check("actor", [](const cluster_module& owner) { return owner.node_actor(); });
+}
+
+BOOST_AUTO_TEST_CASE(changes_labels_by_query_and_by_form) {
+  administered_node n;
+  const auto own_record = [&] { return json::parse(n.ask("GET", "/v1/members").body).at(0); };
+  const auto has_labels = [&](const label_map& labels) {
+    return eventually([&] { return own_record().at("labels") == json(labels); });
+  };
+  BOOST_TEST(has_labels({}));
+  BOOST_TEST(own_record().at("oldest") == true);
+  BOOST_TEST(n.ask("POST", "/v1/labels?set=rack%3Dr1&set=empty=").status == 204);
+  BOOST_TEST(has_labels({{"rack", "r1"}, {"empty", ""}}));
+  BOOST_TEST(n.ask("POST", "/v1/labels", "remove=empty&remove=absent&set=a/b%3Dx%3D1+%26").status
+             == 204);
+  BOOST_TEST(has_labels({{"rack", "r1"}, {"a/b", "x=1 &"}}));
+  BOOST_TEST(json::parse(n.ask("GET", "/v1/members/n1").body).at("labels").at("rack") == "r1");
+}
+
+BOOST_AUTO_TEST_CASE(changes_no_label_if_one_is_invalid) {
+  administered_node n;
+  for (const std::string wrong :
+       {"set=rack", "set=%3Dr1", "set=a+b%3D1", "set=a%3D%0A", "set=a%3D%FF", "set=good%3D2",
+        "sett=a%3D1", "remove=", "remove=a%3D1"}) {
+    const auto response = n.ask("POST", "/v1/labels?set=good%3D1&" + wrong);
+    BOOST_TEST(response.status == 400, wrong);
+    BOOST_TEST(response.body.find("expected") != std::string::npos, response.body);
+  }
+  const std::string largest(labels_bytes_max - 3, 'x');
+  BOOST_TEST(n.ask("POST", "/v1/labels", "set=k%3Dx" + largest).status == 413);
+  BOOST_TEST(n.ask("GET", "/v1/labels").status == 405);
+  // This fits only because no request above has left a label.
+  BOOST_TEST(n.ask("POST", "/v1/labels", "set=k%3D" + largest).status == 204);
+  BOOST_TEST(eventually([&] { return n.node.members_with({{"k", largest}}).size() == 1; }));
 }
 
 BOOST_AUTO_TEST_CASE(reads_and_writes_the_state_of_the_node) {

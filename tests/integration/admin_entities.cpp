@@ -21,6 +21,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/common/actor_thread.hpp"
+#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
@@ -540,7 +541,8 @@ BOOST_AUTO_TEST_CASE(are_surveyed_without_hosts_that_hang_or_run_an_older_releas
   BOOST_TEST(eventually([&] { return surveyed(1, 1); }));
   hangs = false;
   BOOST_TEST(eventually([&] { return surveyed(2, 0); }));
-  BOOST_REQUIRE(publisher.remove_map_state(entity_reports_key, "v1").has_value());
+  BOOST_REQUIRE(
+      detail::library_state{publisher}.remove_map_state(entity_reports_key, "v1").has_value());
   BOOST_TEST(eventually([&] { return surveyed(1, 1); }));
   BOOST_TEST(mentions(http("GET /v1/top").body, "earlier version"));
   BOOST_TEST(json::parse(http("GET /v1/parked").body)["missing"][0]["host"] == "old");

@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <string>
 #include <utility>
 
@@ -136,11 +137,80 @@ BOOST_AUTO_TEST_CASE(shows_who_is_lost_until_another_one_has_come) {
              found);
   const service c{"c", seed(a)};
   BOOST_TEST(awaits_members(a, 2));
+  BOOST_TEST(eventually([&] { return !has(control(a, "members").second, "dead"); }));
+  // The newcomer may be a scale-up, so doctor reports the death once more.
+  const auto [next_code, next_found] = control(a, "doctor");
+  BOOST_TEST(next_code == 3);
+  BOOST_TEST((has(next_found, "b is dead") && has(next_found, "a new member has joined since")),
+             next_found);
   BOOST_TEST(eventually([&] { return control(a, "doctor").second == "no problems found\n"; }));
-  BOOST_TEST(!has(control(a, "members").second, "dead"));
-  // The newcomer may have come for another reason, so the death can still be seen.
   BOOST_TEST(has(control(a, "member b").second, "b is dead"));
   BOOST_TEST(has(control(a, "metrics").second, "\ncaf_gossip_membership_dead_total 1\n"));
+}
+
+BOOST_AUTO_TEST_CASE(doctor_reports_a_crash_that_a_scale_up_has_followed) {
+  const service a{"a"};
+  service b{"b", seed(a)};
+  BOOST_REQUIRE(awaits_members(a, 2));
+  b.process.signal(SIGKILL);
+  BOOST_REQUIRE(a.process.wait_for(is("dead", "b"), process_patience).has_value());
+  const service c{"c", seed(a)};
+  const service d{"d", seed(a)};
+  BOOST_REQUIRE(awaits_members(a, 3));
+  BOOST_REQUIRE(eventually([&] { return !has(control(a, "members").second, "dead"); }));
+  const auto [code, found] = control(a, "doctor");
+  BOOST_TEST(code == 3);
+  BOOST_TEST((has(found, "b is dead") && has(found, "scale-up")), found);
+  BOOST_TEST(!has(control(a, "doctor").second, "b is dead"));
+}
+
+BOOST_AUTO_TEST_CASE(shows_and_changes_labels) {
+  const service a{"a", {"--gossip.labels=[\"rack=r1\"]"}};
+  const service b{"b", seed(a)};
+  BOOST_REQUIRE(awaits_members(b, 2));
+  BOOST_TEST(control(a, "labels").second == "rack=r1\n");
+  BOOST_TEST(control(b, "labels").second == "");
+  BOOST_TEST(control(a, "labels set 'note=a b&c=d+[e,f]' version=2").first == 0);
+  BOOST_TEST(control(a, "labels remove rack absent").first == 0);
+  const std::string shown = "note=a b&c=d+[e,f], version=2\n";
+  BOOST_TEST(eventually([&] { return has(control(b, "members").second, "yes     " + shown); }));
+  BOOST_TEST(has(control(b, "member a").second, shown));
+  BOOST_TEST(nlohmann::json::parse(control(a, "labels --json").second).at("version") == "2");
+  for (const auto* wrong : {"labels set rack", "labels set a=1 a=2", "labels remove version=2"}) {
+    const auto [code, text] = control(a, wrong);
+    BOOST_TEST((code == 1 && has(text, "expected")), wrong << ": " << text);
+  }
+  for (const auto* wrong : {"labels set", "labels remove", "members --label rack"})
+    BOOST_TEST(control(a, wrong).first == 2, wrong);
+}
+
+BOOST_AUTO_TEST_CASE(selects_members_by_label_role_and_age) {
+  const words worker{"--gossip.roles=[\"worker\"]"};
+  const service c{"c", {"--gossip.labels=[\"rack=r1\"]"}};
+  service b{"b", seed(c) + worker + words{"--gossip.labels=[\"rack=r1\", \"gpu=yes\"]"}};
+  BOOST_REQUIRE(awaits_members(b, 2));
+  const service a{"a", seed(c) + worker};
+  BOOST_REQUIRE(awaits_members(c, 3));
+  const auto ids = [&](const std::string& filter) {
+    std::string result;
+    nlohmann::json members; // `>>` ignores a note from standard error.
+    std::istringstream{control(c, "--json members " + filter).second} >> members;
+    for (const auto& member : members)
+      result += member.at("id").get<std::string>();
+    return result;
+  };
+  BOOST_TEST(ids("") == "abc");
+  BOOST_TEST(ids("--label rack=r1") == "bc");
+  BOOST_TEST(ids("--label rack=r1 --label gpu=yes") == "b");
+  BOOST_TEST(ids("--label rack=r") == "");
+  BOOST_TEST(ids("--role worker") == "ab");
+  BOOST_TEST(ids("--oldest") == "c");
+  BOOST_TEST(ids("--role worker --oldest") == "b");
+  BOOST_TEST(ids("--role none --oldest") == "");
+  b.process.signal(SIGKILL);
+  BOOST_TEST(
+      eventually([&] { return has(control(c, "members --label gpu=yes").second, "b   dead"); }));
+  BOOST_TEST(has(control(c, "members --role worker --oldest").second, "\na   up"));
 }
 
 BOOST_AUTO_TEST_CASE(forgets_a_dead_member_that_is_given_up) {

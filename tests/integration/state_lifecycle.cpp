@@ -1,6 +1,9 @@
 // The key/value plane under many threads and many lives, in whole nodes on real sockets.
 #include <atomic>
 #include <fstream>
+#include <future>
+#include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -203,6 +206,38 @@ BOOST_AUTO_TEST_CASE(handlers_of_events_may_write) {
                  .has_value());
   for (const auto& witness : confirmers)
     caf::anon_send_exit(witness, caf::exit_reason::kill);
+}
+
+BOOST_AUTO_TEST_CASE(a_blocked_agreement_callback_does_not_delay_another_check) {
+  std::atomic<bool> is_blocked = false;
+  std::atomic<std::uint64_t> slow_value = 0;
+  std::atomic<std::uint64_t> fast_value = 0;
+  host one;
+  pair_of_hosts::start(one);
+  auto facade = one.facade();
+  std::promise<void> release; // Its destructor also releases the callback.
+  const auto size_of = [](const byte_buffer& value) {
+    return std::optional<std::uint64_t>{value.size()};
+  };
+  const auto slow = facade.register_consensus_check(
+      "slow", size_of,
+      [&, released = release.get_future().share()](const std::optional<std::uint64_t>& size) {
+        is_blocked = true;
+        released.wait();
+        slow_value = size.value_or(0);
+      });
+  const auto fast = facade.register_consensus_check(
+      "fast", size_of,
+      [&](const std::optional<std::uint64_t>& size) { fast_value = size.value_or(0); });
+  BOOST_REQUIRE((slow && fast));
+  BOOST_REQUIRE(facade.set_state("slow", byte_buffer(1)).has_value());
+  BOOST_REQUIRE(eventually([&] { return is_blocked.load(); }));
+  BOOST_REQUIRE(facade.set_state("slow", byte_buffer(2)).has_value());
+  BOOST_REQUIRE(facade.set_state("fast", byte_buffer(3)).has_value());
+  BOOST_TEST(eventually([&] { return fast_value == 3 && slow->value() == 2U; }));
+  BOOST_TEST(slow_value == 0U);
+  release.set_value();
+  BOOST_TEST(eventually([&] { return slow_value == 2; }));
 }
 
 // S2.9.4, S2.7.4, D4: two hundred lives leave no descriptor, thread, subscription or memory behind.

@@ -1,6 +1,7 @@
 #include "caf_gossip/membership/lost_members.hpp"
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -28,6 +29,13 @@ struct deaths {
     std::string result;
     for (const auto& one : sut.all(now, time))
       result += one.member.id;
+    return result;
+  }
+
+  [[nodiscard]] std::string replaced_after(std::uint64_t count) const {
+    std::string result;
+    for (const auto& death : sut.replaced_after(count, time))
+      result += death.member.id;
     return result;
   }
 
@@ -102,6 +110,42 @@ BOOST_AUTO_TEST_CASE(are_given_up_by_other_nodes_before_or_after_the_death) {
     sut.give_up_remotely("other", 1);
   tell("a", suspect, dead);
   BOOST_TEST(lost() == "ba", "the oldest notices were dropped");
+}
+
+BOOST_AUTO_TEST_CASE(that_a_new_member_has_replaced_are_listed_after_an_earlier_count) {
+  BOOST_TEST(replaced_after(0) == "");
+  tell("d", joining, up);
+  const auto count = sut.replacements();
+  BOOST_TEST(replaced_after(0) == "b");
+  BOOST_TEST(replaced_after(count) == "");
+  tell("e", joining, up);
+  tell("f", joining, up);
+  BOOST_TEST(sut.replacements() == 2U);
+  BOOST_TEST(replaced_after(0) == "bc");
+  BOOST_TEST(replaced_after(count) == "c");
+  time += std::chrono::hours{1} - std::chrono::milliseconds{3};
+  BOOST_TEST(replaced_after(0) == "c", "the age of the death counts");
+}
+
+BOOST_AUTO_TEST_CASE(that_were_replaced_end_when_they_return_or_lose_their_address) {
+  tell("d", joining, up);
+  tell("e", joining, up);
+  tell("a", suspect, dead);
+  tell("b", joining, up);
+  BOOST_TEST(replaced_after(0) == "c");
+  tell("x", joining, up, "c");
+  BOOST_TEST(replaced_after(0) == "");
+  BOOST_TEST(lost() == "a", "a restart replaces no other member");
+}
+
+BOOST_AUTO_TEST_CASE(that_were_replaced_can_be_given_up) {
+  tell("d", joining, up);
+  tell("e", joining, up);
+  BOOST_TEST(sut.give_up("b", time));
+  sut.give_up_remotely("c", 0);
+  BOOST_TEST(replaced_after(0) == "c");
+  sut.give_up_remotely("c", 1);
+  BOOST_TEST(replaced_after(0) == "");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -3,10 +3,16 @@
 
 #include <unistd.h>
 
+#include <atomic>
 #include <filesystem>
 #include <fstream>
+#include <future>
+#include <memory>
+#include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
@@ -57,6 +63,16 @@ struct fixture {
 };
 
 using texts = std::vector<std::string>;
+
+/// Returns why the first call of this function has brought no seeds.
+missing_seed failure_of(seed_function function) {
+  net::seed_lookup sut{{}, [] {}, {}, std::move(function)};
+  BOOST_REQUIRE(sut.begin().has_value());
+  BOOST_REQUIRE(sut.known().missing.size() == 1U);
+  BOOST_REQUIRE(eventually([&] { return sut.known().missing.at(0).what != missing::awaited; }));
+  BOOST_TEST(sut.known().found.empty());
+  return sut.known().missing.at(0);
+}
 
 } // namespace
 
@@ -160,6 +176,85 @@ BOOST_AUTO_TEST_CASE(takes_as_many_addresses_as_people_bring_and_refuses_more) {
 BOOST_AUTO_TEST_CASE(a_folder_is_no_empty_file) {
   auto sut = look_up({{kind::file, std::filesystem::temp_directory_path(), 0}});
   BOOST_TEST(sut.begin().error().text.find("Is a directory") != std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(a_function_is_the_last_source_and_may_return_names) {
+  names.answer("n", {"10.0.0.3"});
+  net::seed_lookup sut{{{kind::dns, "10.0.0.9", 9}},
+                       [] {},
+                       names.look_up(),
+                       [] {
+                         return texts{"n:3", "10.0.0.9:9", "10.0.0.1:1"};
+                       }};
+  BOOST_REQUIRE(sut.begin().has_value());
+  BOOST_TEST(eventually([&] { return sut.known().missing.empty(); }));
+  BOOST_TEST(found(sut) == (texts{"10.0.0.9:9", "10.0.0.1:1", "10.0.0.3:3 by n"}));
+}
+
+BOOST_AUTO_TEST_CASE(a_function_is_called_once_in_each_turn_and_a_failure_keeps_the_last_result) {
+  const std::vector<expected<texts>> results{texts{"10.0.0.1:1"}, fail(errc::timeout, "no"),
+                                             texts{"10.0.0.2:2"}, texts{}};
+  std::atomic<std::size_t> calls = 0;
+  std::atomic<std::size_t> responses = 0;
+  net::seed_lookup sut{{}, [&] { ++responses; }, {}, [&] { return results.at(calls++); }};
+  std::size_t turns = 0;
+  for (const auto& wanted :
+       {texts{"10.0.0.1:1"}, texts{"10.0.0.1:1"}, texts{"10.0.0.2:2"}, texts{}}) {
+    BOOST_REQUIRE(sut.begin().has_value());
+    ++turns;
+    BOOST_REQUIRE(eventually([&] { return responses == turns; }));
+    BOOST_TEST(found(sut) == wanted);
+    BOOST_TEST(calls.load() == turns);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_function_that_fails_may_hide_a_cluster) {
+  const auto expect = [](const std::string& reason, seed_function function) {
+    const auto failure = failure_of(std::move(function));
+    BOOST_TEST((failure.what == missing::unknown), reason);
+    BOOST_TEST(failure.reason.starts_with("the seed function " + reason), failure.reason);
+  };
+  expect("failed: no?registry", [] { return fail(errc::timeout, "no\nregistry"); });
+  expect("failed: unknown", [] { return fail(errc::unknown_authority, "unknown"); });
+  expect("threw an exception: broken", []() -> texts { throw std::runtime_error{"broken"}; });
+  expect("threw an exception", []() -> texts { throw 7; });
+  for (const std::string bad : {"", "10.0.0.2", "10.0.0.2:0", "dns:n:1"})
+    expect("returned '" + bad + "'; expected HOST:PORT", [bad] {
+      return texts{"10.0.0.1:1", bad};
+    });
+  expect("returned 4097 addresses; the limit is 4096", [] { return texts(4097, "10.0.0.1:1"); });
+}
+
+BOOST_AUTO_TEST_CASE(a_function_without_addresses_stands_for_nobody) {
+  const auto failure = failure_of([] { return texts{}; });
+  BOOST_TEST((failure.what == missing::nobody));
+  BOOST_TEST(failure.reason == "the seed function returned no address");
+}
+
+BOOST_AUTO_TEST_CASE(a_stop_waits_for_the_running_function_and_then_destroys_it) {
+  const auto captured = std::make_shared<int>();
+  std::atomic<bool> has_returned = false;
+  net::seed_lookup sut{{},
+                       [] {},
+                       {},
+                       [&, captured, slow = names.look_up()] {
+                         auto result = slow("registry");
+                         has_returned = true;
+                         return result;
+                       }};
+  for (int turn = 0; turn < 3; ++turn)
+    BOOST_TEST(sut.begin().has_value());
+  BOOST_TEST(eventually([&] { return names.asked("registry") == 1; }));
+  BOOST_TEST(sut.known().missing.at(0).reason == "the seed function has not returned yet");
+  auto stopped = std::async(std::launch::async, [&] {
+    sut.stop();
+    return has_returned.load();
+  });
+  BOOST_TEST((stopped.wait_for(50ms) == std::future_status::timeout));
+  names.answer("registry", {"10.0.0.1:1"});
+  BOOST_TEST(stopped.get());
+  BOOST_TEST(captured.use_count() == 1);
+  BOOST_TEST(names.asked("registry") == 1);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -56,7 +56,8 @@ run_of_many run_many(std::uint64_t seed) {
   nodes.thorough = false;
   nodes.frames = ring_neighbours;
   nodes.start_all(300);
-  nodes.set(7, "news");
+  for (int number = 1; number <= 60; ++number) // More than one message holds.
+    nodes.set(number, "news");
   nodes.run_for(1500ms);
   return {nodes.trace(), nodes.largest_message(), nodes.violations()};
 }

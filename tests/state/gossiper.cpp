@@ -244,6 +244,25 @@ BOOST_AUTO_TEST_CASE(replaces_the_time_to_live_when_a_key_is_written_again) {
   BOOST_TEST(a.sut.next_deadline() == loop);
 }
 
+BOOST_AUTO_TEST_CASE(expires_each_entry_of_a_map_by_its_own_time_to_live) {
+  one_gossiper a{without_broadcasts()};
+  const auto keys = [&a] { return a.sut.get_map_keys("m").value(); };
+  BOOST_REQUIRE(a.sut.set_map_state("m", "kept", bytes("v"), a.now));
+  BOOST_TEST(a.sut.next_expiry() == never);
+  for (const auto* key : {"renewed", "short"})
+    BOOST_REQUIRE(a.sut.set_map_state("m", key, bytes("v"), a.now, 100ms));
+  BOOST_TEST(a.sut.next_expiry() == a.now + 100ms);
+  (void)a.run_for(99ms);
+  BOOST_REQUIRE(a.sut.set_map_state("m", "renewed", bytes("v"), a.now, 100ms));
+  BOOST_TEST(keys().size() == 3U);
+  (void)a.run_for(1ms);
+  BOOST_TEST(keys() == (std::vector<std::string>{"kept", "renewed"}));
+  (void)a.run_for(99ms);
+  BOOST_TEST(keys() == std::vector<std::string>{"kept"});
+  BOOST_TEST(a.sut.next_expiry() == never);
+  BOOST_TEST(code_of(a.sut.set_map_state("m", "x", {}, a.now, 0ms)) == errc::invalid_argument);
+}
+
 BOOST_AUTO_TEST_CASE(drops_the_times_to_live_of_a_replaced_or_removed_map) {
   one_gossiper a{without_broadcasts()};
   const auto loop = a.sut.next_deadline();

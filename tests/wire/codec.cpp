@@ -351,4 +351,21 @@ BOOST_AUTO_TEST_CASE(refuses_ids_and_keys_out_of_bounds) {
     BOOST_TEST(refusal_of_message(carrying(payloads[i])) == decode_error::invalid, i);
 }
 
+BOOST_AUTO_TEST_CASE(returns_a_record_with_all_attributes_and_labels_cut_inside_characters) {
+  label_map labels{{"k", "v"}};
+  while (labels["k"].size() < labels_bytes_max - 3)
+    labels["k"] += "\xf0\x9f\xa6\x80";
+  const auto message = delta_with([&](record& item) {
+    for (const auto* name : {"roles", "zone", "vote", "bootstrap", "signature"})
+      item.attrs[name] = std::string(attribute_bytes_max, 'x');
+    caf_gossip::detail::write_labels(item, caf_gossip::detail::format_labels(labels).value());
+  });
+  const auto result = wire::decode(encoded(message), frame_bytes_max);
+  BOOST_TEST_REQUIRE(result.has_value());
+  BOOST_TEST(*result == message);
+  const auto& records = std::get<delta>(std::get<membership_payload>(result->body)).records;
+  BOOST_TEST(records.at(0)->attrs.size() == 13U);
+  BOOST_TEST(labels_of(*records.at(0)) == labels);
+}
+
 BOOST_AUTO_TEST_SUITE_END()

@@ -8,7 +8,6 @@
 #include <functional>
 #include <iterator>
 #include <optional>
-#include <sstream>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -21,7 +20,6 @@
 #include "actors/cluster/admin/doctor_window.hpp"
 #include "actors/cluster/admin/down_notices.hpp"
 #include "actors/cluster/admin/event_log.hpp"
-#include "actors/cluster/admin/label_history.hpp"
 #include "actors/cluster/admin/lines/event_lines.hpp"
 #include "actors/cluster/admin/lines/readable_value.hpp"
 #include "actors/cluster/admin/metrics_text.hpp"
@@ -48,35 +46,23 @@ using nlohmann::json;
 using namespace route_support;
 
 /// What the answers are made of.
-struct admin_context {
+struct admin_context : admin_sources {
   member_access node;
   const config cfg;
   /// Empty = none is needed.
   const std::string token;
-  const std::shared_ptr<shared_gossiper> state;
-  const std::shared_ptr<actor_counter> counter;
-  const extension_list& extensions;
   const std::shared_ptr<worker_canary> canary;
   /// It holds this context.
   const net::http_server* server = nullptr;
   const std::shared_ptr<event_log> events =
       std::make_shared<event_log>(event_log::first_of_run(time_of_day()), cfg.tombstone_ttl);
   const std::shared_ptr<event_durations> durations = std::make_shared<event_durations>();
-  const std::shared_ptr<label_history> labels = std::make_shared<label_history>();
   doctor_window<net::transport_stats> network_window = {};
+  doctor_window<std::uint64_t> replacement_window = {};
   std::vector<admin_route> routes = {};
 };
 
 namespace {
-
-member_labels labels_of(const record& member) {
-  member_labels result{std::string{zone_of(member)}, {}};
-  const auto found = member.attrs.find(roles_attribute);
-  std::istringstream roles{found == member.attrs.end() ? std::string{} : found->second};
-  for (std::string role; std::getline(roles, role, ',');)
-    result.roles.push_back(role);
-  return result;
-}
 
 json describe(const admin_route& what) {
   json result{{"summary", what.summary},
@@ -96,22 +82,23 @@ json describe(const admin_route& what) {
 }
 
 json describe(const member_ref& who, member_status status, unix_time since, const cause& why,
-              const member_labels& labels) {
+              const record& last_record) {
   json result{{"id", who.id},
               {"address", to_string(who.address)},
               {"incarnation", who.incarnation},
               {"status", to_string(status)},
               {"since", since.time_since_epoch().count()},
               {"cause", to_string(why.kind)},
-              {"zone", labels.zone},
-              {"roles", labels.roles}};
+              {"zone", zone_of(last_record)},
+              {"roles", roles_of(last_record)},
+              {"labels", labels_of(last_record)}};
   if (!why.informant.empty())
     result["informant"] = why.informant;
   return result;
 }
 
 json describe(const member_view& what) {
-  return describe(ref_of(what.rec), what.rec.status, what.since, what.why, labels_of(what.rec));
+  return describe(ref_of(what.rec), what.rec.status, what.since, what.why, what.rec);
 }
 
 std::string readable_value(const admin_context& at, const gossip_update& update) {
@@ -158,12 +145,13 @@ namespace answers {
 http_response members(admin_context& at, const admin_request& what) {
   json result = json::array();
   const auto now = at.node.snapshot();
+  const auto oldest = at.node.oldest();
   for (const auto& member : now->members)
-    result.push_back(describe(member));
+    result.emplace_back(describe(member))["oldest"] = ref_of(member.rec) == oldest;
   if (query_value(what.request.target, "dead") == "true")
     for (const auto& death : at.events->lost(*now, time_of_day()))
       result.push_back(describe(death.member, death.to, death.stamp.observed_at, death.why,
-                                at.labels->of(death.member.id)));
+                                at.node.member(death.member).value_or(member_view{}).rec));
   return json_answer(result);
 }
 
@@ -202,6 +190,11 @@ http_response node(admin_context& at, const admin_request&) {
 http_response doctor(admin_context& at, const admin_request& request) {
   const bool is_poll = query_value(request.request.target, "poll") == "true";
   auto findings = diagnose(at.node, at.cfg, *at.events, at.network_window, is_poll);
+  if (auto blocked = datagram_finding(at.view->stream_only_members()))
+    findings.push_back(std::move(*blocked));
+  const auto reported = at.replacement_window.baseline_for(at.events->replacements(), is_poll);
+  for (const auto& death : at.events->replaced_after(reported, time_of_day()))
+    findings.push_back(replacement_finding(death));
   const auto keys = at.state->read([](const gossiper& core) { return core.own_keys(); });
   if (auto shortage = state_keys_finding(keys, at.cfg.state_keys_max))
     findings.push_back(std::move(*shortage));
@@ -383,6 +376,24 @@ http_response reload_keys(admin_context& at, const admin_request&) {
   return done(at.node.reload_keys());
 }
 
+http_response change_labels(admin_context& at, const admin_request& request) {
+  label_map set;
+  std::vector<std::string> remove;
+  for (auto& [name, value] : decode_parameters(request.request)) {
+    const auto key = value.substr(0, value.find('='));
+    if (name == "set" && set.contains(key))
+      return problem(400, "the label " + in_quotes(key) + " is set twice; expected each key once");
+    if (name == "set" && detail::is_label(value))
+      set.merge(detail::parse_labels({value}));
+    else if (name == "remove" && key == value && detail::is_label(key + "="))
+      remove.push_back(std::move(value));
+    else
+      return problem(400, in_quotes(name + "=" + value) + "; expected remove=KEY, or set="
+                              + std::string{detail::label_syntax});
+  }
+  return done(at.node.change_labels(std::move(set), std::move(remove)));
+}
+
 // -- this process ---------------------------------------------------------------------------------
 
 http_response settings(admin_context& at, const admin_request&) {
@@ -422,6 +433,8 @@ http_response metrics(admin_context& at, const admin_request&) {
 }
 
 http_response live(admin_context& at, const admin_request&) {
+  if (const auto failure = at.supervision->failure())
+    return {503, "text/plain", failure->what + "\n"};
   if (at.canary->are_workers_stuck())
     return {503, "text/plain", stuck_workers_finding().what + "\n"};
   return {200, "text/plain", "alive\n"};
@@ -463,6 +476,8 @@ std::vector<admin_route> cluster_routes(admin_context& at) {
        "remove a lost member from the voter set"},
       {"POST", "/v1/leave", "", with(answers::leave), "leave the cluster"},
       {"POST", "/v1/reload-keys", "", with(answers::reload_keys), "reload the cluster keys"},
+      {"POST", "/v1/labels", "", with(answers::change_labels),
+       "change this node's labels by `?set=KEY=VALUE` and `?remove=KEY`"},
       {"GET", "/v1/config", "", with(answers::settings), "list all settings"},
       {"PUT", "/v1/config/", "setting", with(answers::change_setting),
        "change a setting at run time"},
@@ -524,21 +539,14 @@ http_response answer_by_route(admin_context& at, const net::http_request& what) 
   return problem(404, "unknown path " + std::string{path} + "; see /v1/openapi.json");
 }
 
-void remember_labels(const membership_snapshot& view, const node_id& id, label_history& labels) {
-  for (const auto& member : view.members)
-    if (member.rec.id == id)
-      labels.remember(id, labels_of(member.rec));
-}
-
 /// Progress of the gossip would push out what has happened to members, so it is not kept.
-caf::behavior event_keeper(caf::event_based_actor* self, const std::shared_ptr<event_log>& log,
-                           const std::shared_ptr<event_durations>& durations,
-                           const std::shared_ptr<label_history>& labels) {
+caf::behavior event_keeper(caf::event_based_actor*, const std::shared_ptr<event_log>& log,
+                           const std::shared_ptr<event_durations>& durations) {
   const caf::message_handler progress{
       [durations](const confirmed& what) { durations->converged(what.stamp.observed_at); },
       [log](const gossip_update& update) { apply_down_notice(*log, update); }};
-  return caf::message_handler{progress}.or_else(lines::each_event(
-      [self, log, durations, labels](const cluster_event& what, const nlohmann::json& line) {
+  return caf::message_handler{progress}.or_else(
+      lines::each_event([log, durations](const cluster_event& what, const nlohmann::json& line) {
         event_log::event kept{line["event"], line.value("member", ""), lines::to_text(line)};
         // Typed, if it is of a type from which conclusions are drawn.
         std::visit(
@@ -548,13 +556,8 @@ caf::behavior event_keeper(caf::event_based_actor* self, const std::shared_ptr<e
             },
             what);
         log->add(std::move(kept));
-        const auto* change = std::get_if<member_status_changed>(&what);
-        if (change == nullptr)
-          return;
-        durations->add(*change);
-        if (!is_final(change->to))
-          remember_labels(*member_access::of(self->system()).snapshot(), change->member.id,
-                          *labels);
+        if (const auto* change = std::get_if<member_status_changed>(&what))
+          durations->add(*change);
       }));
 }
 
@@ -647,19 +650,16 @@ expected<std::string> read_token(const std::string& file) {
 }
 
 expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const config& cfg,
-                                             std::shared_ptr<shared_gossiper> state,
-                                             std::shared_ptr<actor_counter> counter,
-                                             const extension_list& extensions,
+                                             const admin_sources& sources,
                                              const std::shared_ptr<actor_thread>& service_thread) {
   const auto token =
       cfg.admin_token_file.empty() ? std::string{} : read_token(cfg.admin_token_file);
   if (!token)
     return tl::unexpected{token.error()};
-  const auto at = std::make_shared<admin_context>(
-      admin_context{member_access::of(sys), cfg, *token, std::move(state), std::move(counter),
-                    extensions, std::make_shared<worker_canary>(sys)});
+  const auto at = std::make_shared<admin_context>(admin_context{
+      sources, member_access::of(sys), cfg, *token, std::make_shared<worker_canary>(sys)});
   at->routes = cluster_routes(*at);
-  for (const auto& layer : extensions)
+  for (const auto& layer : at->extensions)
     std::ranges::move(layer->routes(), std::back_inserter(at->routes));
   const auto is = [&](route_kind kind) { return std::bind_front(has_kind, std::cref(*at), kind); };
   auto server = std::make_unique<net::http_server>(
@@ -671,7 +671,7 @@ expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const confi
     return fail(bound.error().code, "gossip.admin-address: " + bound.error().text);
   if (service_thread)
     at->canary->start(service_thread);
-  auto keeper = sys.spawn<caf::hidden>(event_keeper, at->events, at->durations, at->labels);
+  auto keeper = sys.spawn<caf::hidden>(event_keeper, at->events, at->durations);
   return at->node.subscribe_prefix(keeper, std::string{down_notice_prefix}).map([&] {
     return admin_endpoint{std::move(server), std::move(*bound), std::move(keeper), at->routes};
   });

@@ -11,7 +11,9 @@
 #include "actors/cluster/common/actor_thread.hpp"
 #include "actors/cluster/common/state/actor_counter.hpp"
 #include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/common/supervisor.hpp"
 #include "actors/cluster/extension/extension.hpp"
+#include "actors/cluster/membership/shared_view.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/net/http_server.hpp"
 
@@ -31,12 +33,19 @@ struct admin_endpoint {
   std::span<const admin_route> routes;
 };
 
-/// `extensions` must outlive the server. `service_thread` may be null. Errors: invalid_config,
-/// network_error.
+/// The parts of the node that the facade does not show.
+struct admin_sources {
+  std::shared_ptr<shared_gossiper> state;
+  std::shared_ptr<actor_counter> counter;
+  std::shared_ptr<const shared_view> view;
+  std::shared_ptr<const supervisor> supervision;
+  /// They must outlive the server.
+  const extension_list& extensions;
+};
+
+/// `service_thread` may be null. Errors: invalid_config, network_error.
 [[nodiscard]] expected<admin_endpoint>
-open_admin_endpoint(caf::actor_system& sys, const config& cfg,
-                    std::shared_ptr<shared_gossiper> state, std::shared_ptr<actor_counter> counter,
-                    const extension_list& extensions,
+open_admin_endpoint(caf::actor_system& sys, const config& cfg, const admin_sources& sources,
                     const std::shared_ptr<actor_thread>& service_thread);
 
 } // namespace caf_gossip

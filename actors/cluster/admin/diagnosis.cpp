@@ -205,6 +205,23 @@ std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit) {
                  "singletons and entity types cannot be published"};
 }
 
+std::optional<finding> datagram_finding(const std::vector<node_id>& members) {
+  if (members.empty())
+    return std::nullopt;
+  const auto others = members.size() - 1;
+  return finding{"UDP datagrams between this node and " + printable(members.front())
+                     + (others > 0 ? " (and " + std::to_string(others) + " more)" : "")
+                     + " are lost, while TCP works",
+                 "allow UDP on the gossip port in both directions; until then gossip is slower "
+                 "and causes more traffic"};
+}
+
+finding replacement_finding(const member_status_changed& death) {
+  return {without_controls(lines::to_sentence(death)) + "; a new member has joined since",
+          "if that was a scale-up and no replacement, restart or replace the dead member; doctor "
+          "does not report this death again"};
+}
+
 finding stuck_workers_finding() {
   return {"all CAF workers of this node have been stuck for 10 s or more",
           "find the handlers with `gossipctl top` or a debugger, and restart the process"};

@@ -33,6 +33,12 @@ namespace caf_gossip {
 /// Reports a node that uses more than 90 % of its state keys.
 [[nodiscard]] std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit);
 
+/// Reports the members that respond to probes only over TCP.
+[[nodiscard]] std::optional<finding> datagram_finding(const std::vector<node_id>& members);
+
+/// For a death that `lost_members` counts as replaced.
+[[nodiscard]] finding replacement_finding(const member_status_changed& death);
+
 /// For a node whose `worker_canary` has stopped.
 [[nodiscard]] finding stuck_workers_finding();
 

@@ -15,6 +15,7 @@
 #include "actors/cluster/admin/event_log.hpp"
 #include "actors/cluster/admin/lines/readable_value.hpp"
 #include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/common/state/library_state.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/state/event.hpp"
@@ -30,8 +31,9 @@ inline constexpr std::chrono::hours down_notice_ttl{1};
 /// Errors: those of `set_state`.
 [[nodiscard]] inline expected<void> publish_down_notice(state_access& node, const node_id& id,
                                                         std::uint64_t incarnation) {
-  return node.set_state(std::string{down_notice_prefix} + id,
-                        to_bytes(incarnation).value_or(byte_buffer{}), down_notice_ttl);
+  return detail::library_state{node}.set_state(std::string{down_notice_prefix} + id,
+                                               to_bytes(incarnation).value_or(byte_buffer{}),
+                                               down_notice_ttl);
 }
 
 inline void log_given_up(event_log& log, const node_id& id) {

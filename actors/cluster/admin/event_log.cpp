@@ -63,6 +63,17 @@ std::vector<member_status_changed> event_log::lost(const membership_snapshot& no
   return lost_.all(now, at);
 }
 
+std::uint64_t event_log::replacements() const {
+  const std::lock_guard guard{mutex_};
+  return lost_.replacements();
+}
+
+std::vector<member_status_changed> event_log::replaced_after(std::uint64_t count,
+                                                             unix_time at) const {
+  const std::lock_guard guard{mutex_};
+  return lost_.replaced_after(count, at);
+}
+
 bool event_log::give_up(const node_id& who, unix_time at) {
   const std::lock_guard guard{mutex_};
   return lost_.give_up(who, at);

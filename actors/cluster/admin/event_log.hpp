@@ -67,6 +67,9 @@ public:
   /// As `lost_members`, of all events since the start.
   [[nodiscard]] std::vector<member_status_changed> lost(const membership_snapshot& now,
                                                         unix_time at) const;
+  [[nodiscard]] std::uint64_t replacements() const;
+  [[nodiscard]] std::vector<member_status_changed> replaced_after(std::uint64_t count,
+                                                                  unix_time at) const;
   bool give_up(const node_id& who, unix_time at);
   bool give_up_remotely(const node_id& id, std::uint64_t incarnation);
 

@@ -66,11 +66,6 @@ struct enable_voting {};
 /// Publishes the pending topology now.
 struct flush_topology {};
 
-/// Calls `membership_coordinator::remove_voter`.
-struct remove_voter_seat {
-  authority address;
-};
-
 /// Announces that this node leaves, and waits for acknowledgements or the leave timeout.
 struct leave_cluster {};
 
@@ -133,6 +128,8 @@ using cluster_event = detail::concatenated<membership_event, state_event>::type;
 /// Local only: events of one step, in order.
 struct publish_events {
   std::vector<cluster_event> events;
+  /// The members that the step has changed.
+  std::vector<member_view> members{};
 };
 
 /// Local only: the subscriber gets what `decode` makes of the updates.
@@ -172,7 +169,6 @@ CAF_GOSSIP_FIELDS(start_membership, self, seeds, mode, members, answers)
 CAF_GOSSIP_FIELDS(shut_down_membership)
 CAF_GOSSIP_FIELDS(enable_voting)
 CAF_GOSSIP_FIELDS(flush_topology)
-CAF_GOSSIP_FIELDS(remove_voter_seat, address)
 CAF_GOSSIP_FIELDS(leave_cluster)
 CAF_GOSSIP_FIELDS(leave_finished, acknowledged, asked)
 CAF_GOSSIP_FIELDS(run_round)

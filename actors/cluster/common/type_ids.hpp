@@ -32,7 +32,6 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::outcome_ready))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::autostart_gossip))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::prepare_leave))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::dismiss_subscribers))
-CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::remove_voter_seat))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::enable_voting))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::flush_topology))
 

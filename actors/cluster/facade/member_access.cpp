@@ -1,6 +1,7 @@
 #include "caf_gossip/member_access.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <caf/actor_system.hpp>
@@ -84,7 +85,7 @@ expected<void> member_access::down(const authority& who) {
 }
 
 expected<void> member_access::remove_voter(const authority& address) {
-  return command(require_module(), system(), owner(), remove_voter_seat{address});
+  return command(require_module(), system(), owner(), caf_gossip::remove_voter{address});
 }
 
 expected<void> member_access::join(const authority& who) {
@@ -108,6 +109,11 @@ expected<void> member_access::reload_keys() {
 expected<void> member_access::change_setting(std::string name, std::string value) {
   return command(require_module(), system(), owner(),
                  caf_gossip::change_setting{std::move(name), std::move(value)});
+}
+
+expected<void> member_access::change_labels(label_map set, std::vector<std::string> remove) {
+  return command(require_module(), system(), owner(),
+                 caf_gossip::change_labels{std::move(set), std::move(remove)});
 }
 
 // -- waiting --------------------------------------------------------------------------------------
@@ -148,7 +154,7 @@ expected<void> member_access::await_converged_impl(std::chrono::milliseconds lim
 error member_access::why_not_converged(std::chrono::milliseconds limit) const {
   const auto tell = [&](std::uint64_t some, std::uint64_t all, const std::string& what) {
     return error{errc::timeout, std::to_string(some) + " of " + std::to_string(all) + " peers "
-                                    + what + " after " + rough(limit)};
+                                    + what + (limit.count() > 0 ? " after " + rough(limit) : "")};
   };
   const auto now = snapshot();
   if (!is_confirmed(*now))
@@ -207,6 +213,8 @@ bool member_access::is_joined() const {
 std::optional<hindrance> member_access::why_not_ready() const {
   if (auto loaded = require_module(); !loaded)
     return hindrance{loaded.error().text, "correct the configuration"};
+  if (auto failure = owner()->supervision().failure())
+    return failure;
   const auto now = snapshot();
   const auto& state = *shared();
   const bool is_stopping =
@@ -232,6 +240,26 @@ std::vector<member_ref> member_access::members(std::string_view role) const {
     if (is_active(one.rec.status) && has_role(one.rec, role))
       result.push_back(ref_of(one.rec));
   return result;
+}
+
+std::vector<member_view> member_access::members_with(const label_map& labels,
+                                                     std::string_view role) const {
+  std::vector<member_view> result;
+  const auto now = snapshot();
+  std::ranges::copy_if(now->members, std::back_inserter(result), [&](const member_view& member) {
+    const bool fits_role = role.empty() || has_role(member.rec, role);
+    return is_active(member.rec.status) && fits_role && has_labels(member.rec, labels);
+  });
+  return result;
+}
+
+std::optional<member_view> member_access::member(const node_id& id,
+                                                 std::uint64_t incarnation) const {
+  return owner() == nullptr ? std::nullopt : owner()->view()->member(id, incarnation);
+}
+
+std::optional<member_ref> member_access::oldest(std::string_view role) const {
+  return owner() == nullptr ? std::nullopt : owner()->view()->oldest(std::string{role});
 }
 
 member_ref member_access::self() const {
@@ -292,6 +320,10 @@ membership_coordinator_handle member_access::membership() const {
 
 event_stream_handle member_access::event_stream() const {
   return owner() == nullptr ? event_stream_handle{} : event_stream_handle{owner()->event_stream()};
+}
+
+node_actor_handle member_access::node_actor() const {
+  return owner() == nullptr ? node_actor_handle{} : owner()->node_actor();
 }
 
 node_transport_handle member_access::transport() const {

@@ -5,6 +5,7 @@
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
 
+#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/cluster/common/value_search.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "caf_gossip/messages.hpp"
@@ -101,6 +102,13 @@ expected<void> state_access::set_map_state(std::string_view key, std::string_vie
   });
 }
 
+expected<void> state_access::set_map_entry(std::string_view key, std::string_view map_key,
+                                           byte_buffer value, detail::any_duration ttl) {
+  return change(require_module(), shared(), [&](gossiper& core, time_point now) {
+    return core.set_map_state(key, map_key, std::move(value), now, milliseconds{ttl});
+  });
+}
+
 expected<std::optional<byte_buffer>> state_access::get_map_state(std::string_view key,
                                                                  std::string_view map_key) const {
   return read(require_module(), shared(),
@@ -189,6 +197,19 @@ void state_access::set_actor_counter(std::function<member_heartbeat()> from) {
     module_->counter()->replace(std::move(from));
 }
 
+expected<caf_gossip::actor_statistics> state_access::actor_statistics() const {
+  return get_state(heartbeat_key).map([](const gossip_values& heartbeats) {
+    caf_gossip::actor_statistics result;
+    for (const auto& [id, heartbeat] : heartbeats) {
+      const auto& counts = result.members[id] =
+          decode_heartbeat(heartbeat.value).value_or(member_heartbeat{});
+      for (const auto& [kind, count] : counts.actor_counts) // Another member can send any number.
+        (void)__builtin_add_overflow(result.totals[kind], count, &result.totals[kind]);
+    }
+    return result;
+  });
+}
+
 expected<void> state_access::subscribe_to(const any_actor& who, std::string key, bool is_prefix,
                                           start_with first, update_decoder decoder) const {
   if (auto loaded = require_module(); !loaded)
@@ -209,5 +230,50 @@ void state_access::unsubscribe_state(const any_actor& who) const {
   if (module_ != nullptr)
     compat::tell(module_->event_stream(), caf_gossip::unsubscribe_state{who.get()});
 }
+
+void state_access::unsubscribe_key(const any_actor& subscriber, std::string key) const {
+  if (module_ != nullptr)
+    compat::tell(module_->event_stream(),
+                 caf_gossip::unsubscribe_key{subscriber.get(), std::move(key), false});
+}
+
+void state_access::unsubscribe_prefix(const any_actor& subscriber, std::string prefix) const {
+  if (module_ != nullptr)
+    compat::tell(module_->event_stream(),
+                 caf_gossip::unsubscribe_key{subscriber.get(), std::move(prefix), true});
+}
+
+// -- the keys of the library ----------------------------------------------------------------------
+
+namespace detail {
+
+expected<void> library_state::set_state(std::string_view key, byte_buffer value,
+                                        std::optional<std::chrono::milliseconds> ttl) const {
+  return change(node_.require_module(), node_.shared(), [&](gossiper& core, time_point now) {
+    return core.set_entry(to_stored_key(key), std::move(value), now, ttl);
+  });
+}
+
+expected<void> library_state::set_map_state(std::string_view key, std::string_view map_key,
+                                            byte_buffer value) const {
+  return change(node_.require_module(), node_.shared(), [&](gossiper& core, time_point now) {
+    return core.set_entry(to_stored_key(key, map_key), std::move(value), now);
+  });
+}
+
+expected<void> library_state::remove_state(std::string_view key) const {
+  return change(node_.require_module(), node_.shared(), [&](gossiper& core, time_point now) {
+    return core.remove_entry(to_stored_key(key), now);
+  });
+}
+
+expected<void> library_state::remove_map_state(std::string_view key,
+                                               std::string_view map_key) const {
+  return change(node_.require_module(), node_.shared(), [&](gossiper& core, time_point now) {
+    return core.remove_entry(to_stored_key(key, map_key), now);
+  });
+}
+
+} // namespace detail
 
 } // namespace caf_gossip

@@ -7,6 +7,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/notify.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/net/driver.hpp"
@@ -44,6 +45,7 @@ store_reader::behavior_type read_store(store_reader::pointer,
 
 gossiper_actor::gossiper_actor(caf::actor_config& cfg, gossiper_context context)
     : in_turn(cfg, context.thread, context.state), context_(std::move(context)) {
+  ignore_linked_exits(*this);
   context_.state->on_outcome(
       std::make_shared<wake_up>(notify<gossiper_actor_handle, outcome_ready>(ctrl())));
   context_.state->node().number_requests_by(
@@ -119,10 +121,14 @@ gossiper_actor::behavior_type gossiper_actor::make_behavior() {
         return to_result(state.with(
             [&](gossiper& core, time_point now) { return core.unblock_member(what.id, now); }));
       },
-      [&state](const get_state_metrics&) {
-        return state.read([](const gossiper& core) { return core.metrics(); });
-      },
+      [this](const get_state_metrics&) { return metrics(); },
   };
+}
+
+caf::result<state_metrics> gossiper_actor::metrics() const {
+  if (!context_.cfg.metrics_enabled)
+    return to_caf({errc::disabled, "metrics-enabled = false"});
+  return context_.state->read([](const gossiper& core) { return core.metrics(); });
 }
 
 // -- loop ---------------------------------------------------------------------------------------
@@ -194,6 +200,8 @@ constexpr std::chrono::seconds start_limit{10};
 // -- start --------------------------------------------------------------------------------------
 
 caf::result<void> gossiper_actor::start() {
+  if (const auto failure = context_.supervision->failure())
+    return to_caf({errc::invalid_state, failure->what});
   if (auto valid = validate(context_.cfg); !valid)
     return to_caf(valid.error());
   expected<void> begun;
@@ -242,6 +250,8 @@ void gossiper_actor::started() {
                           caf::actor_cast<caf::strong_actor_ptr>(this));
   for (auto& answer : std::exchange(starting_, {}))
     fulfil(answer);
+  if (context_.supervision->failure()) // A starting node could not be stopped.
+    compat::tell(gossiper_actor_handle{this}, stop_gossip{});
 }
 
 void gossiper_actor::start_failed(const caf::error& why) {
@@ -312,6 +322,8 @@ void gossiper_actor::done(stop_step step) {
 
 void gossiper_actor::stopped() {
   unregister();
+  if (has_ended(*caf::actor_cast<caf::abstract_actor*>(context_.membership))) // It has sent none.
+    compat::send(this, context_.events, publish_events{{shutdown{}}});
   auto answer = std::exchange(stopping_, std::nullopt); // none if the core has begun to stop
   if (const auto why = std::exchange(stop_error_, {})) {
     const auto ours = from_caf(why);

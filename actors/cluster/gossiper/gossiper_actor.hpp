@@ -28,6 +28,7 @@
 #include "actors/cluster/common/state/actor_counter.hpp"
 #include "actors/cluster/common/state/in_turn.hpp"
 #include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/common/supervisor.hpp"
 #include "actors/cluster/common/type_ids.hpp"
 #include "actors/cluster/membership/membership_coordinator_actor.hpp"
 #include "actors/cluster/transport/transport_actor.hpp"
@@ -59,6 +60,7 @@ struct gossiper_context {
   /// Gets `prepare_leave` before this node leaves. May be nobody.
   caf::actor directory;
   std::shared_ptr<actor_thread> thread = nullptr;
+  std::shared_ptr<const supervisor> supervision = std::make_shared<supervisor>();
 };
 
 class gossiper_actor : public in_turn<gossiper_actor_handle::base> {
@@ -89,6 +91,7 @@ private:
   void stopped();
   void unregister();
 
+  [[nodiscard]] caf::result<state_metrics> metrics() const;
   void tick();
   void write_actor_counts();
   void receive();

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/notify.hpp"
 #include "actors/cluster/transport/transport_actor.hpp"
@@ -20,6 +21,7 @@ membership_coordinator_actor::membership_coordinator_actor(caf::actor_config& cf
       clock_(context_.state->clock()),
       core_(context_.state->node().membership()),
       driver_(context_.state->node(), *context_.network) {
+  ignore_linked_exits(*this);
   if (context_.voters)
     core_.persist_voters(context_.voters->last);
   if (context_.has_actors)
@@ -113,13 +115,16 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       [this](const core_tick&) { drive(); },
       [this](enable_voting) { drive_after(&membership_coordinator::enable_voting); },
       [this](flush_topology) { drive_after(&membership_coordinator::flush_topology); },
-      [this](const remove_voter_seat& msg) { return remove_voter(msg.address); },
+      [this](const remove_voter& request) {
+        return drive([&](auto& core, auto now) { return core.remove_voter(request.address, now); });
+      },
+      [this](const change_labels& request) {
+        return drive([&](auto& core, auto now) {
+          return core.change_labels(request.set, request.remove, now);
+        });
+      },
       [](const directory_call& call) { call.what(); },
   };
-}
-
-caf::result<void> membership_coordinator_actor::remove_voter(const authority& address) {
-  return drive([&](auto& core, time_point now) { return core.remove_voter(address, now); });
 }
 
 caf::result<membership_metrics> membership_coordinator_actor::metrics() {
@@ -167,9 +172,11 @@ void membership_coordinator_actor::carry_out(node_outcome what) {
   changed.reserve(what.membership.changed.size());
   for (const auto& entry : what.membership.changed)
     changed.push_back(view_of(entry, clock_));
-  context_.view->update(core_.summary(), std::move(changed));
-  if (!events.empty())
-    compat::send(this, context_.events, publish_events{to_cluster_events(std::move(events))});
+  context_.view->update(core_.summary(), changed);
+  context_.view->set_stream_only_members(core_.stream_only_members());
+  if (!events.empty() || !changed.empty())
+    compat::send(this, context_.events,
+                 publish_events{to_cluster_events(std::move(events)), std::move(changed)});
   for (const auto& left : what.membership.replies)
     for (auto& promise : std::exchange(leavers_, {}))
       promise.deliver(left);
@@ -204,15 +211,13 @@ void membership_coordinator_actor::write_unsaved_voters() {
   compat::tell(context_.voters->worker, directory_call{write});
 }
 
-/// An update from elsewhere is applied, not published again, so that it cannot go in circles.
 caf::result<void> membership_coordinator_actor::apply_foreign(const topology& update) {
-  const auto observed_at = clock_.at(clock().now());
-  const auto applied = context_.view->apply(update, observed_at);
-  if (applied)
-    return {};
-  compat::send(this, context_.events,
-               publish_events{{topology_apply_failed{{0, observed_at}, applied.error().text}}});
-  return to_caf(applied.error());
+  return drive([&](membership_coordinator& core, time_point now) {
+    return core.apply(update, now).or_else([&](const error& failure) {
+      compat::send(this, context_.events,
+                   publish_events{{topology_apply_failed{{0, clock_.at(now)}, failure.text}}});
+    });
+  });
 }
 
 caf::result<leave_finished> membership_coordinator_actor::leave() {

@@ -31,7 +31,8 @@ using membership_actor_handle = membership_coordinator_handle::extend<
     compat::signature<follow_guide>, compat::signature<client_refused>,
     compat::signature<frames_arrived>, compat::signature<run_round>, compat::signature<core_tick>,
     compat::signature<enable_voting>, compat::signature<flush_topology>,
-    compat::signature<remove_voter_seat>, compat::signature<directory_call>>;
+    compat::signature<remove_voter>, compat::signature<change_labels>,
+    compat::signature<directory_call>>;
 
 /// How the voters get into the state directory.
 struct voter_storage {
@@ -75,7 +76,6 @@ private:
   void write_unsaved_voters();
   caf::result<void> start(const start_membership& what);
   caf::result<void> shut_down();
-  caf::result<void> remove_voter(const authority& address);
   caf::result<membership_metrics> metrics();
   caf::result<void> apply_foreign(const topology& update);
   caf::result<leave_finished> leave();

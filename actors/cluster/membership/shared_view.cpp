@@ -7,18 +7,14 @@
 
 namespace caf_gossip {
 
-void shared_view::update(membership_snapshot now, std::vector<member_view> changed) {
+void shared_view::update(membership_snapshot now, const std::vector<member_view>& changed) {
   {
     const std::lock_guard guard{mutex_};
     if (changed.empty() && now == summary_)
       return;
-    for (auto& one : changed) {
-      const auto id = one.rec.id;
-      if (is_final(one.rec.status))
-        members_.erase(id);
-      else
-        members_.insert_or_assign(id, std::move(one));
-    }
+    for (const auto& member : changed)
+      members_.apply(member);
+    labels_revision_ += changed.size();
     if (now.mode == node_mode::stopped)
       members_.clear();
     summary_ = std::move(now);
@@ -36,8 +32,8 @@ shared_view::snapshot_ptr shared_view::snapshot() const {
   const std::lock_guard guard{mutex_};
   if (!snapshot_) {
     auto fresh = summary_;
-    fresh.members.reserve(members_.size());
-    for (const auto& [id, member] : members_)
+    fresh.members.reserve(members_.present().size());
+    for (const auto& [id, member] : members_.present())
       fresh.members.push_back(member);
     snapshot_ = std::make_shared<const membership_snapshot>(std::move(fresh));
   }
@@ -46,10 +42,38 @@ shared_view::snapshot_ptr shared_view::snapshot() const {
 
 std::optional<bool> shared_view::is_in_zone(const node_id& id, std::string_view zone) const {
   const std::lock_guard guard{mutex_};
-  const auto found = members_.find(id);
-  if (found == members_.end())
+  const auto found = members_.present().find(id);
+  if (found == members_.present().end())
     return std::nullopt;
   return zone_of(found->second.rec) == zone;
+}
+
+bool shared_view::has_labels(const node_id& id, const label_map& labels) const {
+  const std::lock_guard guard{mutex_};
+  const auto found = members_.present().find(id);
+  return found != members_.present().end() && caf_gossip::has_labels(found->second.rec, labels);
+}
+
+std::optional<member_view> shared_view::member(const node_id& id, std::uint64_t incarnation) const {
+  const std::lock_guard guard{mutex_};
+  const auto* found = members_.find(id, incarnation);
+  return found == nullptr ? std::nullopt : std::optional{*found};
+}
+
+std::optional<member_ref> shared_view::oldest(const std::string& role) const {
+  const std::lock_guard guard{mutex_};
+  const auto found = members_.oldest_by_role().extract(role);
+  return found ? std::optional{found.mapped()} : std::nullopt;
+}
+
+void shared_view::set_stream_only_members(std::vector<node_id> members) {
+  const std::lock_guard guard{mutex_};
+  stream_only_members_ = std::move(members);
+}
+
+std::vector<node_id> shared_view::stream_only_members() const {
+  const std::lock_guard guard{mutex_};
+  return stream_only_members_;
 }
 
 void shared_view::start() {
@@ -73,11 +97,6 @@ void shared_view::learn(membership_event& what) {
       what = topology_apply_failed{changed->stamp, done.error().text};
   if (view_.applied() == 1)
     changed_.notify_all();
-}
-
-expected<void> shared_view::apply(const topology& update, unix_time at) {
-  const std::lock_guard guard{mutex_};
-  return view_.apply(update, at).map([](bool) {});
 }
 
 std::string shared_view::last_refusal() const {

@@ -3,10 +3,11 @@
 /// Because readers only take a short lock, they may call from event handlers too.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
+#include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -17,6 +18,8 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/id_conflict_tracker.hpp"
+#include "caf_gossip/membership/lost_members.hpp"
+#include "caf_gossip/membership/member_roster.hpp"
 #include "caf_gossip/membership/readiness.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 #include "caf_gossip/membership/topology/topology.hpp"
@@ -32,7 +35,8 @@ public:
   /// Takes what is so now, without the members, and the members that have changed; those with a
   /// final status are gone. They are copied into a snapshot when somebody reads it, so a change
   /// costs the same in a cluster of any size.
-  void update(membership_snapshot now, std::vector<member_view> changed);
+  void update(membership_snapshot now, const std::vector<member_view>& changed);
+  void set_stream_only_members(std::vector<node_id> members);
 
   /// This node starts, or has ended: there are no topologies before and after.
   void start();
@@ -41,9 +45,6 @@ public:
   /// Takes in an event before it is published, so that whoever gets it can read already what it is
   /// about. A topology that contradicts itself becomes a `topology_apply_failed`.
   void learn(membership_event& what);
-
-  /// Applies a topology. Errors: invalid_topology.
-  expected<void> apply(const topology& update, unix_time at);
 
   // -- for everybody ----------------------------------------------------------------------------
 
@@ -55,6 +56,19 @@ public:
 
   /// Is this member in that zone? Returns nothing for an unknown member.
   [[nodiscard]] std::optional<bool> is_in_zone(const node_id& id, std::string_view zone) const;
+
+  /// Is this a member with all these labels?
+  [[nodiscard]] bool has_labels(const node_id& id, const label_map& labels) const;
+  /// Grows whenever the result of `has_labels` may change.
+  [[nodiscard]] std::uint64_t labels_revision() const { return labels_revision_; }
+
+  /// As in `member_roster`.
+  [[nodiscard]] std::optional<member_view> member(const node_id& id,
+                                                  std::uint64_t incarnation) const;
+  [[nodiscard]] std::optional<member_ref> oldest(const std::string& role) const;
+
+  /// As in `membership_coordinator`.
+  [[nodiscard]] std::vector<node_id> stream_only_members() const;
 
   /// As `join_failures` has it.
   [[nodiscard]] std::string last_refusal() const;
@@ -76,7 +90,9 @@ private:
   mutable std::mutex mutex_;
   mutable std::condition_variable changed_;
   membership_snapshot summary_;
-  std::map<node_id, member_view> members_;
+  detail::member_roster members_{lost_members::remembered_max};
+  std::atomic<std::uint64_t> labels_revision_ = 0;
+  std::vector<node_id> stream_only_members_;
   /// Null after a change, until somebody reads it.
   mutable snapshot_ptr snapshot_;
   cluster_view view_;

@@ -24,6 +24,7 @@
 #include "actors/cluster/membership/seeds/seed_finder.hpp"
 #include "actors/cluster/module/config_file.hpp"
 #include "actors/cluster/module/exit_watchdog.hpp"
+#include "actors/cluster/module/node_actor.hpp"
 #include "actors/cluster/module/options.hpp"
 #include "actors/cluster/module/settings_audit.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
@@ -107,6 +108,7 @@ net::transport_config network_settings(const config& cfg) {
   network.outbound_bytes_per_peer_max = network.outbound_bytes_max / peers_that_fill_it;
   network.inbound_bytes_max = cfg.network_bytes_max / 4;
   network.partial_bytes_max = cfg.network_bytes_max / 4;
+  network.datagram_bytes_max = cfg.datagram_bytes_max;
   if (cfg.advertise.empty())
     for (const auto& seed : cfg.seeds)
       if (auto where = parse_authority(seed))
@@ -131,11 +133,17 @@ void load_cluster(caf::actor_system_config& cfg) {
   load_module(cfg, {});
 }
 
+void set_seed_function(caf::actor_system_config& cfg, seed_function function) {
+  load_module(cfg, {.find_seeds = std::move(function)});
+}
+
 void module_factory::merge(const module_factory& later) {
   if (later.make_transport)
     make_transport = later.make_transport;
   if (later.add_extensions)
     add_extensions = later.add_extensions;
+  if (later.find_seeds)
+    find_seeds = later.find_seeds;
 }
 
 caf::actor_factory_result find_gossiper(caf::actor_system& sys, const caf::message& arguments) {
@@ -168,9 +176,9 @@ cluster_module* cluster_module::of(caf::actor_system& sys) {
 }
 
 void cluster_module::init(caf::actor_system_config& cfg) {
-  bind(cfg);
   auto audited = audit_settings(cfg, process_command_line(), !extensions_.empty());
   settings_ = std::move(audited.settings);
+  bind(cfg, settings_ ? settings_->gossip_actor_name : gossiper_factory_name);
   for (const auto& warning : audited.warnings)
     std::cerr << "caf_gossip: " << warning << '\n';
   if (settings_ && !settings_->state_dir.empty())
@@ -246,22 +254,29 @@ void cluster_module::spawn_actors(const config& cfg) {
                          std::move(voters), cfg.actors_enabled});
   const auto last = saved_ ? saved_->last() : saved_node{};
   caf::actor finder;
-  if (auto sources = seed_sources(cfg); !sources.empty()) {
-    finder = spawn_blocking(system_, seed_finder, std::move(sources), membership_, view_, network_);
+  // No other thread may send to the actors of a test.
+  auto function = is_deterministic(system_) ? seed_function{} : factory_.find_seeds;
+  if (auto sources = seed_sources(cfg); !sources.empty() || function) {
+    finder = spawn_blocking(system_, seed_finder, std::move(sources), std::move(function),
+                            membership_, view_, network_);
     add(finder);
   }
   for (const auto& layer : extensions_)
     layer->start();
   if (!delegate_)
     state_->run_without_follower();
-  gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(gossiper_context{
-      cfg, network_, transport_, membership_, std::move(finder), stream_,
-      incarnations(last.incarnation), last.members, state_, counter_, delegate_, node_thread_});
+  gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
+      gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
+                       incarnations(last.incarnation), last.members, state_, counter_, delegate_,
+                       node_thread_, supervisor_});
+  supervise_core_actors();
   if (saved_)
     add(spawn_blocking(system_, state_saver, saved_, view_, stream_, keys_));
   consensus_ = std::make_shared<consensus_registry>(state_);
   add_until_finish(
       caf::actor_cast<caf::actor>(system_.spawn<consensus_actor, caf::hidden>(state_, consensus_)));
+  node_actor_ = spawn_node_actor(system_, membership_, stream_);
+  add_until_finish(caf::actor_cast<caf::actor>(node_actor_));
   const std::function reload = [this] { return reload_key_files(); };
   auto risks = risks_of(cfg);
   if (!risks.empty() || !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty()
@@ -269,8 +284,37 @@ void cluster_module::spawn_actors(const config& cfg) {
     add(system_.spawn<caf::hidden>(security_watch, std::move(risks), reload, stream_));
 }
 
+/// A node stops as a whole: gracefully while its gossiper runs, and otherwise like a crash.
+void cluster_module::supervise_core_actors() {
+  supervisor_->start([gossiper = gossiper_, membership = membership_, transport = transport_,
+                      stream = stream_, view = view_,
+                      state = state_](caf::actor_id failed, const std::string& reason) {
+    std::cerr << "caf_gossip: " + reason + '\n';
+    compat::tell(stream, publish_events{{shutdown_failed{{}, errc::invalid_state, reason}}});
+    if (failed == membership.id()) { // No other actor writes the view.
+      view->update({}, {});
+      view->stop();
+    }
+    if (failed != gossiper.id())
+      return compat::tell(gossiper, stop_gossip{});
+    state->with([](caf_gossip::gossiper& core, time_point) { core.abandon_start(); });
+    compat::tell(membership, shut_down_membership{});
+    compat::tell(transport, stop_transport{});
+  });
+  const auto watch = [this](const auto& actor, const char* name) {
+    if (actor)
+      supervisor_->watch(caf::actor_cast<caf::strong_actor_ptr>(actor), name);
+  };
+  watch(gossiper_, "gossiper");
+  watch(membership_, "membership coordinator");
+  watch(transport_, "transport actor");
+  watch(stream_, "event stream");
+  watch(delegate_, "actor directory");
+}
+
 void cluster_module::open_admin(const config& cfg) {
-  admin_ = open_admin_endpoint(system_, cfg, state_, counter_, extensions_, service_thread_);
+  admin_ = open_admin_endpoint(system_, cfg, {state_, counter_, view_, supervisor_, extensions_},
+                               service_thread_);
   if (!admin_ && cfg.log_file.empty())
     std::cerr << "caf_gossip: running without the admin endpoint: " << admin_.error().text << '\n';
   if (!admin_)
@@ -326,6 +370,7 @@ void cluster_module::stop() {
   end_all(core_actors());
   added_.clear();
   delegate_ = nullptr;
+  node_actor_ = nullptr;
   gossiper_ = nullptr;
   membership_ = nullptr;
   transport_ = nullptr;
@@ -353,6 +398,7 @@ void cluster_module::leave_and_dismiss() {
   watchdog_->begin(state_ && state_->status().state != gossiper_state::stopped);
   watchdog_->enter("leaving the cluster");
   leave();
+  supervisor_->stop();
   watchdog_->enter("waiting for actors to terminate");
   dismiss_users();
   release_program_objects();
@@ -406,7 +452,13 @@ void cluster_module::leave() {
   compat::request(self, gossiper_, limit, stop_gossip{}).receive([]() {}, await_stop);
 }
 
+void cluster_module::retire(const caf::actor& actor) const {
+  supervisor_->release(actor.id());
+  compat::send_exit(actor);
+}
+
 void cluster_module::add(caf::actor who) {
+  supervisor_->watch(caf::actor_cast<caf::strong_actor_ptr>(who));
   const std::lock_guard guard{mutex_};
   added_.push_back(caf::actor_cast<caf::strong_actor_ptr>(std::move(who)));
 }

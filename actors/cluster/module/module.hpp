@@ -15,6 +15,7 @@
 #include "actors/cluster/common/events/event_stream_actor.hpp"
 #include "actors/cluster/common/state/actor_counter.hpp"
 #include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/common/supervisor.hpp"
 #include "actors/cluster/extension/extension.hpp"
 #include "actors/cluster/gossiper/consensus/consensus_registry.hpp"
 #include "actors/cluster/gossiper/gossiper_actor.hpp"
@@ -24,6 +25,7 @@
 #include "actors/cluster/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/seed_function.hpp"
 #include "caf_gossip/net/keys/node_keys.hpp"
 #include "seam/event_group.hpp"
 #include "seam/module/binding.hpp"
@@ -45,6 +47,8 @@ struct module_factory {
   transport_factory make_transport{};
   /// Empty for the cluster layer alone.
   extension_factory add_extensions{};
+  /// May be empty.
+  seed_function find_seeds{};
 
   /// For a repeated load. The empty fields of `later` change nothing.
   void merge(const module_factory& later);
@@ -96,6 +100,8 @@ public:
   [[nodiscard]] const gossiper_actor_handle& gossiper() const { return gossiper_; }
   [[nodiscard]] const membership_actor_handle& membership() const { return membership_; }
   [[nodiscard]] const transport_handle& transport() const { return transport_; }
+  [[nodiscard]] const node_actor_handle& node_actor() const { return node_actor_; }
+  [[nodiscard]] supervisor& supervision() const { return *supervisor_; }
   [[nodiscard]] const event_stream_actor_handle& event_stream() const { return stream_; }
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<net::transport>& network() const { return network_; }
@@ -139,11 +145,13 @@ public:
   void set_delegate(caf::actor actor) { delegate_ = std::move(actor); }
   [[nodiscard]] const caf::actor& delegate() const { return delegate_; }
 
-  /// Ends an actor with the module.
+  /// Ends an actor with the module. The node fails if it terminates earlier, except by `retire`.
   void add(caf::actor who);
   /// Like `add`, but `finish` terminates it too. For an actor that keeps objects of the program,
   /// which may hold actors that `~actor_system` waits for. It must drop them in `on_exit`.
   void add_until_finish(const caf::actor& actor);
+  /// Terminates an actor of `add`.
+  void retire(const caf::actor& actor) const;
   /// All actors of this library, in the order in which they end.
   [[nodiscard]] std::vector<caf::strong_actor_ptr> actors() const;
 
@@ -151,6 +159,7 @@ private:
   void recall_last_run();
   void open_keys();
   void spawn_actors(const config& cfg);
+  void supervise_core_actors();
   void open_admin(const config& cfg);
   void open_log(const config& cfg);
   /// Publishes that something did not start.
@@ -193,6 +202,8 @@ private:
   transport_handle transport_;
   membership_actor_handle membership_;
   gossiper_actor_handle gossiper_;
+  node_actor_handle node_actor_;
+  const std::shared_ptr<supervisor> supervisor_ = std::make_shared<supervisor>();
   extension_list extensions_;
   caf::actor delegate_;
   expected<admin_endpoint> admin_;

@@ -4,6 +4,7 @@
 #include <map>
 #include <vector>
 
+#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
@@ -60,7 +61,7 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
 
 bool host_admission::update_standby(const entity_view& view) {
   if (std::exchange(was_standby_, is_standby_) && !is_standby_)
-    (void)node_.remove_map_state(standby_key, type_);
+    (void)detail::library_state{node_}.remove_map_state(standby_key, type_);
   if (!is_standby_)
     return false;
   (void)publish(standby_key, byte_buffer(1));
@@ -76,7 +77,7 @@ void host_admission::announce_candidacy(bool intends_to_host) {
   if (intends_to_host && store_check_ && !is_published_)
     is_candidate_ |= publish_profile(candidate_profile_key, profile_).has_value();
   else if (!intends_to_host && std::exchange(is_candidate_, false))
-    (void)node_.remove_map_state(candidate_profile_key, type_);
+    (void)detail::library_state{node_}.remove_map_state(candidate_profile_key, type_);
 }
 
 bool host_admission::expects_successor() const {
@@ -172,7 +173,7 @@ void host_admission::follow_reference(const profiled_host& reference) {
   if (reason)
     (void)publish_profile(required_profile_key, reference.profile);
   else if (is_excluded_)
-    (void)node_.remove_map_state(required_profile_key, type_);
+    (void)detail::library_state{node_}.remove_map_state(required_profile_key, type_);
   if (std::exchange(is_excluded_, reason.has_value()) || reason)
     problem_ = reason.value_or("");
 }
@@ -185,7 +186,7 @@ expected<void> host_admission::publish_profile(std::string_view key, const host_
 expected<void> host_admission::publish(std::string_view key, byte_buffer bytes) {
   if (node_.get_map_state(key, type_).value_or(std::nullopt) == bytes)
     return {};
-  return node_.set_map_state(key, type_, std::move(bytes));
+  return detail::library_state{node_}.set_map_state(key, type_, std::move(bytes));
 }
 
 bool is_misconfigured(const cluster& node, const std::string& type, bool has_store) {

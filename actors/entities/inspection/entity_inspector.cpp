@@ -17,6 +17,7 @@
 #include <caf/response_promise.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/messages.hpp"
 #include "actors/entities/entity_services.hpp"
@@ -76,6 +77,7 @@ public:
 
 protected:
   caf::behavior make_behavior() override {
+    ignore_linked_exits(*this);
     return {
         [this](list_entities& query) { return begin_listing(std::move(query)); },
         [this](const describe_entity& query) { return begin_entity_command<entity_info>(query); },

@@ -11,6 +11,7 @@
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/remoting/messages/directory_messages.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"
+#include "caf_gossip/ask_all.hpp"
 #include "caf_gossip/entity_info.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/entity_options.hpp"

@@ -400,7 +400,7 @@ void entity_subscriptions::close() {
   const std::lock_guard guard{mutex_};
   is_closed_ = true;
   if (const auto actor = std::exchange(worker_, nullptr))
-    compat::send_exit(actor);
+    region_.services().retire(actor);
 }
 
 void entity_subscriptions::post(bool may_spawn, std::function<void(worker&)> job) {

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -30,8 +31,9 @@ bool publish_if_changed(state_access& node, std::string_view key, const std::str
                         std::optional<byte_buffer> value) {
   if (node.get_map_state(key, type).value_or(std::nullopt) == value)
     return true;
-  return (value ? node.set_map_state(key, type, std::move(*value))
-                : node.remove_map_state(key, type))
+  const detail::library_state state{node};
+  return (value ? state.set_map_state(key, type, std::move(*value))
+                : state.remove_map_state(key, type))
       .has_value();
 }
 

@@ -1,5 +1,6 @@
 #include "actors/entities/shares/own_share.hpp"
 
+#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/types/entity_types.hpp"
@@ -25,7 +26,11 @@ expected<published_share> own_share::update(caf::actor_system& sys, const change
   bool has_published = false;
   if (node.get<published_share>(share_key, cfg.node_id).value_or(standard) != next) {
     const auto written =
-        next == standard ? node.remove_state(share_key) : node.set(share_key, next);
+        next == standard
+            ? detail::library_state{node}.remove_state(share_key)
+            : to_bytes(next).and_then([&](byte_buffer&& bytes) {
+                return detail::library_state{node}.set_state(share_key, std::move(bytes));
+              });
     if (!written && written.error().code == errc::limit_reached)
       return fail(errc::limit_reached,
                   "this host cannot publish its weight: " + written.error().text);

@@ -222,7 +222,7 @@ void entity_types::replace(std::unique_lock<std::mutex>& guard, const entry& sen
   if (!is_cleared_)
     types_.at(name) = hosted;
   guard.unlock();
-  compat::send_exit(sender.manager);
+  hosted.region->services().retire(sender.manager);
 }
 
 std::shared_ptr<store_executor> entity_types::transaction_executor(shard_region& region) {

@@ -6,6 +6,7 @@
 
 #include <caf/actor_cast.hpp>
 
+#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/messages/type_ids.hpp"
@@ -197,7 +198,7 @@ void region_manager::refresh() {
   if (const auto& config = region_->config();
       config.has_groups && !config.has_effects()
       && !node_.get_map_state(write_behind_key, config.type).value_or(std::nullopt))
-    (void)node_.set_map_state(write_behind_key, config.type, byte_buffer(1));
+    (void)detail::library_state{node_}.set_map_state(write_behind_key, config.type, byte_buffer(1));
   if (admission_) {
     publish_report_format(node_);
     if (const auto& provider = region_->type().provider) {

@@ -19,6 +19,7 @@
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/actor_handles.hpp"
 #include "caf_gossip/any_actor.hpp"
+#include "caf_gossip/ask_all.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/durations.hpp"
 #include "caf_gossip/entities/census.hpp"
@@ -124,7 +125,7 @@ public:
   template <std::same_as<prefer_zone> Preference>
   [[nodiscard]] expected<caf::actor> router(const std::string& name, Preference preference,
                                             const routing_limits& limits = {}) const {
-    return make_router(name, std::move(preference.policy), limits, true);
+    return make_router(name, {{}, std::move(preference.policy), true}, limits);
   }
 
   /// Both with a typed handle. The router uses only the actors that are published with the messages
@@ -132,13 +133,33 @@ public:
   template <detail::actor_handle Handle>
   [[nodiscard]] expected<Handle> router(const std::string& name, routing_policy policy = {},
                                         const routing_limits& limits = {}) const {
-    return typed_router<Handle>(name, std::move(policy), limits, false);
+    return typed_router<Handle>(name, {{}, std::move(policy)}, limits);
   }
   template <detail::actor_handle Handle, std::same_as<prefer_zone> Preference>
   [[nodiscard]] expected<Handle> router(const std::string& name, Preference preference,
                                         const routing_limits& limits = {}) const {
-    return typed_router<Handle>(name, std::move(preference.policy), limits, true);
+    return typed_router<Handle>(name, {{}, std::move(preference.policy), true}, limits);
   }
+  /// The same for some members: `router("worker", with_labels{{{"gpu", "a100"}}})`.
+  template <detail::actor_handle Handle = caf::actor, std::same_as<with_labels> Selection>
+  [[nodiscard]] expected<Handle> router(const std::string& name, Selection selection,
+                                        const routing_limits& limits = {}) const {
+    return typed_router<Handle>(name, std::move(selection), limits);
+  }
+
+  /// Sends a request to each selected actor, and returns when all have responded or `timeout` has
+  /// passed. Delivery is at-most-once, and no actor is no error. Not for the handlers of actors:
+  /// these send their request to a `collector`. Errors: invalid_argument.
+  template <class Result, class... Values>
+  [[nodiscard]] expected<std::vector<member_response<Result>>>
+  ask_all(const actor_selection& actors, detail::any_duration timeout, Values&&... values) const {
+    return collect(actors, timeout, caf::make_message(std::forward<Values>(values)...))
+        .map([](const collected_responses& all) { return all.as<Result>(); });
+  }
+  /// Returns an actor that does the same with each request, and responds with
+  /// `collected_responses`. Give that request a longer timeout than `timeout`.
+  [[nodiscard]] expected<caf::actor> collector(const actor_selection& actors,
+                                               detail::any_duration timeout) const;
 
   /// Offers to run the one actor of this name, and returns an actor that forwards to it, wherever
   /// it runs. All nodes that may run it make this call, once. The one that was admitted first
@@ -275,16 +296,19 @@ private:
   [[nodiscard]] expected<void> await_actors_impl(std::string_view name, std::size_t count,
                                                  std::chrono::milliseconds limit) const;
 
-  [[nodiscard]] expected<caf::actor> make_router(const std::string& name, routing_policy policy,
-                                                 const routing_limits& limits, bool prefers_zone,
+  [[nodiscard]] expected<collected_responses> collect(const actor_selection& actors,
+                                                      std::chrono::milliseconds timeout,
+                                                      caf::message request) const;
+  [[nodiscard]] expected<caf::actor> make_router(const std::string& name, with_labels selection,
+                                                 const routing_limits& limits,
                                                  const actor_interface& interface = {}) const;
   template <class Handle>
-  expected<Handle> typed_router(const std::string& name, routing_policy policy,
-                                const routing_limits& limits, bool prefers_zone) const {
+  expected<Handle> typed_router(const std::string& name, with_labels selection,
+                                const routing_limits& limits) const {
     if (auto found = find<Handle>(name);
         detail::is_typed_handle<Handle> && !found && found.error().code == errc::wrong_interface)
       return found;
-    return make_router(name, std::move(policy), limits, prefers_zone, wanted<Handle>())
+    return make_router(name, std::move(selection), limits, wanted<Handle>())
         .map([](const caf::actor& proxy) { return caf::actor_cast<Handle>(proxy); });
   }
   [[nodiscard]] expected<caf::actor>

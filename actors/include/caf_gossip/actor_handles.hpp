@@ -52,6 +52,30 @@ struct get_membership_metrics;
 struct membership_metrics;
 struct apply_topology;
 
+struct await_joined;
+struct await_converged;
+struct get_node_status;
+struct node_status;
+struct reload_keys;
+struct change_labels;
+struct get_members;
+struct get_member;
+struct get_oldest;
+struct remove_voter;
+struct get_member_state;
+struct set_map_entry;
+struct get_merged_map_entry;
+struct unsubscribe_key;
+struct set_actor_counts;
+struct get_actor_statistics;
+struct actor_statistics;
+struct watch_agreement;
+struct unwatch_agreement;
+struct await_agreement;
+struct agreement_changed;
+struct member_view;
+struct member_ref;
+
 struct publish_actor;
 struct withdraw_actor;
 struct await_actor;
@@ -104,6 +128,20 @@ using event_stream_handle = caf::typed_actor<
     compat::signature<subscribe_events, std::uint64_t>, compat::signature<unsubscribe_events>,
     compat::signature<replay_events, std::uint64_t>, compat::signature<subscribe_state>,
     compat::signature<unsubscribe_state>, compat::signature<get_event_stats, event_stats>>;
+
+/// Offers what only the facade has besides the three handles above. These keep their messages,
+/// because programs implement them in tests. See node_messages.hpp.
+using node_actor_handle = caf::typed_actor<
+    compat::signature<await_joined>, compat::signature<await_converged>,
+    compat::signature<get_node_status, node_status>, compat::signature<reload_keys>,
+    compat::signature<change_labels>, compat::signature<get_members, std::vector<member_view>>,
+    compat::signature<get_member, member_view>, compat::signature<get_oldest, member_ref>,
+    compat::signature<remove_voter>, compat::signature<get_member_state, gossip_key_value>,
+    compat::signature<set_map_entry>, compat::signature<get_merged_map_entry, merged_map_values>,
+    compat::signature<unsubscribe_key>, compat::signature<set_actor_counts>,
+    compat::signature<get_actor_statistics, actor_statistics>,
+    compat::signature<watch_agreement, std::uint64_t>, compat::signature<unwatch_agreement>,
+    compat::signature<await_agreement, agreement_changed>>;
 
 using actor_directory_handle =
     caf::typed_actor<compat::signature<publish_actor>, compat::signature<withdraw_actor>,

@@ -8,16 +8,19 @@
 
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/membership/event.hpp"
+#include "caf_gossip/membership/member_events.hpp"
 #include "caf_gossip/state/event.hpp"
 
 namespace caf_gossip {
 
-/// A set of types of events; at first all of them.
+/// A set of types of events; at first all but those of member_events.hpp.
 struct event_selection {
   /// One bit for each type, in the order of `membership_event` and then of `state_event`.
   std::uint64_t bits = ~std::uint64_t{0};
 
   [[nodiscard]] bool is_everything() const { return ~bits == 0; }
+  /// False for "all" and "all except", which have the last bit.
+  [[nodiscard]] bool names_types() const { return !contains(63); }
   [[nodiscard]] bool contains(std::size_t type) const { return ((bits >> type) & 1U) != 0; }
 
   friend bool operator==(const event_selection&, const event_selection&) = default;
@@ -43,13 +46,19 @@ inline constexpr std::size_t event_type = [] {
   return in_membership < first ? in_membership : first + in_state;
 }();
 
+/// These two count only in a selection that `names_types`.
+template <>
+inline constexpr std::size_t event_type<labels_changed> = 61;
+template <>
+inline constexpr std::size_t event_type<oldest_changed> = 62;
+
 /// Returns the selection of these types.
 template <class... Events>
 [[nodiscard]] constexpr event_selection only() {
   return {((std::uint64_t{1} << event_type<Events>) | ...)};
 }
 
-static_assert(std::variant_size_v<membership_event> + std::variant_size_v<state_event> <= 64);
+static_assert(std::variant_size_v<membership_event> + std::variant_size_v<state_event> <= 61);
 
 CAF_GOSSIP_FIELDS(event_selection, bits)
 

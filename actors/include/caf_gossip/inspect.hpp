@@ -9,8 +9,10 @@
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/membership/event.hpp"
+#include "caf_gossip/membership/member_events.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 #include "caf_gossip/state/event.hpp"
+#include "caf_gossip/state/liveness/member_heartbeat.hpp"
 #include "caf_gossip/state/metrics.hpp"
 #include "caf_gossip/views.hpp"
 
@@ -101,6 +103,8 @@ CAF_GOSSIP_METRIC_FIELDS(state_metrics, requests_refused, members, entries, byte
 #undef CAF_GOSSIP_METRIC_FIELDS
 
 CAF_GOSSIP_FIELDS(gossiper_status, state, self, ticks, peers, is_whole, entries, entries_expected)
+CAF_GOSSIP_FIELDS(state_holders, holders, peers)
+CAF_GOSSIP_FIELDS(member_heartbeat, actor_counts)
 CAF_GOSSIP_FIELDS(setting_values, values)
 CAF_GOSSIP_FIELDS(quarantine_view, id, address, reason, expires_at)
 CAF_GOSSIP_FIELDS(blocked_view, id, incarnation, reason, since)
@@ -124,6 +128,8 @@ CAF_GOSSIP_FIELDS(member_quarantined, stamp, id, address, reason, expires_at)
 CAF_GOSSIP_FIELDS(quarantine_cleared, stamp, id, address)
 CAF_GOSSIP_FIELDS(tombstones_forgotten, stamp, members)
 CAF_GOSSIP_FIELDS(rejoin_refused, stamp, member, code, reason)
+CAF_GOSSIP_FIELDS(labels_changed, stamp, member, labels)
+CAF_GOSSIP_FIELDS(oldest_changed, stamp, role, member)
 CAF_GOSSIP_FIELDS(topology_updated, stamp, update)
 CAF_GOSSIP_FIELDS(topology_apply_failed, stamp, reason)
 CAF_GOSSIP_FIELDS(disseminated, stamp, peers, version)

@@ -18,6 +18,7 @@
 #include "caf_gossip/actor_handles.hpp"
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/seed_function.hpp"
 #include "caf_gossip/caf_typed_streams.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/consensus_handle.hpp"
@@ -63,6 +64,14 @@ struct member_module : caf::actor_system_module {
 /// Without `load`, the node runs with `gossip.actors-enabled=false`, and the calls and routes for
 /// remote actors and entities return `disabled`.
 void load_cluster(caf::actor_system_config& cfg);
+
+/// Adds seeds that the program finds, for example with a cloud's API. Loads the module like
+/// `load_cluster`, and replaces an earlier function.
+///
+/// `function` is called as often as DNS seeds are looked up, on a thread of its own and one call at
+/// a time. It may block, but the node's shutdown waits for it. After an error or an exception, the
+/// last addresses stay in use.
+void set_seed_function(caf::actor_system_config& cfg, seed_function function);
 
 /// Reads the configuration file and the command line, as `cfg.parse` does, which loses settings of
 /// a file without a word. Call it after `load`. Errors: invalid_config, saying what is wrong in
@@ -132,6 +141,11 @@ public:
   /// for those that cannot.
   [[nodiscard]] expected<void> change_setting(std::string name, std::string value);
 
+  /// Removes labels of this node, and then sets others, in one update. They last until the process
+  /// ends. Errors: invalid_argument; limit_reached above `labels_bytes_max`; invalid_state for a
+  /// client and while the node leaves. Nothing has changed then.
+  [[nodiscard]] expected<void> change_labels(label_map set, std::vector<std::string> remove = {});
+
   // -- waiting ------------------------------------------------------------------------------------
 
   /// Waits until this node is up, and has the roster, the state of all members of the moment in
@@ -162,8 +176,8 @@ public:
   /// agreement while the node does not run; the check stays.
   ///
   /// `tell` gets the value when agreement is reached or moves, and nothing when it is lost, once
-  /// each. It may call everything here but commands and `wait`. What it throws, or `extract`, is
-  /// told as gossip_input_refused.
+  /// each. It may call everything here but commands and `wait`. The callbacks of different checks
+  /// run concurrently. What `tell` throws, or `extract`, is told as gossip_input_refused.
   ///
   /// Errors: not_started, invalid_config, invalid_argument (a bad key, no key), limit_reached (1024
   /// checks). Nothing is registered then.
@@ -195,6 +209,19 @@ public:
   [[nodiscard]] std::vector<member_ref> members() const;
   /// Those of them that have this role (`gossip.roles`).
   [[nodiscard]] std::vector<member_ref> members(std::string_view role) const;
+  /// The active members that have all these labels, and this role unless it is empty.
+  [[nodiscard]] std::vector<member_view> members_with(const label_map& labels,
+                                                      std::string_view role = {}) const;
+  /// Returns the last record of a member, also after it has left or died. `labels_of(view.rec)`,
+  /// `roles_of` and `zone_of` read it. The incarnation 0 selects the newest one.
+  [[nodiscard]] std::optional<member_view> member(const node_id& id,
+                                                  std::uint64_t incarnation = 0) const;
+  /// The same for the incarnation that an event names.
+  [[nodiscard]] std::optional<member_view> member(const member_ref& run) const {
+    return member(run.id, run.incarnation);
+  }
+  /// The up or suspect member that was admitted first, of those with this role unless it is empty.
+  [[nodiscard]] std::optional<member_ref> oldest(std::string_view role = {}) const;
   [[nodiscard]] member_ref self() const;
   /// Is this node up, with everything that `await_joined` waits for?
   [[nodiscard]] bool is_joined() const;
@@ -245,6 +272,8 @@ public:
   [[nodiscard]] gossiper_handle gossiper() const;
   [[nodiscard]] membership_coordinator_handle membership() const;
   [[nodiscard]] event_stream_handle event_stream() const;
+  /// Include <caf_gossip/messages.hpp> to use it.
+  [[nodiscard]] node_actor_handle node_actor() const;
   /// Include <caf_gossip/transport_actor.hpp> to use it.
   [[nodiscard]] node_transport_handle transport() const;
 

@@ -22,6 +22,7 @@
 #include "caf_gossip/inspect.hpp"
 #include "caf_gossip/membership/members/record.hpp"
 #include "caf_gossip/membership/topology/topology.hpp"
+#include "caf_gossip/node_messages.hpp"
 #include "caf_gossip/start_with.hpp"
 #include "caf_gossip/state/message.hpp"
 #include "caf_gossip/views.hpp"
@@ -161,8 +162,9 @@ struct get_membership {};
 struct get_quarantine {};
 struct get_membership_metrics {};
 
-/// Applies a topology that the application found out by other means. When the topology contradicts
-/// itself, the answer is an error and a `topology_apply_failed` is published.
+/// Admits, removes and downs members as a topology from another source says, for the whole cluster.
+/// It must name each present member. If it is contradictory or outdated, the response is
+/// invalid_topology, and a `topology_apply_failed` is published.
 struct apply_topology {
   topology update;
 };

@@ -12,6 +12,7 @@
 #include <variant>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/base/labels.hpp"
 #include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
@@ -83,6 +84,15 @@ using routing_policy = std::variant<route::round_robin, route::random, route::le
 /// no room for. It has no effect on a node without a zone, and is not for `route::broadcast`.
 struct prefer_zone {
   routing_policy policy{};
+};
+
+/// Applies a policy only to the actors whose members have all these labels. While there are none,
+/// messages wait as for a name without actors.
+struct with_labels {
+  label_map labels;
+  routing_policy policy{};
+  /// As with `prefer_zone`, among those actors.
+  bool prefers_zone = false;
 };
 
 /// What happens to messages while no actor has the name.

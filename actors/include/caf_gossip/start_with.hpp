@@ -12,7 +12,9 @@ enum class start_with : std::uint8_t {
   /// of the gossip. Not for subscriptions to state.
   replay = 1,
   /// What is so now. For events: one `topology_updated` with all members as joined, if there are
-  /// any. For state: one `gossip_update` for each value that is there.
+  /// any. A subscriber that names them also gets a `member_status_changed` without `from` for each
+  /// member, and the present `labels_changed` and `oldest_changed`. For state: one `gossip_update`
+  /// for each value that is there.
   snapshot = 2,
 };
 

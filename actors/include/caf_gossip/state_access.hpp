@@ -28,6 +28,11 @@ namespace caf_gossip {
 
 class cluster_module;
 class shared_gossiper;
+struct actor_statistics;
+
+namespace detail {
+class library_state;
+} // namespace detail
 
 /// Thread-safe; every call may be made from the handlers of actors too. Besides the errors that are
 /// named, all return `not_started` when the module is not loaded or the node was never started,
@@ -60,6 +65,9 @@ public:
   [[nodiscard]] expected<void> set_state(std::string_view key, byte_buffer value, Timespan ttl) {
     return set_state(key, std::move(value), to_milliseconds(ttl));
   }
+  /// Like `set_map_state`, but the entry is removed after `ttl`, unless it is set again.
+  [[nodiscard]] expected<void> set_map_entry(std::string_view key, std::string_view map_key,
+                                             byte_buffer value, detail::any_duration ttl);
   /// Removes a value of this node, or a whole map. Removing what is not there changes nothing.
   [[nodiscard]] expected<void> remove_state(std::string_view key);
   /// What one member has. Errors: unknown_authority (no such member), state_not_found.
@@ -142,6 +150,8 @@ public:
   /// spawned by name; an empty function goes back to these. It is called in every gossip round.
   /// When it throws, the last counts stay and a gossip_input_refused tells of it.
   void set_actor_counter(std::function<member_heartbeat()> from);
+  /// The counts in the last heartbeat of each member. Include <caf_gossip/messages.hpp> to use it.
+  [[nodiscard]] expected<caf_gossip::actor_statistics> actor_statistics() const;
 
   // -- subscriptions ------------------------------------------------------------------------------
 
@@ -175,6 +185,9 @@ public:
   }
 
   void unsubscribe_state(const any_actor& who) const;
+  /// Each ends one subscription, and keeps the actor's others.
+  void unsubscribe_key(const any_actor& subscriber, std::string key) const;
+  void unsubscribe_prefix(const any_actor& subscriber, std::string prefix) const;
 
   [[deprecated("call subscribe_state or subscribe_prefix")]] expected<void>
   subscribe_state(const any_actor& who, const std::string& key, bool is_prefix,
@@ -195,6 +208,7 @@ protected:
 
 private:
   friend struct state_flow_access;
+  friend class detail::library_state;
 
   /// Without `decoder` the subscriber gets the gossip_updates themselves.
   [[nodiscard]] expected<void> subscribe_to(const any_actor& who, std::string key, bool is_prefix,

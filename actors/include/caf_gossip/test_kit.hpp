@@ -47,6 +47,8 @@ struct test_options {
   /// Makes gossip peers and retry delays repeatable, and starts the clock at midnight UTC.
   /// `crash_after_each_step` always uses a seed.
   std::optional<std::uint64_t> seed{};
+  /// Runs after `configure`, and also gets the node's name: "caller", "host-1" and so on.
+  std::function<void(const node_id&, caf::actor_system_config&)> configure_host{};
 };
 
 /// The affected hosts start again after each of these faults.
@@ -97,32 +99,37 @@ Value value_or_throw(expected<Value> result) {
 } // namespace detail
 
 /// What a host runs before each of its starts: a function that takes a `cluster&` or a
-/// `caf::actor_system&`, and a `std::shared_ptr<entity_store>`. It may return an `expected`.
+/// `caf::actor_system&`, and optionally a `std::shared_ptr<entity_store>`. It may return an
+/// `expected`.
 class host_setup {
 public:
   using store_ptr = std::shared_ptr<entity_store>;
 
   template <class Function>
-  requires(!std::is_same_v<Function, host_setup>) host_setup(Function function)
+  requires(!std::is_same_v<Function, host_setup> && !std::is_same_v<Function, test_options>)
+      host_setup(Function function)
       : run_(
           [function = std::move(function)](caf::actor_system& sys, const store_ptr& store) mutable {
-            if constexpr (std::is_invocable_v<Function&, cluster&, const store_ptr&>) {
-              auto node = cluster::of(sys);
+            auto node = cluster::of(sys);
+            if constexpr (std::is_invocable_v<Function&, cluster&, const store_ptr&>)
               run_checked(function, node, store);
-            } else {
+            else if constexpr (std::is_invocable_v<Function&, caf::actor_system&, const store_ptr&>)
               run_checked(function, sys, store);
-            }
+            else if constexpr (std::is_invocable_v<Function&, cluster&>)
+              run_checked(function, node);
+            else
+              run_checked(function, sys);
           }) {}
 
   void operator()(caf::actor_system& sys, const store_ptr& store) const { run_(sys, store); }
 
 private:
-  template <class Function, class Node>
-  static void run_checked(Function& function, Node& node, const store_ptr& store) {
-    if constexpr (requires { detail::value_or_throw(function(node, store)); })
-      (void)detail::value_or_throw(function(node, store));
+  template <class Function, class... Arguments>
+  static void run_checked(Function& function, Arguments&... arguments) {
+    if constexpr (requires { detail::value_or_throw(function(arguments...)); })
+      (void)detail::value_or_throw(function(arguments...));
     else
-      (void)function(node, store);
+      (void)function(arguments...);
   }
 
   std::function<void(caf::actor_system&, const store_ptr&)> run_;
@@ -136,6 +143,9 @@ class test_cluster {
 public:
   /// Returns when all hosts have joined and have their shards.
   explicit test_cluster(host_setup setup, test_options options = {});
+  /// For tests of membership and shared state: the hosts run nothing of the program.
+  explicit test_cluster(test_options options = {})
+      : test_cluster([](cluster&) {}, std::move(options)) {}
   ~test_cluster();
   test_cluster(const test_cluster&) = delete;
   test_cluster& operator=(const test_cluster&) = delete;

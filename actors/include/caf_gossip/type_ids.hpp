@@ -24,15 +24,22 @@ inline constexpr caf::type_id_t first_type_id = CAF_GOSSIP_FIRST_TYPE_ID;
 inline constexpr caf::type_id_t end_type_id = first_type_id + 256;
 
 struct actor_down;
+struct actor_statistics;
 struct actor_up;
+struct agreement_changed;
 struct apply_topology;
 struct authority;
 struct await_actor;
+struct await_agreement;
+struct await_converged;
+struct await_joined;
 struct bind_transport;
 struct block_member;
 struct blocked_view;
+struct change_labels;
 struct change_setting;
 struct clear_quarantine;
+struct collected_responses;
 struct confirmed;
 struct conflict_detected;
 struct delete_entity;
@@ -41,21 +48,27 @@ struct disseminated;
 struct down_member;
 struct entity_deleted;
 struct entity_ends;
-struct returned_message;
 struct entity_info;
 struct entity_key_page;
 struct entity_state_unreadable;
 struct entity_states_lost;
 struct event_page;
 struct event_stats;
+struct get_actor_statistics;
 struct get_blocked;
 struct get_event_stats;
 struct get_gossiper_status;
 struct get_map_keys;
 struct get_map_state;
+struct get_member;
+struct get_member_state;
+struct get_members;
 struct get_membership;
 struct get_membership_metrics;
 struct get_merged_map;
+struct get_merged_map_entry;
+struct get_node_status;
+struct get_oldest;
 struct get_quarantine;
 struct get_settings;
 struct get_state;
@@ -69,6 +82,7 @@ struct heard_member;
 struct join_member;
 struct join_refused;
 struct join_through;
+struct labels_changed;
 struct leave_member;
 struct list_entities;
 struct map_state_keys;
@@ -78,11 +92,14 @@ struct member_quarantined;
 struct member_ref;
 struct member_status_changed;
 struct member_unblocked;
+struct member_view;
 struct membership_metrics;
 struct membership_snapshot;
 struct merged_map_values;
 struct monitor_member;
 struct node_down;
+struct node_status;
+struct oldest_changed;
 struct publish_actor;
 struct quarantine_cleared;
 struct quarantine_member;
@@ -90,12 +107,17 @@ struct quarantine_view;
 struct reconciling_requested;
 struct refused;
 struct rejoin_refused;
+struct reload_keys;
 struct remove_map_state;
 struct remove_state;
+struct remove_voter;
 struct replay_events;
+struct returned_message;
 struct security_warning;
 struct seen_changed;
 struct self_declared_dead;
+struct set_actor_counts;
+struct set_map_entry;
 struct set_map_state;
 struct set_state;
 struct setting_values;
@@ -118,8 +140,11 @@ struct topology_updated;
 struct transition_refused;
 struct unblock_member;
 struct unsubscribe_events;
+struct unsubscribe_key;
 struct unsubscribe_state;
+struct unwatch_agreement;
 struct unwatch_names;
+struct watch_agreement;
 struct watch_failed;
 struct watch_name;
 struct withdraw_actor;
@@ -213,6 +238,32 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_states_lost))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_state_unreadable))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::bind_transport))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::stop_transport))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::await_joined))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::await_converged))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::get_node_status))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::node_status))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::reload_keys))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::change_labels))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::get_members))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::get_member))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::get_oldest))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::remove_voter))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::get_member_state))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::set_map_entry))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::get_merged_map_entry))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::unsubscribe_key))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::set_actor_counts))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::get_actor_statistics))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::actor_statistics))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::watch_agreement))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::unwatch_agreement))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::await_agreement))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::agreement_changed))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::member_view))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::gossip_key_value))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::labels_changed))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::oldest_changed))
+CAF_ADD_TYPE_ID(caf_gossip, (std::vector<caf_gossip::member_view>))
 
 // From `actor_up` on, the types belong to caf_gossip::actors.
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::actor_up))
@@ -236,5 +287,6 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::refused))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_deleted))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::event_page))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::watch_failed))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::collected_responses))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)

@@ -10,7 +10,7 @@ namespace caf_gossip {
 namespace {
 
 std::uint64_t hash_of_store(const shared_gossiper& state) {
-  return state.read([](const gossiper& core) { return core.state_hash(); });
+  return state.read([](const gossiper& core) { return core.mirror_hash(); });
 }
 
 } // namespace

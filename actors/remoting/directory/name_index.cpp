@@ -183,6 +183,14 @@ name_index::call name_index::take_waiter(std::map<waiter_key, waiter>::iterator 
   return std::move(removed.mapped().then);
 }
 
+void name_index::cancel_waits_for(const std::string& name) {
+  std::vector<call> released; // after the lock
+  const std::lock_guard guard{mutex_};
+  for (auto next = waiters_.lower_bound({name, 0});
+       next != waiters_.end() && next->first.first == name;)
+    released.push_back(take_waiter(next++));
+}
+
 void name_index::expire(time_point now) {
   std::vector<call> calls;
   {

@@ -74,6 +74,11 @@ using listed_actor_ptr = std::shared_ptr<const listed_actor>;
 
 using actor_listing = std::vector<listed_actor_ptr>;
 
+/// Returns a name that no actor can have, so that a wait for it is a timer of `owner`.
+[[nodiscard]] inline std::string timer_name(caf::actor_id owner) {
+  return '\n' + std::to_string(owner);
+}
+
 /// Each change takes logarithmic time, plus a message to each watcher of its name.
 ///
 /// Threads: any. Under `mutex_` it makes proxies and sends messages to watchers, so the locks of
@@ -112,6 +117,8 @@ public:
   /// `expire`. Returns whether `next_deadline` has become earlier.
   bool await(const std::string& name, time_point deadline, call then);
   void expire(time_point now);
+  /// Forgets the waiters for a name, without calling them.
+  void cancel_waits_for(const std::string& name);
   [[nodiscard]] bool has_room_for_waiter() const;
   /// When the next of them has waited for too long; `never` when nobody waits.
   [[nodiscard]] time_point next_deadline() const;

@@ -13,6 +13,12 @@
 
 namespace caf_gossip::detail {
 
+/// An implied heartbeat does not show that the member's state has arrived.
+[[nodiscard]] inline bool has_heartbeat(const state_access& node, const node_id& member) {
+  const auto heartbeat = node.get_state(member, heartbeat_key);
+  return heartbeat && heartbeat->sequence_number > 0;
+}
+
 [[nodiscard]] inline state_gaps find_state_gaps(const state_access& node, const remoting& wire,
                                                 const membership_snapshot& membership,
                                                 const std::set<node_id>& with_gate) {
@@ -25,7 +31,7 @@ namespace caf_gossip::detail {
     const auto has_actors = announced_actors(member.rec);
     if (link && link->is_draining())
       gaps.departing.insert(id);
-    else if (has_actors ? *has_actors : !node.get_state(id, heartbeat_key))
+    else if (has_actors ? *has_actors : !has_heartbeat(node, id))
       gaps.missing.insert(id);
     else if (!has_actors)
       gaps.unannounced.insert(id);

@@ -9,9 +9,11 @@
 #include "actors/cluster/common/clocks.hpp"
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/facade/blocking_request.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/types/state_key_check.hpp"
 #include "actors/remoting/module/remoting_extension.hpp"
+#include "actors/remoting/routing/collector.hpp"
 #include "actors/remoting/routing/job_queue.hpp"
 #include "actors/remoting/routing/router.hpp"
 #include "actors/remoting/singleton/singleton_manager.hpp"
@@ -130,16 +132,46 @@ expected<topic_handle> actor_access::topic(const std::string& name) const {
 
 expected<caf::actor> actor_access::router(const std::string& name, routing_policy how,
                                           const routing_limits& limits) const {
-  return make_router(name, std::move(how), limits, false);
+  return make_router(name, {{}, std::move(how)}, limits);
 }
 
-expected<caf::actor> actor_access::make_router(const std::string& name, routing_policy policy,
-                                               const routing_limits& limits, bool prefers_zone,
+expected<caf::actor> actor_access::collector(const actor_selection& actors,
+                                             detail::any_duration timeout) const {
+  return directory_of(require_module(), owner())
+      .and_then([](auto* all) { return all->require_enabled(); })
+      .and_then([&] { return check_actor_name(actors.name); })
+      .and_then([&] { return detail::format_labels(actors.labels); })
+      .map([&](const auto&) {
+        return make_collector(system(), remoting_of(owner()).directory(), actors.name,
+                              {actors.labels, owner()->view()}, timeout);
+      });
+}
+
+expected<collected_responses> actor_access::collect(const actor_selection& actors,
+                                                    std::chrono::milliseconds timeout,
+                                                    caf::message request) const {
+  collected_responses result;
+  const auto take = [&](collected_responses& all) { result = std::move(all); };
+  return collector(actors, timeout)
+      .and_then([&](const caf::actor& receiver) {
+        return detail::ask_and_wait(system(), receiver,
+                                    clamp_limit(timeout) + detail::command_limit,
+                                    std::move(request), take);
+      })
+      .map([&] { return std::move(result); });
+}
+
+expected<caf::actor> actor_access::make_router(const std::string& name, with_labels selection,
+                                               const routing_limits& limits,
                                                const actor_interface& interface) const {
+  auto& policy = selection.policy;
+  const bool prefers_zone = selection.prefers_zone;
   return directory_of(require_module(), owner())
       .and_then([](auto* all) { return all->require_enabled(); })
       .and_then([&] { return check_actor_name(name); })
-      .and_then([&]() -> expected<caf::actor> {
+      .and_then([&] { return detail::format_labels(selection.labels); })
+      .and_then([&](const auto&) -> expected<caf::actor> {
+        label_selector selector{selection.labels, owner()->view()};
         if (prefers_zone && std::holds_alternative<route::broadcast>(policy))
           return fail(errc::invalid_argument, "prefer_zone requires a policy that chooses one "
                                               "actor, but route::broadcast sends to all");
@@ -147,12 +179,12 @@ expected<caf::actor> actor_access::make_router(const std::string& name, routing_
             prefers_zone ? remoting_of(owner()).directory()->own_zone() : zone_preference{};
         if (const auto* idle = std::get_if<route::idle>(&policy))
           return make_job_queue(system(), remoting_of(owner()).directory(), name, *idle, limits,
-                                std::move(preference), interface);
+                                std::move(preference), std::move(selector), interface);
         caf::actor_config cfg;
         return caf::make_actor<class router, caf::actor>(
             system().next_actor_id(), system().node(), &system(), cfg,
             remoting_of(owner()).directory(), owner()->state(), name, std::move(policy), limits,
-            std::move(preference), interface);
+            std::move(preference), std::move(selector), interface);
       });
 }
 
@@ -177,8 +209,7 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
         return check_keys_for_singleton(*entity_services::of(system()), cluster::of(system()),
                                         name);
       })
-      .and_then(
-          [&] { return make_router(name, route::round_robin{}, options.waiting, false, required); })
+      .and_then([&] { return make_router(name, {}, options.waiting, required); })
       .map([&](caf::actor proxy) {
         if (options.needs_majority)
           compat::tell(owner()->membership(), enable_voting{});

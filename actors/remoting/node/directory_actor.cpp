@@ -175,6 +175,7 @@ void directory_actor::on_exit() {
 }
 
 directory_actor::behavior_type directory_actor::make_behavior() {
+  ignore_linked_exits(*this);
   const auto me = caf::actor_cast<caf::strong_actor_ptr>(this);
   compat::tell(context_.events, subscribe_events{me, start_with::live});
   if (context_.directory->wire()) {

@@ -85,7 +85,7 @@ class job_queue final : public compat::intercepting<caf::event_based_actor> {
 public:
   job_queue(caf::actor_config& cfg, const std::shared_ptr<actor_directory>& directory,
             std::string name, route::idle how, const routing_limits& limits,
-            zone_preference preference, actor_interface interface)
+            zone_preference preference, label_selector selector, actor_interface interface)
       : intercepting(cfg),
         directory_(directory),
         wire_(directory->wire()),
@@ -93,6 +93,7 @@ public:
         how_(how),
         limits_(limits),
         preference_(std::move(preference)),
+        selector_(std::move(selector)),
         interface_(std::move(interface)) {}
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.job_queue"; }
@@ -145,6 +146,8 @@ private:
     /// Nothing until the membership has reported its member.
     std::optional<bool> is_preferred{};
     bool has_name = true;
+    /// Its member has the router's labels.
+    bool is_selected = true;
     std::size_t jobs = 0;
     /// The number of the last request to it; 0 = none.
     std::uint64_t last_request = 0;
@@ -181,9 +184,11 @@ private:
   void go_on() {
     const auto now = clock().now();
     give_up_overdue(now);
-    for (const auto& candidate : workers_)
+    for (const auto& candidate : workers_) {
       if (!candidate->is_preferred.has_value())
         candidate->is_preferred = preference_.prefers(candidate->member);
+      candidate->is_selected = selector_.selects(candidate->member);
+    }
     for (auto next = waiting_.begin(); next != waiting_.end();) {
       const auto one = next++;
       if (const auto chosen = idlest(one->second, now))
@@ -191,8 +196,11 @@ private:
       else if (one->second.missed.empty()) // Otherwise the next job has more choice.
         break;
     }
-    if (std::none_of(workers_.begin(), workers_.end(), [](auto& one) { return one->has_name; }))
+    if (std::none_of(workers_.begin(), workers_.end(),
+                     [](auto& one) { return one->has_name && one->is_selected; }))
       expire(now);
+    if (selector_.is_enabled() && !waiting_.empty())
+      wake_at(now + label_selector::poll_interval, now);
     if (!running_.empty() && how_.limit.count() > 0)
       wake_at(running_.begin()->second.started + clamp_limit(how_.limit), now);
     std::erase_if(workers_, [this](const auto& one) {
@@ -271,7 +279,7 @@ private:
                      to_caf({errc::actor_not_found,
                              "no actor was published as " + in_quotes(name_)
                                  + (interface_.empty() ? "" : " with the router's interface")
-                                 + " within " + rough(limits_.wait)}));
+                                 + " within " + rough(limits_.wait) + selector_.suffix()}));
     }
   }
 
@@ -311,7 +319,7 @@ private:
   /// Is there a worker that the job has not missed?
   [[nodiscard]] bool has_others(const job& what) const {
     return std::any_of(workers_.begin(), workers_.end(), [&](const auto& one) {
-      return one->has_name && !what.missed.contains(one);
+      return one->has_name && one->is_selected && !what.missed.contains(one);
     });
   }
 
@@ -324,7 +332,7 @@ private:
     };
     std::shared_ptr<worker> best;
     for (const auto& one : workers_)
-      if (one->has_name && one->jobs < how_.at_once && one->rests_until <= now
+      if (one->has_name && one->is_selected && one->jobs < how_.at_once && one->rests_until <= now
           && (takes_any || !what.missed.contains(one)) && !has_ended(*one->who->get())
           && (!best || rank(*one) < rank(*best)))
         best = one;
@@ -382,6 +390,7 @@ private:
   const route::idle how_;
   const routing_limits limits_;
   const zone_preference preference_;
+  const label_selector selector_;
   /// Empty for an untyped router.
   const actor_interface interface_;
   std::vector<std::shared_ptr<worker>> workers_;
@@ -437,13 +446,13 @@ expected<caf::actor> make_job_queue(caf::actor_system& sys,
                                     const std::shared_ptr<actor_directory>& directory,
                                     const std::string& name, route::idle how,
                                     const routing_limits& limits, zone_preference preference,
-                                    const actor_interface& interface) {
+                                    label_selector selector, const actor_interface& interface) {
   if (how.at_once == 0)
     return fail(errc::invalid_argument, "route::idle has at_once = 0; expected 1 or more");
   if (how.limit.count() < 0)
     return fail(errc::invalid_argument, "route::idle has a negative limit; expected 0 or more");
-  const auto queue = sys.spawn<job_queue, caf::hidden>(directory, name, how, limits,
-                                                       std::move(preference), interface);
+  const auto queue = sys.spawn<job_queue, caf::hidden>(
+      directory, name, how, limits, std::move(preference), std::move(selector), interface);
   return directory->watch(name, caf::actor_cast<caf::strong_actor_ptr>(queue)).map([&] {
     caf::actor_config cfg;
     return caf::make_actor<job_door, caf::actor>(sys.next_actor_id(), sys.node(), &sys, cfg, queue,

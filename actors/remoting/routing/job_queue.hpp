@@ -11,6 +11,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/routing/label_selector.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/routing.hpp"
 
@@ -20,6 +21,7 @@ namespace caf_gossip {
 [[nodiscard]] expected<caf::actor>
 make_job_queue(caf::actor_system& sys, const std::shared_ptr<actor_directory>& directory,
                const std::string& name, route::idle how, const routing_limits& limits,
-               zone_preference preference, const actor_interface& interface);
+               zone_preference preference, label_selector selector,
+               const actor_interface& interface);
 
 } // namespace caf_gossip

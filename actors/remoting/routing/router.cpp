@@ -14,14 +14,15 @@ namespace caf_gossip {
 
 router::router(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory,
                std::shared_ptr<shared_gossiper> state, std::string name, routing_policy how,
-               const routing_limits& limits, zone_preference preference, actor_interface interface)
+               const routing_limits& limits, zone_preference preference, label_selector selector,
+               actor_interface interface)
     : compat::mailboxless_actor(cfg),
       directory_(std::move(directory)),
       state_(state),
       name_(std::move(name)),
       limits_(limits),
       chooser_(std::move(how), std::move(state), detail::timing_seed(home_system())),
-      filter_(std::move(preference), std::move(interface)) {}
+      filter_(std::move(preference), std::move(interface), std::move(selector)) {}
 
 void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) {
   // Whoever ends the router does not mean the actors behind it.
@@ -29,7 +30,7 @@ void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* c
     return;
   const auto all = directory_->index().find(name_);
   // Later messages must not overtake those that wait.
-  if (all->empty() || has_waiting_)
+  if (has_waiting_ || must_wait(all))
     keep(std::move(what));
   else
     forward(all, std::move(what), ctx);
@@ -39,6 +40,8 @@ void router::forward(const zone_filter::listing_ptr& all, caf::mailbox_element_p
                      compat::execution_unit* ctx) {
   const auto candidates = filter_.apply(all);
   const auto& to = *candidates;
+  if (to.empty() && filter_.selector().is_enabled()) // The labels have just changed.
+    return keep(std::move(what));
   if (to.empty())
     return directory_->wire()->give_up(
         *what,
@@ -58,6 +61,10 @@ void router::forward(const zone_filter::listing_ptr& all, caf::mailbox_element_p
     compat::set_stages(*copy, compat::stages_of(*what));
     one->handle()->enqueue(std::move(copy), ctx);
   }
+}
+
+bool router::must_wait(const zone_filter::listing_ptr& all) {
+  return all->empty() || (filter_.selector().is_enabled() && filter_.apply(all)->empty());
 }
 
 void router::keep(caf::mailbox_element_ptr what) {
@@ -81,9 +88,14 @@ void router::wait() {
     left = waiting_.front().deadline - state_->now();
   }
   // The messages wait even if nobody has a handle of the router any more.
-  directory_->await(name_, left, [self = caf::strong_actor_ptr{ctrl()}](bool) {
+  const auto resume = [self = caf::strong_actor_ptr{ctrl()}](bool) {
     static_cast<router*>(self->get())->wake();
-  });
+  };
+  if (filter_.selector().is_enabled())
+    directory_->await(timer_name(id()), std::min<duration>(left, label_selector::poll_interval),
+                      resume);
+  else
+    directory_->await(name_, left, resume);
 }
 
 void router::wake() {
@@ -92,16 +104,19 @@ void router::wake() {
     return; // the other call goes on with what has changed
   while (!waiting_.empty()) {
     const auto all = directory_->index().find(name_);
-    if (all->empty() && !directory_->is_closed() && waiting_.front().deadline > state_->now())
+    const bool has_no_actor = must_wait(all);
+    if (has_no_actor && !directory_->is_closed() && waiting_.front().deadline > state_->now())
       break;
     auto next = std::move(waiting_.front().what);
     waiting_.pop_front();
     guard.unlock(); // the policy may call code of the application
-    if (all->empty())
-      directory_->wire()->give_up(
-          *next, to_caf(directory_->not_published(errc::actor_not_found, name_, limits_.wait)));
-    else
+    if (has_no_actor) {
+      auto failure = directory_->not_published(errc::actor_not_found, name_, limits_.wait);
+      failure.text += filter_.selector().suffix();
+      directory_->wire()->give_up(*next, to_caf(failure));
+    } else {
       forward(all, std::move(next), nullptr);
+    }
     guard.lock();
   }
   is_flushing_ = false;

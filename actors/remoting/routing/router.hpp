@@ -23,7 +23,8 @@ class router final : public compat::mailboxless_actor {
 public:
   router(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory,
          std::shared_ptr<shared_gossiper> state, std::string name, routing_policy how,
-         const routing_limits& limits, zone_preference preference, actor_interface interface);
+         const routing_limits& limits, zone_preference preference, label_selector selector,
+         actor_interface interface);
 
   void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.router"; }
@@ -39,6 +40,7 @@ private:
 
   void forward(const zone_filter::listing_ptr& all, caf::mailbox_element_ptr what,
                compat::execution_unit* ctx);
+  [[nodiscard]] bool must_wait(const zone_filter::listing_ptr& all);
   void keep(caf::mailbox_element_ptr what);
   void wait();
   /// There is an actor, or the time of the first message is over.

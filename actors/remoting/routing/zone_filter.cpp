@@ -3,15 +3,17 @@
 namespace caf_gossip {
 
 zone_filter::listing_ptr zone_filter::apply(const listing_ptr& all) {
-  if (!preference_.is_enabled() && interface_.empty())
+  if (!preference_.is_enabled() && interface_.empty() && !selector_.is_enabled())
     return all;
   const std::lock_guard guard{mutex_};
-  if (input_.owner_before(all) || all.owner_before(input_)) {
+  const auto revision = selector_.revision();
+  const bool has_new_labels = std::exchange(labels_revision_, revision) != revision;
+  if (has_new_labels || input_.owner_before(all) || all.owner_before(input_)) {
     auto admitted = std::make_shared<actor_listing>();
     auto preferred = std::make_shared<actor_listing>();
     bool are_all_known = true;
     for (const auto& actor : *all) {
-      if (!actor->accepts(interface_))
+      if (!actor->accepts(interface_) || !selector_.selects(actor->member.id))
         continue;
       admitted->emplace_back(listed_actor_ptr{}, actor.get());
       if (!preference_.is_enabled())

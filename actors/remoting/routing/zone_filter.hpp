@@ -1,4 +1,5 @@
-/// Narrows the actors of a router to those with its interface, and then to the zone of this node.
+/// Narrows the actors of a router to those with its labels and interface, and then to the zone of
+/// this node.
 #pragma once
 
 #include <memory>
@@ -7,6 +8,7 @@
 
 #include "actors/remoting/directory/name_index.hpp"
 #include "actors/remoting/directory/zone_preference.hpp"
+#include "actors/remoting/routing/label_selector.hpp"
 
 namespace caf_gossip {
 
@@ -17,10 +19,14 @@ public:
   using listing_ptr = std::shared_ptr<const actor_listing>;
 
   /// An empty `interface` admits all actors.
-  explicit zone_filter(zone_preference preference, actor_interface interface = {})
-      : preference_(std::move(preference)), interface_(std::move(interface)) {}
+  explicit zone_filter(zone_preference preference, actor_interface interface = {},
+                       label_selector selector = {})
+      : preference_(std::move(preference)),
+        interface_(std::move(interface)),
+        selector_(std::move(selector)) {}
 
   [[nodiscard]] const actor_interface& required_interface() const { return interface_; }
+  [[nodiscard]] const label_selector& selector() const { return selector_; }
 
   /// Returns the preferred actors, or all admitted actors if there are none. The result is valid
   /// only while the caller holds `all`.
@@ -29,10 +35,12 @@ public:
 private:
   const zone_preference preference_;
   const actor_interface interface_;
+  const label_selector selector_;
   std::mutex mutex_;
   /// Neither owns an actor, so that an idle router keeps no withdrawn actor alive.
   std::weak_ptr<const actor_listing> input_;
   listing_ptr output_;
+  std::uint64_t labels_revision_ = 0;
 };
 
 } // namespace caf_gossip

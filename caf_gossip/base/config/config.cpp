@@ -4,6 +4,7 @@
 
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
+#include "caf_gossip/base/labels.hpp"
 
 namespace caf_gossip {
 
@@ -52,6 +53,11 @@ expected<void> check_relations(const config& cfg) {
   if (admin && !is_loopback(admin->host) && cfg.admin_token_file.empty())
     return refuse("admin-address", show(cfg.admin_address),
                   "a loopback address, unless gossip.admin-token-file is set");
+  const auto labels = detail::parse_labels(cfg.labels);
+  if (labels.size() < cfg.labels.size())
+    return refuse("labels", show(cfg.labels), "each key only once");
+  if (const auto texts = detail::format_labels(labels); !texts)
+    return fail(errc::invalid_config, "gossip.labels: " + texts.error().text);
   if (cfg.join_retry_min > cfg.join_retry_max)
     return refuse("join-retry-min", show(cfg.join_retry_min),
                   "at most gossip.join-retry-max = " + show(cfg.join_retry_max));

@@ -228,6 +228,10 @@ struct config {
   bool host_share_capped = false;
   /// This host deletes older events from the feed, once all followers have passed them; 0 = never.
   milliseconds feed_retention{0};
+  /// "KEY=VALUE" each; see base/labels.hpp.
+  std::vector<std::string> labels{};
+  /// A larger frame travels by TCP. Encryption adds 48 bytes.
+  std::uint32_t datagram_bytes_max = 1400;
 
   friend bool operator==(const config&, const config&) = default;
 };

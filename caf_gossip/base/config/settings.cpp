@@ -9,6 +9,7 @@
 
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings_file.hpp"
+#include "caf_gossip/base/labels.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -293,9 +294,11 @@ constexpr setting settings_table[] = {
      a_list(256, is_seed_setting,
             "host:port (port 1 to 65535), dns:host:port, srv:service or file:path"),
      everyday},
-    {"roles", &config::roles,
-     "Labels by which programs select members, with cluster::members(role)",
+    {"roles", &config::roles, "Names by which programs select members, with cluster::members(role)",
      a_list(8, is_role, "1 to 15 letters, digits, '-' and '_'"), everyday},
+    {"labels", &config::labels,
+     "Keys and values that describe this member, 1024 bytes in all; they can change",
+     a_list(labels_bytes_max / 3, detail::is_label, detail::label_syntax), everyday},
     {"zone", &config::zone, "Availability zone of this node; empty = the unnamed zone",
      a_text(is_zone, "empty, or up to 63 letters, digits, '-', '_' and '.'"), everyday},
     {"profile", &config::profile, "Preset for all timing settings",
@@ -388,6 +391,9 @@ constexpr setting settings_table[] = {
      limits},
     {"network-bytes-max", &config::network_bytes_max, "Memory of the send and receive queues",
      from_to(1U << 20U, 1U << 31U), limits},
+    {"datagram-bytes-max", &config::datagram_bytes_max,
+     "Size of a UDP datagram before encryption; at most the network's MTU minus 96",
+     from_to(576, 8900), limits},
     {"actors-message-bytes-max", &config::actors_message_bytes_max, "Size of one remote message",
      from_to(1U << 10U, 1U << 30U), limits},
     {"state-value-bytes-max", &config::state_value_bytes_max, "Size of one state value",

@@ -55,7 +55,7 @@ shared_records dissemination::take_updates(const node_id& target) {
     const auto& entry = node_.members.table().at(about);
     if (entry.rec && entry.how->learned_from != target) {
       bytes += estimated_bytes(*entry.rec);
-      if (bytes > updates_bytes_max && !result.empty())
+      if (bytes > updates_bytes_for(node_.cfg) && !result.empty())
         return false;
       result.push_back(entry.rec);
     }

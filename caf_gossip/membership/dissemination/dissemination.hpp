@@ -20,6 +20,12 @@ namespace caf_gossip {
 /// Bound of the estimated bytes of the records in one datagram.
 inline constexpr std::size_t updates_bytes_max = 1100;
 
+/// The same for another `datagram-bytes-max` than the default.
+[[nodiscard]] inline std::size_t updates_bytes_for(const config& cfg) {
+  constexpr std::size_t envelope_bytes = 1400 - updates_bytes_max;
+  return cfg.datagram_bytes_max - envelope_bytes;
+}
+
 class dissemination final : public protocol {
 public:
   explicit dissemination(node_context& node) : node_(node), schedule_(node.cfg) {}

@@ -32,6 +32,24 @@ auto precedence(const record& what) {
   return std::tuple{what.incarnation, way_out(what.status), what.version, what.status};
 }
 
+/// Earlier releases pass on a record only within the limits of attributes. So the labels are one
+/// text, a line each, which is cut into the attributes "l0" to "l7".
+constexpr std::size_t label_parts = labels_bytes_max / attribute_bytes_max;
+static_assert(label_parts + 5 <= attributes_max, "roles, zone, bootstrap, vote and signature");
+
+std::string label_attribute(std::size_t part) {
+  return {'l', static_cast<char>('0' + part)};
+}
+
+std::vector<std::string> split_at(char separator, std::string_view text) {
+  std::vector<std::string> parts;
+  while (!text.empty()) {
+    const auto& part = parts.emplace_back(text.substr(0, text.find(separator)));
+    text.remove_prefix(std::min(part.size() + 1, text.size()));
+  }
+  return parts;
+}
+
 } // namespace
 
 std::strong_ordering compare(const record& lhs, const record& rhs) {
@@ -60,6 +78,35 @@ bool has_role(const record& what, std::string_view role) {
     return false;
   const auto all = "," + found->second + ",";
   return all.find("," + std::string{role} + ",") != std::string::npos;
+}
+
+std::vector<std::string> roles_of(const record& member) {
+  const auto found = member.attrs.find(roles_attribute);
+  return found == member.attrs.end() ? std::vector<std::string>{} : split_at(',', found->second);
+}
+
+label_map labels_of(const record& member) {
+  std::string text;
+  for (std::size_t part = 0; part < label_parts; ++part)
+    if (const auto found = member.attrs.find(label_attribute(part)); found != member.attrs.end())
+      text += found->second;
+  return detail::parse_labels(split_at('\n', text));
+}
+
+bool has_labels(const record& member, const label_map& wanted) {
+  return wanted.empty() || std::ranges::includes(labels_of(member), wanted);
+}
+
+void detail::write_labels(record& member, const std::vector<std::string>& texts) {
+  std::string text;
+  for (const auto& label : texts)
+    text.append(label).append("\n");
+  for (std::size_t part = 0; part < label_parts; ++part) {
+    if (const auto start = part * attribute_bytes_max; start < text.size())
+      member.attrs[label_attribute(part)] = text.substr(start, attribute_bytes_max);
+    else
+      member.attrs.erase(label_attribute(part));
+  }
 }
 
 std::string_view zone_of(const record& member) {

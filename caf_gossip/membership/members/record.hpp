@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "caf_gossip/base/labels.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/shared_value.hpp"
 #include "caf_gossip/membership/members/member_status.hpp"
@@ -63,6 +64,19 @@ struct record {
 [[nodiscard]] record with_status(record what, member_status status);
 
 [[nodiscard]] bool has_role(const record& what, std::string_view role);
+[[nodiscard]] std::vector<std::string> roles_of(const record& member);
+
+/// Returns the labels of a member. One of 0.6.0 or earlier has none.
+[[nodiscard]] label_map labels_of(const record& member);
+/// Does the member have each of these labels?
+[[nodiscard]] bool has_labels(const record& member, const label_map& wanted);
+
+namespace detail {
+
+/// Replaces the labels by these texts of `format_labels`.
+void write_labels(record& member, const std::vector<std::string>& texts);
+
+} // namespace detail
 
 /// Returns the zone of a member, as a view into the record. Empty = the unnamed zone, which all
 /// members without `gossip.zone` share. The zone of an incarnation never changes.

@@ -80,6 +80,7 @@ record node_context::new_record() const {
     result.attrs.emplace(roles_attribute, std::move(roles));
   if (!cfg.zone.empty())
     result.attrs.emplace(zone_attribute, cfg.zone);
+  detail::write_labels(result, cfg.labels);
   if (cfg.bootstrap_expect > 1)
     result.attrs.emplace(detail::bootstrap_stage::attribute,
                          detail::bootstrap_stage::awaits_members);

@@ -1,6 +1,7 @@
 #include "caf_gossip/membership/probes/probing.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "caf_gossip/membership/detection/heartbeats.hpp"
@@ -11,6 +12,11 @@ namespace {
 
 /// Streams of one probe that the other side may close without an answer.
 constexpr std::size_t streams_max = 4;
+
+/// With 5 % loss, so many pings in a row fail once in 100 000 probes.
+constexpr std::uint64_t stream_only_probes = 5;
+/// This node may no longer probe that member.
+constexpr std::chrono::minutes stream_only_expiry{1};
 
 /// Returns what the failure of a stream of its own says about the member behind it.
 evidence evidence_of(errc failure) {
@@ -29,6 +35,7 @@ evidence evidence_of(errc failure) {
 void probing::clear() {
   open_.clear();
   schedule_.clear();
+  stream_responses_.clear();
   next_turn_ = never;
 }
 
@@ -37,8 +44,10 @@ void probing::changed(const member_change& what) {
     return;
   if (what.is_new_run() && what.is && node_.probes_in_turn())
     schedule_.add(what.id, node_.random);
-  if (!what.is)
+  if (!what.is) {
     open_.erase(what.id);
+    stream_responses_.erase(what.id);
+  }
 }
 
 probe* probing::find(std::uint64_t correlation) {
@@ -116,6 +125,24 @@ void probing::ask(probe& item, const std::vector<member_ref>& helpers) {
 void probing::answered(const node_id& who) {
   if (open_.erase(who) > 0)
     health_.went_well();
+}
+
+void probing::note_channel(std::uint64_t correlation) {
+  const auto* item = find(correlation);
+  if (item != nullptr && correlation == item->direct)
+    datagram_received(item->subject.id);
+  if (item == nullptr || correlation != item->stream || item->is_confirmation)
+    return;
+  auto& run = stream_responses_[item->subject.id];
+  run = {run.count + 1, node_.now};
+}
+
+std::vector<node_id> probing::stream_only_members() const {
+  std::vector<node_id> result;
+  for (const auto& [id, run] : stream_responses_)
+    if (run.count >= stream_only_probes && node_.now < run.last + stream_only_expiry)
+      result.push_back(id);
+  return result;
 }
 
 bool probing::handle(const envelope& head, const probe_report& what) {

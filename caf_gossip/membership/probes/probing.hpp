@@ -122,6 +122,10 @@ public:
   /// The member has answered, or sent something else.
   void answered(const node_id& who);
 
+  /// A member has sent a message with this correlation id. Call it before `answered`.
+  void note_channel(std::uint64_t correlation);
+  void datagram_received(const node_id& sender) { stream_responses_.erase(sender); }
+
   /// A helper reports. Returns whether it has reached the member.
   bool handle(const envelope& head, const probe_report& what);
 
@@ -154,8 +158,16 @@ public:
   // -- queries --------------------------------------------------------------------------------
 
   [[nodiscard]] time_point next_deadline() const override;
+  /// Returns the members whose last probes have succeeded only by stream.
+  [[nodiscard]] std::vector<node_id> stream_only_members() const;
 
 private:
+  /// The probes in a row that a member has answered by stream, after their ping had no answer.
+  struct stream_run {
+    std::uint64_t count = 0;
+    time_point last{};
+  };
+
   /// Finds the probe that one of its numbers is; 0 belongs to none.
   [[nodiscard]] probe* find(std::uint64_t correlation);
   /// Ends a probe. Returns it, if it was open.
@@ -171,6 +183,7 @@ private:
   /// By the member that is probed.
   std::map<node_id, probe> open_;
   probe_schedule schedule_;
+  std::map<node_id, stream_run> stream_responses_;
   time_point next_turn_ = never;
 };
 

@@ -95,7 +95,8 @@ delta_target delta_exchange::target_of(const peer& target) const {
           target.others_turn,
           is_own_only,
           omits_host_entries() && !target.needs_host_entries,
-          confirms_host_entries_ ? std::string_view{node_.store.self()} : std::string_view{}};
+          confirms_host_entries_ ? std::string_view{node_.store.self()} : std::string_view{},
+          true};
 }
 
 state_delta delta_exchange::delta_for(const peer& target) {

@@ -1,5 +1,6 @@
 #include "caf_gossip/state/exchange/state_broadcaster.hpp"
 
+#include "caf_gossip/state/store/map_codec.hpp"
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -165,7 +166,8 @@ void state_broadcaster::entries_received(const node_id& owner, const gossip_memb
     const auto* own = node_.store.find(owner, key);
     if (own != nullptr && own->sequence_number == entry.sequence_number)
       queue_.heard_again(owner, key, limit);
-    if (own == nullptr && key == heartbeat_key)
+    if (own == nullptr && key == heartbeat_key
+        && (!node_.store.implies_heartbeats() || entry.value != encode_map({})))
       schedule_.catch_up(); // the peers may not have it either
   }
 }

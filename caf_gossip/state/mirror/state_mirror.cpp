@@ -17,7 +17,7 @@ constexpr std::chrono::minutes mirror_patience_max{5};
 } // namespace
 
 mirror_page state_mirror::page_after(std::uint64_t watermark, std::uint64_t hash) const {
-  const mirror_position end{node_.store.revision(), node_.store.wire_hash()};
+  const mirror_position end{node_.store.revision(), node_.store.mirror_hash()};
   if (hash == end.hash)
     return {{}, end};
   const delta_target client{{}, 0, watermark};
@@ -75,7 +75,7 @@ void state_mirror::take(const mirror_page& page) {
 }
 
 void state_mirror::compare() {
-  if (position_.hash == node_.store.wire_hash()) {
+  if (position_.hash == node_.store.mirror_hash()) {
     unconfirmed_.clear();
     compare_at_ = never;
     patience_ = guide_lag_max;

@@ -18,6 +18,11 @@ auto refuse(std::string_view text, const std::string& why) {
   return fail(errc::invalid_argument, in_quotes(text) + why);
 }
 
+auto refuse_reserved(std::string_view key) {
+  return refuse(key, " is a reserved key; expected any key except heartbeat, gracefully_left and "
+                     "those with the prefix \"caf.\"");
+}
+
 } // namespace
 
 bool is_reserved_key(std::string_view key) {
@@ -32,8 +37,7 @@ expected<void> check_key(std::string_view key) {
   if (!is_name(key) || key.size() > key_bytes_max)
     return refuse(key, " is not a valid key; expected 1 to 255 bytes without control characters");
   if (is_reserved_key(key) || is_directory_key(key))
-    return refuse(key, " is a reserved key; expected any key except heartbeat, gracefully_left, "
-                       "caf.endpoint and caf.actors");
+    return refuse_reserved(key);
   return {};
 }
 
@@ -69,6 +73,12 @@ expected<std::string> to_stored_key(std::string_view key) {
 
 expected<std::string> to_stored_key(std::string_view key, std::string_view map_key) {
   return check_map_key(key, map_key).map([&] { return map_entry_key(key, map_key); });
+}
+
+expected<std::string> require_user_key(std::string stored) {
+  if (stored.starts_with(library_key_prefix))
+    return refuse_reserved(split(stored).key);
+  return stored;
 }
 
 bool is_entry_of(std::string_view stored, std::string_view key) {

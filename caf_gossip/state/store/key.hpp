@@ -27,6 +27,9 @@ inline constexpr std::string_view gracefully_left_key = "gracefully_left";
 inline constexpr std::string_view endpoint_key = "caf.endpoint";
 inline constexpr std::string_view actors_key = "caf.actors";
 
+/// Users cannot write the keys with this prefix.
+inline constexpr std::string_view library_key_prefix = "caf.";
+
 /// ASCII "unit separator".
 inline constexpr char map_separator = '\x1f';
 
@@ -56,6 +59,9 @@ inline constexpr char map_separator = '\x1f';
 [[nodiscard]] expected<std::string> to_stored_key(std::string_view key);
 /// The same for an entry of a map. Errors: those of check_map_key.
 [[nodiscard]] expected<std::string> to_stored_key(std::string_view key, std::string_view map_key);
+
+/// For the result of `to_stored_key`. Errors: invalid_argument for `library_key_prefix`.
+[[nodiscard]] expected<std::string> require_user_key(std::string stored);
 
 /// Tells whether a stored key belongs to the map under `key`.
 [[nodiscard]] bool is_entry_of(std::string_view stored, std::string_view key);

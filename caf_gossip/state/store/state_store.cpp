@@ -45,6 +45,7 @@ void state_store::clear() {
   ++revision_;
   last_own_ = {};
   all_ = {};
+  implies_heartbeats_ = false;
 }
 
 void state_store::admit(const node_id& id, std::uint64_t incarnation) {
@@ -52,6 +53,7 @@ void state_store::admit(const node_id& id, std::uint64_t incarnation) {
   auto& fresh = members_[id];
   fresh.id = id;
   set_hash(fresh, incarnation);
+  implies_heartbeats_ = implies_heartbeats_ || members_.size() >= large_cluster;
   ++revision_;
 }
 
@@ -79,9 +81,11 @@ void state_store::set_hash(member& of, std::uint64_t incarnation) {
   of.incarnation = incarnation;
   of.hash = mix(hash_bytes(of.id.data(), of.id.size()), incarnation);
   by_hash_.emplace(of.hash, &of);
+  all_.implied_hash += implied_hash_of(of);
 }
 
 void state_store::drop_hash(const member& of) {
+  all_.implied_hash -= implied_hash_of(of);
   const auto [first, last] = by_hash_.equal_range(of.hash);
   by_hash_.erase(std::find_if(first, last, [&of](const auto& one) { return one.second == &of; }));
 }
@@ -100,7 +104,7 @@ expected<void> state_store::set_own(std::string_view key, byte_buffer value, tim
                     + std::to_string(limits_.value_bytes) + " (gossip.state-value-bytes-max)");
   const auto at = self_->entries.lower_bound(key);
   const auto replaced = replaced_by(*self_, at, key, last_own_.sequence + 1);
-  if (auto room = fits(*self_, replaced, std::string{key}, value); !room)
+  if (auto room = fits(*self_, replaced, std::string{key}, value, false); !room)
     return room;
   publish_own(key, std::move(value), false, now);
   return {};
@@ -152,7 +156,7 @@ std::uint64_t state_store::resolve_own(const gossip_member_state& remote, time_p
   for (const auto& key : conflicts) {
     const auto mine = self_->entries.find(key);
     const bool known = mine != self_->entries.end();
-    if (!known && !fits(*self_, {}, key, {}))
+    if (!known && !fits(*self_, {}, key, {}, true))
       continue;
     const bool lives = known && !mine->second.kv.removed;
     publish_own(key, lives ? mine->second.kv.value : byte_buffer{}, !lives, now);
@@ -227,7 +231,7 @@ state_store::merge_result state_store::accept(member& owner, const std::string& 
   const bool is_known = at != owner.entries.end() && at->first == key;
   if (!is_known && what.removed && what.sequence_number <= owner.collected)
     return merge_result::stale;
-  if (!fits(owner, replaced_by(owner, at, key, what.sequence_number), key, what.value)
+  if (!fits(owner, replaced_by(owner, at, key, what.sequence_number), key, what.value, what.removed)
       || !is_signed(owner, key, what))
     return merge_result::refused;
   kept = &apply(owner, at, key, what, source, now);
@@ -278,7 +282,7 @@ state_store::footprint state_store::replaced_by(member& owner, entry_map::iterat
   const auto add = [&result](const item& what) {
     if (is_free(what.first, what.second.kv.value))
       return;
-    ++result.keys;
+    result.keys += what.second.kv.removed ? 0 : 1;
     result.bytes += entry_bytes(what.first, what.second.kv.value);
   };
   if (at != owner.entries.end() && at->first == key)
@@ -290,7 +294,8 @@ state_store::footprint state_store::replaced_by(member& owner, entry_map::iterat
 }
 
 expected<void> state_store::fits(const member& owner, const footprint& replaced,
-                                 const std::string& key, const byte_buffer& value) const {
+                                 const std::string& key, const byte_buffer& value,
+                                 bool is_removal) const {
   if (is_free(key, value) || (&owner == self_ && is_reserved_key(key)))
     return {};
   const auto full = [](const char* what, std::size_t max) {
@@ -298,14 +303,11 @@ expected<void> state_store::fits(const member& owner, const footprint& replaced,
   };
   const auto added = entry_bytes(key, value);
   const bool is_own = &owner == self_;
-  // The owner may have forgotten tombstones that this node still keeps, and have used their room.
-  const auto spare = is_own ? 0 : std::min(owner.entries.size() - owner.live, limits_.keys);
-  if (owner.keys - replaced.keys + 1 > limits_.keys + spare)
-    return full("one member's keys, including tombstones of removed keys, would exceed "
-                "gossip.state-keys-max = ",
-                limits_.keys);
+  if (!is_removal && owner.keys - replaced.keys + 1 > limits_.keys)
+    return full("one member's keys would exceed gossip.state-keys-max = ", limits_.keys);
   if (owner.bytes - replaced.bytes + added > limits_.member_bytes)
-    return full("one member's state would exceed gossip.state-member-bytes-max = ",
+    return full("one member's state, with the tombstones of its removed keys, would exceed "
+                "gossip.state-member-bytes-max = ",
                 limits_.member_bytes);
   const auto own = is_own ? owner.bytes - replaced.bytes + added : self_->bytes;
   const auto others = all_.bytes - self_->bytes + (is_own ? 0 : added - replaced.bytes);
@@ -333,6 +335,9 @@ const state_store::item& state_store::apply(member& owner, entry_map::iterator a
     if (!is_refresh)
       unlist(*at);
   }
+  if (!is_refresh)
+    place.was_implied = is_new && implies_heartbeats_ && place.is_heartbeat && &owner != self_
+                        && what.value == encode_map({});
   place.kv = std::move(what);
   place.kv.local_timestamp_unix_milliseconds = clock_.at(now).time_since_epoch().count();
   place.source = source;
@@ -367,9 +372,11 @@ void state_store::account(const item& what, bool added) {
   step(all_.hash, term);
   step(owner.sum, term);
   step(owner.live, std::size_t{what.second.kv.removed ? 0U : 1U});
+  if (what.second.is_heartbeat)
+    step(all_.implied_hash, 0 - implied_hash_of(owner));
   if (is_free(what.first, what.second.kv.value))
     return;
-  step(owner.keys, std::size_t{1});
+  step(owner.keys, std::size_t{what.second.kv.removed ? 0U : 1U});
   step(owner.bytes, size);
 }
 
@@ -400,6 +407,13 @@ std::uint64_t state_store::key_hash_of(const item& what) {
 /// Tombstones count as 0, because members forget them at different times.
 std::uint64_t state_store::hash_of(const item& what) {
   return what.second.kv.removed ? 0 : mix(key_hash_of(what), version_of(what));
+}
+
+/// Equals `hash_of` an empty heartbeat of this member.
+std::uint64_t state_store::implied_hash_of(const member& owner) {
+  const auto empty = encode_map({});
+  return mix(mix(owner.hash, hash_bytes(heartbeat_key.data(), heartbeat_key.size())),
+             hash_bytes(empty.data(), empty.size()));
 }
 
 void state_store::collect(std::uint64_t acknowledged_by_all, time_point now) {
@@ -458,7 +472,9 @@ void state_store::visit_live(const member& of, std::string_view key, bool is_pre
       visit(*i);
 }
 
-std::optional<gossip_key_value> state_store::read(const member& of, std::string_view key) {
+std::optional<gossip_key_value> state_store::read(const member& of, std::string_view key) const {
+  if (implies_heartbeats_ && key == heartbeat_key && !of.entries.contains(key))
+    return gossip_key_value{encode_map({})};
   gossip_key_value result;
   state_map map;
   bool is_plain = false;

@@ -2,6 +2,10 @@
 ///
 /// Every accepted entry gets an arrival number: the revision that it makes of the store. For each
 /// peer one number is enough, the watermark. The peer may lack what arrived after it.
+///
+/// In a large cluster, a member without a heartbeat counts as having an empty one, for readers and
+/// in the hash. So members that publish nothing have equal hashes without any exchange. The hash is
+/// that of a store which has these heartbeats, as in earlier releases.
 #pragma once
 
 #include <algorithm>
@@ -32,7 +36,7 @@ namespace caf_gossip {
 /// Bounds of the store.
 struct state_limits {
   std::size_t value_bytes = 64U << 10U;
-  /// Keys of one member. Tombstones count, short entries under reserved keys do not.
+  /// Keys of one member, without tombstones and short entries under reserved keys.
   std::size_t keys = 4096;
   /// The bytes of one member and of all, as `entry_bytes` counts them. Short entries under reserved
   /// keys count for all members together only, and are never refused for it.
@@ -75,8 +79,8 @@ struct delta_limits {
 
 /// Returns the bounds of a broadcast, which has to fit into one datagram.
 [[nodiscard]] inline delta_limits broadcast_limits(const config& cfg) {
-  constexpr std::size_t datagram_bytes = 1200;
-  return {cfg.gossip_max_send, datagram_bytes};
+  constexpr std::size_t envelope_bytes = 200;
+  return {cfg.gossip_max_send, cfg.datagram_bytes_max - envelope_bytes};
 }
 
 /// Entries in the order in which they arrived, each under a number that only grows.
@@ -174,6 +178,9 @@ struct delta_target {
   bool omits_host_entries = false;
   /// Except for those of this member.
   std::string_view confirmed_host{};
+  /// Heartbeats that were implied do not count. A peer of an earlier release gets them from their
+  /// owners, or by a comparison.
+  bool omits_implied_heartbeats = false;
 };
 
 /// How many received entries were accepted or not, since construction.
@@ -293,7 +300,14 @@ public:
   [[nodiscard]] std::uint64_t last_own_arrival() const { return last_own_.arrival; }
   [[nodiscard]] std::uint64_t hash() const { return all_.hash; }
   /// Returns the hash that messages carry. It is never 0, which would mean "not said".
-  [[nodiscard]] std::uint64_t wire_hash() const { return std::max<std::uint64_t>(all_.hash, 1); }
+  [[nodiscard]] std::uint64_t wire_hash() const {
+    return std::max<std::uint64_t>(all_.hash + (implies_heartbeats_ ? all_.implied_hash : 0), 1);
+  }
+  /// The same without implied heartbeats, for a client that copies the entries.
+  [[nodiscard]] std::uint64_t mirror_hash() const { return std::max<std::uint64_t>(all_.hash, 1); }
+  /// True from so many members on, until `clear`.
+  static constexpr std::size_t large_cluster = 16;
+  [[nodiscard]] bool implies_heartbeats() const { return implies_heartbeats_; }
   [[nodiscard]] std::size_t own_keys() const { return self_ != nullptr ? self_->keys : 0; }
   [[nodiscard]] std::size_t entries() const { return all_.entries; }
   [[nodiscard]] std::size_t bytes() const { return all_.bytes; }
@@ -307,11 +321,13 @@ private:
 
   struct member;
 
-  /// There is one for each entry in the cluster, so the next two fields fill the gap behind `kv`.
+  /// There is one for each entry in the cluster, so the next three fields fill the gap behind `kv`.
   struct stored {
     [[no_unique_address]] gossip_key_value kv;
     /// Hashes ask for it all the time.
     bool is_heartbeat = false;
+    /// An empty heartbeat of another member, which has replaced an implied one.
+    bool was_implied = false;
     std::uint32_t source = 0;
     member* owner = nullptr;
     std::uint64_t arrival = 0;
@@ -349,6 +365,8 @@ private:
 
   struct totals {
     std::uint64_t hash = 0;
+    /// The sum of `implied_hash_of` the members without a heartbeat.
+    std::uint64_t implied_hash = 0;
     std::size_t entries = 0;
     std::size_t bytes = 0;
   };
@@ -367,7 +385,8 @@ private:
   [[nodiscard]] footprint replaced_by(member& owner, entry_map::iterator at, std::string_view key,
                                       std::uint64_t sequence) const;
   [[nodiscard]] expected<void> fits(const member& owner, const footprint& replaced,
-                                    const std::string& key, const byte_buffer& value) const;
+                                    const std::string& key, const byte_buffer& value,
+                                    bool is_removal) const;
   /// Puts an entry into the store. Every write of this node and of others ends here.
   const item& apply(member& owner, entry_map::iterator at, std::string_view key,
                     gossip_key_value what, std::uint32_t source, time_point now);
@@ -386,6 +405,7 @@ private:
   void drop_hash(const member& of);
   [[nodiscard]] static std::uint64_t version_of(const item& what);
   [[nodiscard]] static std::uint64_t key_hash_of(const item& what);
+  [[nodiscard]] static std::uint64_t implied_hash_of(const member& owner);
   [[nodiscard]] static std::uint64_t hash_of(const item& what);
   [[nodiscard]] gossip_update update_of(const item& what, unix_time at) const;
   void read_updates(const member& of, std::string_view key, bool is_prefix,
@@ -397,7 +417,7 @@ private:
   template <class Visit>
   static void visit_live(const member& of, std::string_view key, bool is_prefix,
                          const Visit& visit);
-  [[nodiscard]] static std::optional<gossip_key_value> read(const member& of, std::string_view key);
+  [[nodiscard]] std::optional<gossip_key_value> read(const member& of, std::string_view key) const;
   [[nodiscard]] const member* member_of(const node_id& id) const;
   [[nodiscard]] const stored* find_stored(const node_id& id, std::string_view stored_key) const;
   void add_heartbeats(delta_builder& to, const delta_limits& limits, node_id& cursor) const;
@@ -415,6 +435,7 @@ private:
   std::uint64_t revision_ = 0;
   own_numbers last_own_;
   totals all_;
+  bool implies_heartbeats_ = false;
   merge_counts counts_;
 };
 
@@ -477,6 +498,7 @@ public:
   [[nodiscard]] bool is_lacking(const item* what) const {
     return what != nullptr && is_for(*what->second.owner)
            && (what->second.source == 0 || what->second.source != target_.source)
+           && !(target_.omits_implied_heartbeats && what->second.was_implied)
            && !(target_.omits_host_entries && !what->second.kv.removed
                 && detail::is_host_entry(what->first)
                 && what->second.owner->id != target_.confirmed_host);

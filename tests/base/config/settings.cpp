@@ -113,6 +113,9 @@ const std::map<std::string, samples>& texts() {
       {"actors-dispatch", {{"auto", "inline", "scheduler"}, {"", "reader"}}},
       {"roles",
        {{"worker", "a-b_C9", std::string(15, 'r')}, {"", "a b", "a,b", std::string(16, 'r')}}},
+      {"labels",
+       {{"rack=7", "example.org/tier=", "city=K\xc3\xb6ln, a=b"},
+        {"", "rack", "=7", "a b=c", "k=a\nb", "k=\xfc", "rack=8", std::string(64, 'k') + "=v"}}},
       {"actors-bind-address",
        {{"", "127.0.0.1", "::1", "localhost"}, {"a host", "[::1]", std::string(256, 'h')}}},
       {"actors-advertise", {{"", "h:1", "[::1]:5"}, {"h", "h:0", ":1"}}},
@@ -190,7 +193,8 @@ void check(config& cfg, const setting& what, std::vector<std::string>& field) {
   for (const auto& value : bad)
     expect((field = {good.front(), value}, cfg), what, false);
   const auto most = static_cast<std::size_t>(what.rule.max);
-  expect((field.assign(most, good.front()), cfg), what, true);
+  if (what.name != "labels") // Their keys are unique, and the suite `labels` checks their bytes.
+    expect((field.assign(most, good.front()), cfg), what, true);
   expect((field.assign(most + 1, good.front()), cfg), what, false);
 }
 

@@ -448,6 +448,16 @@ BOOST_FIXTURE_TEST_CASE(updates_fill_one_message_and_the_others_come_next, updat
   BOOST_TEST(tell("x") == ids(middle, all.end()));
 }
 
+BOOST_FIXTURE_TEST_CASE(updates_fill_a_datagram_of_the_configured_size, updates_fixture) {
+  const auto each = estimated_bytes(record_of("100"));
+  for (int i = 100; i < 300; ++i)
+    add(std::to_string(i));
+  for (const std::uint32_t datagram_bytes : {576U, 1400U, 8900U}) {
+    node.cfg.datagram_bytes_max = datagram_bytes;
+    BOOST_TEST(tell("x").size() == (datagram_bytes - 300) / each);
+  }
+}
+
 BOOST_FIXTURE_TEST_CASE(one_update_goes_however_large_it_is, updates_fixture) {
   auto large = record_of("large");
   for (std::size_t i = 0; i < attributes_max; ++i)

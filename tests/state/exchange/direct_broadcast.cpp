@@ -105,7 +105,7 @@ BOOST_FIXTURE_TEST_CASE(a_peer_that_cannot_compare_gets_the_host_entries_in_delt
     members.push_back(node({id}));
   sut.set_topology(members, now);
   settle();
-  BOOST_REQUIRE(sut.set_map_state("caf.hosts", "type", bytes("v"), now).has_value());
+  BOOST_REQUIRE(sut.set_entry(map_entry_key("caf.hosts", "type"), bytes("v"), now).has_value());
   std::set<node_id> receivers;
   for (int round = 0; round < 20; ++round) {
     sut.heard(node("b"), 12345, now);

@@ -177,6 +177,20 @@ BOOST_AUTO_TEST_CASE(fit_into_a_datagram) {
   BOOST_TEST(seen.size() == 101U, "everything is told");
 }
 
+BOOST_DATA_TEST_CASE(fill_a_datagram_of_the_configured_size, data::make({576U, 1400U, 8900U}),
+                     datagram_bytes) {
+  auto settings = slow();
+  settings.datagram_bytes_max = datagram_bytes;
+  member_of_many member{10, settings};
+  const std::string value(50, 'v');
+  for (int i = 100; i < 300; ++i)
+    member.set(std::to_string(i), value);
+  std::size_t most = 0;
+  for (const auto& broadcast : member.updates_of(2s))
+    most = std::max(most, broadcast.what.state.members.at("a").entries.size());
+  BOOST_TEST(most == (datagram_bytes - 200) / entry_bytes("100", bytes(value)));
+}
+
 BOOST_AUTO_TEST_CASE(leave_what_is_too_much_to_the_rounds, *description("S2.8.3")) {
   auto large = slow();
   large.state_keys_max = 10'000;

@@ -185,15 +185,19 @@ BOOST_AUTO_TEST_CASE(asks_one_peer_per_round_after_eight_quiet_rounds, *descript
   BOOST_TEST(asked() == expected, "an update of its own");
   one.receive_broadcast(node("m105"), node("m105"), {{"x", entry("v", 1)}});
   BOOST_TEST(asked() == expected, "an update of others");
-  const auto receive_heartbeat = [&one](std::uint64_t number) {
-    one.receive_broadcast(
-        node("m105"), node("m105"),
-        {{std::string{heartbeat_key}, {encode_heartbeat({}).value(), number, 0}}});
+  const auto receive_heartbeat = [&one](const node_id& owner, const byte_buffer& value,
+                                        std::uint64_t number) {
+    one.receive_broadcast(node(owner), node(owner),
+                          {{std::string{heartbeat_key}, {value, number, 0}}});
   };
-  receive_heartbeat(2);
+  const std::vector<std::size_t> quiet(12, 1);
+  const auto counts = encode_heartbeat({{{"worker", 1}}}).value();
+  receive_heartbeat("m105", counts, 2);
   BOOST_TEST(asked() == expected, "the first heartbeat of a member");
-  receive_heartbeat(3);
-  BOOST_TEST(asked() == std::vector<std::size_t>(12, 1), "a heartbeat is no update");
+  receive_heartbeat("m105", counts, 3);
+  BOOST_TEST(asked() == quiet, "a heartbeat is no update");
+  receive_heartbeat("m106", encode_heartbeat({}).value(), 1);
+  BOOST_TEST(asked() == quiet, "a large cluster implies an empty heartbeat");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -64,7 +64,8 @@ BOOST_AUTO_TEST_CASE(bound_the_keys_of_a_member) {
   check(sut.set_map_state("m", "y", {}, now), errc::limit_reached, "gossip.state-keys-max = 3");
   BOOST_TEST(code_of(sut.set_state("1", bytes("new"), now)) == errc::none);
   BOOST_REQUIRE(sut.remove_state("1", now));
-  check(sut.set_state("4", {}, now), errc::limit_reached, "removed");
+  BOOST_TEST(code_of(sut.set_state("4", {}, now)) == errc::none, "a tombstone is no key");
+  check(sut.set_state("1", {}, now), errc::limit_reached, "gossip.state-keys-max = 3");
   BOOST_TEST(code_of(sut.set_state("m", bytes("for its map"), now)) == errc::none);
   receive(node("b"), {{"1", entry("", 1)}, {"2", entry("", 2)}, {"3", entry("", 3)}});
   BOOST_TEST(refused() == 0U);
@@ -83,14 +84,73 @@ BOOST_AUTO_TEST_CASE(refuse_no_key_because_of_a_tombstone_that_its_owner_has_for
   BOOST_TEST(refused() == 1U);
 }
 
-BOOST_AUTO_TEST_CASE(bound_the_tombstones_of_another_member) {
-  for (std::uint64_t number = 1; number <= 7; ++number) {
-    BOOST_TEST(refused() == 0U);
-    auto gone = entry("", number);
-    gone.removed = true;
-    receive(node("b"), {{std::to_string(number), gone}});
+BOOST_AUTO_TEST_CASE(bound_the_tombstones_of_each_member_by_its_bytes) {
+  auto settings = small();
+  settings.state_member_bytes_max = static_cast<std::uint32_t>(30 * entry_bytes("10", {}));
+  one_gossiper member{settings};
+  member.join({node("b")});
+  for (std::uint64_t number = 10; number < 40; ++number) {
+    const auto key = std::to_string(number);
+    BOOST_REQUIRE(member.sut.set_state(key, {}, member.now));
+    BOOST_REQUIRE(member.sut.remove_state(key, member.now));
+    member.receive(node("b"), {{key, tombstone(number)}});
   }
-  BOOST_TEST(refused() == 1U);
+  BOOST_TEST(member.sut.own_keys() == 0U);
+  BOOST_TEST(member.sut.metrics().entries_refused == 0U);
+  check(member.sut.set_state("40", {}, member.now), errc::limit_reached,
+        "tombstones of its removed keys, would exceed gossip.state-member-bytes-max");
+  member.receive(node("b"), {{"40", tombstone(40)}});
+  BOOST_TEST(member.sut.metrics().entries_refused == 1U);
+  member.settle(100);
+  BOOST_TEST(code_of(member.sut.set_state("40", {}, member.now)) == errc::none,
+             "the tombstones are collected");
+}
+
+BOOST_AUTO_TEST_CASE(let_a_member_churn_through_ten_times_its_keys) {
+  state_cluster nodes{1};
+  nodes.cfg = small();
+  nodes.frames = 2;
+  nodes.start_all(3);
+  BOOST_REQUIRE(nodes.converges_within(10s));
+  for (int key = 0; key < 33; ++key, nodes.run_for(100ms)) {
+    BOOST_REQUIRE(nodes.call(1, [&](auto& core, time_point when) {
+      return core.remove_state(std::to_string(key - 3), when);
+    }));
+    nodes.set(1, std::to_string(key));
+  }
+  BOOST_TEST(nodes.converges_within(5s));
+  for (const int number : nodes.living()) {
+    const auto& core = *nodes.at(number).core;
+    BOOST_TEST(core.metrics().tombstones == 30U);
+    BOOST_TEST(core.metrics().entries_refused == 0U);
+    BOOST_TEST(core.get_state("n1", "32").has_value());
+  }
+  BOOST_TEST(nodes.violations() == std::vector<std::string>{});
+}
+
+// A peer may still hold tombstones whose bytes the owner has used again.
+BOOST_AUTO_TEST_CASE(let_all_members_converge_after_churn_at_the_byte_limit) {
+  for_state_seeds("churn at the byte limit", 2, [](trial& run, state_cluster& nodes) {
+    nodes.cfg = small();
+    nodes.cfg.state_member_bytes_max = 1024;
+    nodes.frames = 2;
+    nodes.start_all(3);
+    int written = 0;
+    int refusals = 0;
+    for (; written < 100 && refusals < 10'000; nodes.run_for(100ms)) {
+      if (!nodes.set_map(1, "m", std::to_string(written))) {
+        ++refusals;
+        continue;
+      }
+      const auto removal = nodes.call(1, [&](auto& core, time_point when) {
+        return core.remove_map_state("m", std::to_string(written - 1), when);
+      });
+      run.require(removal.has_value(), "a removal always has room");
+      ++written;
+    }
+    run.require(written == 100 && refusals > 0, "the writer is slowed down, but not stopped");
+    run.require(nodes.converges_within(5min), "all members get the last entry");
+  });
 }
 
 BOOST_AUTO_TEST_CASE(do_not_hold_for_reserved_keys, *description("D10")) {
@@ -206,6 +266,22 @@ BOOST_AUTO_TEST_CASE(keep_reserved_and_malformed_keys_from_users, *description("
   const std::string longest(key_bytes_max, 'k');
   BOOST_TEST(code_of(sut.set_state(longest, {}, now)) == errc::none);
   BOOST_TEST(code_of(sut.set_state(longest + "k", {}, now)) == errc::invalid_argument);
+}
+
+BOOST_AUTO_TEST_CASE(keep_users_from_writing_the_keys_of_the_library) {
+  BOOST_REQUIRE(sut.set_entry(to_stored_key("caf.hosts", "type"), bytes("v"), now));
+  for (const std::string key : {"caf.", "caf.hosts", "caf.actors", "caf.endpoint", "caf.future"}) {
+    const auto reason = "'" + key + "' is a reserved key";
+    check(sut.set_state(key, {}, now), errc::invalid_argument, reason);
+    check(sut.remove_state(key, now), errc::invalid_argument, reason);
+    check(sut.set_map_state(key, "type", {}, now), errc::invalid_argument, reason);
+    check(sut.remove_map_state(key, "type", now), errc::invalid_argument, reason);
+  }
+  BOOST_TEST(sut.get_map_state("caf.hosts", "type").value() == bytes("v"));
+  BOOST_TEST(code_of(sut.set_map_state("caf", "caf.x", {}, now)) == errc::none);
+  BOOST_TEST(code_of(sut.set_state("cafe.caf.x", {}, now)) == errc::none);
+  receive(node("b"), {{"caf.future", entry("v", 1)}});
+  BOOST_TEST(sut.get_state("b", "caf.future").has_value(), "other members may write them");
 }
 
 BOOST_AUTO_TEST_CASE(bound_the_time_to_live) {

@@ -189,8 +189,10 @@ BOOST_AUTO_TEST_CASE(does_not_mind_old_own_state_or_absurd_numbers, *description
   BOOST_TEST(sut.own_sequence() == sequence);
 }
 
-BOOST_AUTO_TEST_CASE(does_not_remember_more_foreign_keys_than_it_may_have, *description("D14")) {
-  one_store small{{1000, 3, 1U << 20U, 1U << 20U}};
+BOOST_AUTO_TEST_CASE(does_not_remember_more_foreign_keys_than_its_bytes_allow,
+                     *description("D14")) {
+  const auto room = entry_bytes("k", bytes("v")) + 2 * entry_bytes("invented 10", {});
+  one_store small{{1000, 3, room, 1U << 20U}};
   small.set("k", "v");
   gossip_member_state remote;
   for (int i = 0; i < 100; ++i)

@@ -18,9 +18,7 @@ byte_buffer bytes_of(const std::string& text) {
 std::string line_of(const gossip_update& what) {
   std::string result = what.member_id + " " + what.key + "/" + what.map_key.value_or("") + "=";
   result.append(what.value.begin(), what.value.end());
-  if (what.key != heartbeat_key)
-    result += " #" + std::to_string(what.sequence_number);
-  return result + "\n";
+  return result + " #" + std::to_string(what.sequence_number) + "\n";
 }
 
 void add_to(content_hash& sum, const gossip_state& what) {
@@ -166,7 +164,7 @@ std::optional<std::string> state_cluster::set_map(int number, const std::string&
                                                   std::optional<milliseconds> ttl) {
   auto value = new_value(at(number), map_entry_key(key, map_key));
   const auto done = call(number, [&](auto& core, time_point now) {
-    return core.set_map_state(key, map_key, bytes_of(value), now, ttl);
+    return core.set_entry(to_stored_key(key, map_key), bytes_of(value), now, ttl);
   });
   return done ? std::optional{value} : std::nullopt;
 }
@@ -289,8 +287,13 @@ void state_cluster::check_message(const node& from, const node_id& to, const gos
 
 std::string state_cluster::contents(int number) const {
   std::string result;
-  for (const auto& entry : at(number).core->read_updates("", true))
-    result += line_of(entry);
+  const auto& core = *at(number).core;
+  for (const auto& entry : core.read_updates("", true))
+    if (entry.key != heartbeat_key)
+      result += line_of(entry);
+  // Only this call also returns the implied heartbeats.
+  for (const auto& [id, beat] : core.get_state(heartbeat_key).value_or(gossip_values{}))
+    result += id + " heartbeat/=" + std::string{beat.value.begin(), beat.value.end()} + "\n";
   return result;
 }
 

@@ -26,7 +26,7 @@ public:
 
   void strike() {
     const auto victim = any();
-    switch (world_.random().below(14)) {
+    switch (world_.random().below(16)) {
       case 0:
         return world_.kill(victim);
       case 1:
@@ -57,6 +57,9 @@ public:
         return stop(victim);
       case 12:
         return disturb_client(victim);
+      case 13:
+      case 14:
+        return relabel(victim);
       default:
         return write(victim);
     }
@@ -76,6 +79,11 @@ public:
   [[nodiscard]] std::string divergence() const {
     if (!world_.converged())
       return "members differ: " + world_.divergence().substr(0, 500);
+    for (const auto observer : world_.living())
+      for (const auto number : world_.living())
+        if (!knows_labels(observer, number))
+          return world_.node(observer).self.id + " has wrong labels of "
+                 + world_.node(number).self.id;
     return clients_ ? clients_->divergence() : "";
   }
 
@@ -90,6 +98,7 @@ private:
   /// at least one other node.
   void restart(std::uint32_t number, bool elsewhere) {
     world_.kill(number);
+    labels_.erase(number);
     if (elsewhere)
       world_.move(number);
     world_.start(number, {any(), any(), elsewhere ? other_than(number) : any()});
@@ -132,9 +141,31 @@ private:
       (void)world_.set(number, "key", std::to_string(world_.random().below(1000)));
   }
 
+  /// Sets or removes one of three labels, which together can fill the limit.
+  void relabel(std::uint32_t number) {
+    const auto key = "label-" + std::to_string(world_.random().below(3));
+    const std::string value(world_.random().below(labels_bytes_max / 3 - key.size() - 1), 'x');
+    if (world_.node(number).process != test::process_state::running)
+      return;
+    if (value.size() % 4 == 0 && world_.set_labels(number, {}, {key}))
+      labels_[number].erase(key);
+    else if (world_.set_labels(number, {{key, value}}))
+      labels_[number][key] = value;
+  }
+
+  [[nodiscard]] bool knows_labels(std::uint32_t observer, std::uint32_t number) const {
+    const auto* known = world_.node(observer).membership->table().find(world_.node(number).self.id);
+    const auto expected = labels_.find(number);
+    return known != nullptr
+           && labels_of(*known->rec)
+                  == (expected == labels_.end() ? label_map{} : expected->second);
+  }
+
   test::simulator& world_;
   std::uint32_t nodes_;
   std::optional<test::client_world> clients_;
+  /// What the present process of each node has set.
+  std::map<std::uint32_t, label_map> labels_;
 };
 
 } // namespace

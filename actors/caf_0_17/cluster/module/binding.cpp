@@ -41,14 +41,16 @@ caf::group member_access::events() const {
   return owner() == nullptr ? caf::group{} : owner()->events().group();
 }
 
-void compat::module_base::bind(caf::actor_system_config& cfg) {
+void compat::module_base::bind(caf::actor_system_config& cfg, const std::string& actor_name) {
   cfg.add_message_types<public_cluster_types>();
   cfg.add_message_types<caf::id_block::caf_gossip_internal>();
   cfg.add_error_category(caf::atom("gossip"), render_own_error);
-  cfg.add_actor_factory(gossiper_factory_name, [](caf::actor_config& host, caf::message& args) {
-    return find_gossiper(host.host->system(), args);
-  });
-  count_spawns_by_name(cfg, gossiper_factory_name);
+  const std::set<std::string> names{gossiper_factory_name, actor_name};
+  for (const auto& name : names)
+    cfg.add_actor_factory(name, [](caf::actor_config& host, caf::message& args) {
+      return find_gossiper(host.host->system(), args);
+    });
+  count_spawns_by_name(cfg, names);
 }
 
 } // namespace caf_gossip

@@ -27,9 +27,9 @@ struct counting_factory {
 
 } // namespace
 
-void count_spawns_by_name(caf::actor_system_config& cfg, const std::string& except) {
+void count_spawns_by_name(caf::actor_system_config& cfg, const std::set<std::string>& except) {
   for (auto& [name, make] : cfg.actor_factories)
-    if (name != except && make.target<counting_factory>() == nullptr)
+    if (!except.contains(name) && make.target<counting_factory>() == nullptr)
       make = counting_factory{name, make};
 }
 

@@ -16,7 +16,7 @@ protected:
   explicit module_base(caf::actor_system&) {}
 
   /// Adds the library's types and factories. `init` calls it.
-  static void bind(caf::actor_system_config& cfg);
+  static void bind(caf::actor_system_config& cfg, const std::string& actor_name);
   /// The module's actors are running.
   void on_started() {}
 };

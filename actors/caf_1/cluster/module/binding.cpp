@@ -108,14 +108,14 @@ compat::module_base::~module_base() {
   report_clash();
 }
 
-void compat::module_base::bind(caf::actor_system_config& cfg) {
+void compat::module_base::bind(caf::actor_system_config& cfg, const std::string& actor_name) {
   is_bound_ = true;
   start_batching_clock(system_);
   system_with_module = nullptr;
-  cfg.add_actor_factory(gossiper_factory_name,
-                        [](caf::actor_system& sys, caf::actor_config&, caf::message& args) {
-                          return find_gossiper(sys, args);
-                        });
+  for (const auto& name : {std::string{gossiper_factory_name}, actor_name})
+    cfg.add_actor_factory(name, [](caf::actor_system& sys, caf::actor_config&, caf::message& args) {
+      return find_gossiper(sys, args);
+    });
 }
 
 void compat::module_base::on_started() {

@@ -27,7 +27,7 @@ public:
 protected:
   explicit module_base(caf::actor_system& sys);
 
-  void bind(caf::actor_system_config& cfg);
+  void bind(caf::actor_system_config& cfg, const std::string& actor_name);
   void on_started();
 
 private:

@@ -8,6 +8,7 @@ import { source } from "./source.js";
 const recent_milliseconds = 60_000;
 const drawn_max = 30; // the names of more would overlap
 const unfolded_max = 20;
+const labels_length_max = 60; // in the table; the selected member shows all
 const urgency = ["dead", "suspect", "leaving", "joining", "up"];
 
 let members = []; // by zone and id, with the dead ones
@@ -18,6 +19,7 @@ let links = []; // who has reported whom, and when
 
 const is_recent = (what) => Date.now() - what.at < recent_milliseconds;
 const is_healthy = (member) => member.status === "up";
+const labels_text = (member) => Object.entries(member?.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(", ");
 
 export const zone_of = (id) => zones.get(id) ?? "";
 
@@ -71,13 +73,14 @@ function draw_ring(by_urgency) {
 
 // The button stays, so that it keeps the focus.
 function fill_row(row, [member, is_chosen]) {
-  if (!row.firstElementChild) row.append(cell(make("button", { type: "button" }, name_of(member.id))));
+  if (!row.firstElementChild) row.append(cell(make("button", { type: "button" }, name_of(member.id)), make("span", { class: "muted" })));
   const [first, ...others] = row.children;
   row.dataset.id = member.id;
   first.firstElementChild.setAttribute("aria-pressed", is_chosen);
+  set_text(first.lastElementChild, member.oldest ? "oldest" : "");
   for (const outdated of others) outdated.remove();
   row.append(cell(make("i", { class: `dot ${member.status}` }), member.status), cell(name_of(member.zone)), cell(member.address),
-    cell(name_of(member.roles.join(", "))));
+    cell(name_of(member.roles.join(", "))), cell(name_of(beginning(labels_text(member), labels_length_max))));
 }
 
 const draw_items = (body, all) =>
@@ -119,7 +122,8 @@ async function refresh_member() {
   at("member").dataset.id = id;
   try {
     const { status, cause, informant, history } = await get_json(`/v1/members/${encodeURIComponent(id)}`);
-    show({ id, status: members.find((member) => member.id === id)?.status ?? status, cause, informant }, history.reverse());
+    const listed = members.find((member) => member.id === id);
+    show({ id, status: listed?.status ?? status, cause, informant, labels: labels_text(listed) }, history.reverse());
   } catch (failure) {
     show({ id, problem: failure.message });
   }

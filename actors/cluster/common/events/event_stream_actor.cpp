@@ -49,6 +49,7 @@ event_stream_actor::event_stream_actor(caf::actor_config& cfg, compat::event_gro
       events_(std::move(events)),
       state_(std::move(state)),
       clock_(wall_clock(clock().now())) {
+  ignore_linked_exits(*this);
   // A subscriber that is gone needs no events; its place in the group would keep it in memory.
   compat::set_down_handler(*this, [this](caf::scheduled_actor*, caf::down_msg& msg) {
     remove_state(msg.source);
@@ -69,6 +70,8 @@ event_stream_actor::behavior_type event_stream_actor::make_behavior() {
       [this](publish_events& what) {
         for (auto& event : what.events)
           publish(std::move(event));
+        if (!what.members.empty())
+          member_subscriptions_.publish(what.members, {sequence_, observed({})});
       },
       [this](const subscribe_events& what) { return add(what); },
       [this](const unsubscribe_events& what) {
@@ -80,6 +83,11 @@ event_stream_actor::behavior_type event_stream_actor::make_behavior() {
       [this](const unsubscribe_state& what) {
         if (what.subscriber)
           remove_state(caf::actor_cast<caf::actor_addr>(what.subscriber));
+      },
+      [this](const unsubscribe_key& request) {
+        const auto address = caf::actor_cast<caf::actor_addr>(request.subscriber);
+        state_subscriptions_.remove(address, request.key, request.is_prefix);
+        release(address);
       },
       [this](const get_event_stats&) {
         const auto count = std::count_if(subscribers_.begin(), subscribers_.end(),
@@ -110,6 +118,7 @@ void event_stream_actor::publish(cluster_event event) {
     last_topology_ = *changed;
   if (const auto* ended = std::get_if<shutdown>(&event)) {
     last_topology_ = {};
+    member_subscriptions_.clear_members(last_stamp());
     pass_on(*ended);
     for (auto& [address, one] : subscribers_)
       one.is_told = true;
@@ -165,12 +174,19 @@ std::uint64_t event_stream_actor::add(const subscribe_events& what) {
   const auto known = subscribers_.find(caf::actor_cast<caf::actor_addr>(what.subscriber));
   const auto before = known == subscribers_.end() ? 0 : known->second.which.bits;
   const event_selection added{what.which.bits & ~before};
+  const bool names_types = what.which.names_types();
+  if (names_types)
+    member_subscriptions_.add(what.subscriber, what.which, what.first != start_with::live,
+                              last_stamp());
   if (added.bits == 0)
     return sequence_;
   if (what.first == start_with::replay)
     replay(0, what.subscriber, added);
-  else if (what.first == start_with::snapshot && added.contains(event_type<topology_updated>))
+  if (what.first == start_with::snapshot && added.contains(event_type<topology_updated>))
     snapshot(what.subscriber);
+  if (what.first == start_with::snapshot && names_types
+      && added.contains(event_type<member_status_changed>))
+    member_subscriptions_.send_statuses(what.subscriber, last_stamp());
   auto& whom = hold(what.subscriber);
   whom.which.bits |= added.bits;
   if (whom.which.is_everything())
@@ -183,6 +199,7 @@ void event_stream_actor::remove_events(const caf::actor_addr& who) {
   const auto known = subscribers_.find(who);
   if (known == subscribers_.end())
     return;
+  member_subscriptions_.remove(who);
   if (std::exchange(known->second.which, event_selection{0}).is_everything())
     events_.unsubscribe(known->second.who);
   release(who);
@@ -244,7 +261,7 @@ expected<void> event_stream_actor::add_state(const subscribe_state& what, update
     return tl::unexpected<error>{added.error()};
   if (*added)
     for (auto& update : stored) {
-      update.stamp = {sequence_, last_observed_};
+      update.stamp = last_stamp();
       send_update(update, who, decode);
     }
   subscribed(hold(what.subscriber));
@@ -304,7 +321,7 @@ void event_stream_actor::dismiss_all(const std::vector<caf::strong_actor_ptr>& e
 void event_stream_actor::dismiss_one(subscriber& whom) const {
   const bool wants_it = whom.which.bits == 0 || whom.which.contains(event_type<shutdown>);
   if (!std::exchange(whom.is_told, true) && wants_it)
-    compat::tell(whom.who, shutdown{{sequence_, last_observed_}});
+    compat::tell(whom.who, shutdown{last_stamp()});
   dismiss(whom.who);
 }
 

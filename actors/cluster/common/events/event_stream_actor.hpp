@@ -18,6 +18,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/cluster/common/actor_thread.hpp"
+#include "actors/cluster/common/events/member_subscriptions.hpp"
 #include "actors/cluster/common/events/state_subscriptions.hpp"
 #include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/cluster/common/type_ids.hpp"
@@ -31,7 +32,8 @@ inline constexpr std::size_t events_kept_max = 256;
 /// The handle of users, and what the actors of this library publish.
 using event_stream_actor_handle = event_stream_handle::extend<
     compat::signature<publish_events>, compat::signature<subscribe_decoded_state>,
-    compat::signature<directory_call>, compat::signature<dismiss_subscribers>>;
+    compat::signature<directory_call>, compat::signature<dismiss_subscribers>,
+    compat::signature<unsubscribe_key>>;
 
 class event_stream_actor : public apart<event_stream_actor_handle::base> {
 public:
@@ -60,6 +62,7 @@ private:
   void pass_on(const shutdown& what) const;
   void remove_events(const caf::actor_addr& who);
   void remove_state(const caf::actor_addr& who);
+  [[nodiscard]] event_stamp last_stamp() const { return {sequence_, last_observed_}; }
   void dismiss_all(const std::vector<caf::strong_actor_ptr>& except);
 
   struct subscriber {
@@ -95,6 +98,7 @@ private:
   unix_time last_observed_{};
   std::map<caf::actor_addr, subscriber> subscribers_;
   state_subscriptions state_subscriptions_;
+  member_subscriptions member_subscriptions_;
   std::uint64_t subscriptions_refused_ = 0;
   bool is_dismissed_ = false;
 };

@@ -39,6 +39,13 @@ bool state_subscriptions::remove(const caf::actor_addr& who) {
   return std::erase_if(by_key_, is_his) + std::erase_if(by_prefix_, is_his) > 0;
 }
 
+void state_subscriptions::remove(const caf::actor_addr& subscriber, const std::string& key,
+                                 bool is_prefix) {
+  std::erase_if(is_prefix ? by_prefix_ : by_key_, [&](const auto& entry) {
+    return entry.first == key && entry.second.whom.who == subscriber;
+  });
+}
+
 bool state_subscriptions::contains(const caf::actor_addr& who) const {
   const auto is_his = [&](const auto& entry) { return entry.second.whom.who == who; };
   return std::any_of(by_key_.begin(), by_key_.end(), is_his)

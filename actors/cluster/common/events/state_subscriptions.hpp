@@ -28,6 +28,7 @@ public:
                      std::uint64_t since, update_decoder decode = nullptr);
   /// Removes all of a subscriber. Returns whether there were any.
   bool remove(const caf::actor_addr& who);
+  void remove(const caf::actor_addr& subscriber, const std::string& key, bool is_prefix);
 
   [[nodiscard]] bool contains(const caf::actor_addr& who) const;
   /// All subscribers, sorted, each once.

@@ -3,11 +3,32 @@
 #include <utility>
 
 #include <caf/actor_cast.hpp>
+#include <caf/event_based_actor.hpp>
 
 #include "actors/cluster/common/notify.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
+
+namespace {
+
+void report_check(shared_gossiper& state, const char* part, std::uint64_t id,
+                  const std::string& text) {
+  state.with([&](gossiper& core, time_point now) {
+    core.report(part, "check " + std::to_string(id) + ", " + text, now);
+  });
+}
+
+void run_callback(caf::event_based_actor*, const std::shared_ptr<shared_gossiper>& state,
+                  const std::shared_ptr<consensus_registry>& registry, std::uint64_t id) {
+  const std::any no_agreement;
+  while (const auto next = registry->next_notification(id))
+    if (const auto thrown =
+            thrown_by([&] { (*next->tell)(next->value ? *next->value : no_agreement); }))
+      report_check(*state, "consensus callback", id, *thrown);
+}
+
+} // namespace
 
 consensus_actor::consensus_actor(caf::actor_config& cfg, std::shared_ptr<shared_gossiper> state,
                                  std::shared_ptr<consensus_registry> registry)
@@ -72,19 +93,15 @@ void consensus_actor::evaluate() {
 
 void consensus_actor::enter(consensus_checks::change what) {
   if (const auto& thrown = what.now.thrown)
-    report("consensus extractor", what.id, "member " + thrown->first + ": " + thrown->second);
+    report_check(*state_, "consensus extractor", what.id,
+                 "member " + thrown->first + ": " + thrown->second);
   auto now = std::make_shared<const std::any>(std::move(what.now.value));
-  const auto tell = registry_->set(what.id, what.now.agreed ? now : nullptr);
-  if (!tell)
-    return;
-  if (const auto thrown = thrown_by([&] { (*tell)(*now); }))
-    report("consensus callback", what.id, *thrown);
-}
-
-void consensus_actor::report(const char* what, std::uint64_t id, const std::string& text) {
-  state_->with([&](gossiper& core, time_point now) {
-    core.report(what, "check " + std::to_string(id) + ", " + text, now);
-  });
+  const auto next = registry_->set(what.id, what.now.agreed ? now : nullptr);
+  if (next == consensus_registry::delivery::start)
+    system().spawn<caf::hidden>(run_callback, state_, registry_, what.id);
+  else if (next == consensus_registry::delivery::overflow)
+    report_check(*state_, "consensus callback", what.id,
+                 "the callback is too slow, and misses changes before the last one");
 }
 
 } // namespace caf_gossip

@@ -1,8 +1,8 @@
 /// Evaluates the consensus checks of a node whenever its state, its members or its blocks have
 /// changed, and at once after a registration.
 ///
-/// It is an actor of its own, so that extractors and callbacks run under no lock and hold up no
-/// gossip. They are called one after the other, so a slow one delays the others.
+/// It is an actor of its own, so that extractors run under no lock and hold up no gossip. The
+/// callback of each check runs in a further actor, so a slow one delays no other check.
 #pragma once
 
 #include <cstdint>
@@ -40,7 +40,6 @@ private:
   bool take_over();
   void evaluate();
   void enter(consensus_checks::change what);
-  void report(const char* what, std::uint64_t id, const std::string& text);
 
   std::shared_ptr<shared_gossiper> state_;
   std::shared_ptr<consensus_registry> registry_;

@@ -101,18 +101,41 @@ consensus_registry::changes consensus_registry::take() {
   return std::exchange(pending_, {});
 }
 
-std::shared_ptr<const consensus_registry::callback> consensus_registry::set(std::uint64_t id,
-                                                                            value_ptr now) {
-  // `now` takes the old value, which is so destroyed after the lock is released.
+consensus_registry::delivery consensus_registry::set(std::uint64_t id, value_ptr now) {
+  // These two take old values, which are so destroyed after the lock is released.
+  auto replaced = now;
+  value_ptr skipped;
   const std::lock_guard guard{mutex_};
   const auto found = items_.find(id);
   if (found == items_.end())
-    return nullptr;
-  auto& [tell, value] = found->second;
-  const bool has_changed = value || now;
-  value.swap(now);
+    return delivery::none;
+  auto& check = found->second;
+  check.value.swap(replaced);
   changed_.notify_all();
-  return has_changed ? tell : nullptr;
+  if (!check.tell || (!replaced && !now))
+    return delivery::none;
+  if (check.undelivered.size() == notifications_max) {
+    skipped = std::exchange(check.undelivered.back(), std::move(now));
+    return std::exchange(check.has_overflowed, true) ? delivery::none : delivery::overflow;
+  }
+  check.undelivered.push_back(std::move(now));
+  return std::exchange(check.is_delivering, true) ? delivery::none : delivery::start;
+}
+
+std::optional<consensus_registry::notification>
+consensus_registry::next_notification(std::uint64_t id) {
+  const std::lock_guard guard{mutex_};
+  const auto found = items_.find(id);
+  if (found == items_.end())
+    return std::nullopt;
+  auto& check = found->second;
+  if (check.undelivered.empty()) {
+    check.is_delivering = check.has_overflowed = false;
+    return std::nullopt;
+  }
+  notification next{check.tell, std::move(check.undelivered.front())};
+  check.undelivered.pop_front();
+  return next;
 }
 
 void consensus_registry::wake() {

@@ -9,10 +9,12 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <vector>
 
 #include "actors/cluster/common/state/shared_gossiper.hpp"
@@ -68,9 +70,24 @@ public:
   /// Returns what has changed since the last time.
   changes take();
 
-  /// Enters what a check comes to now. Returns the callback to call with it; nullptr when there is
-  /// none, when there is still no agreement, and when the check has been removed.
-  std::shared_ptr<const callback> set(std::uint64_t id, value_ptr now);
+  /// The changes of one check that wait for its callback.
+  static constexpr std::size_t notifications_max = 1024;
+
+  enum class delivery : std::uint8_t {
+    none,    ///< The caller has nothing to do.
+    start,   ///< The caller has to call `next_notification` until that returns nothing.
+    overflow ///< The callback has begun to miss changes; it still gets the last one.
+  };
+
+  /// Enters what a check comes to now, and queues a change for its callback.
+  [[nodiscard]] delivery set(std::uint64_t id, value_ptr now);
+
+  struct notification {
+    std::shared_ptr<const callback> tell;
+    value_ptr value;
+  };
+
+  [[nodiscard]] std::optional<notification> next_notification(std::uint64_t id);
 
   /// Lets those who wait see that the gossiper has stopped.
   void wake();
@@ -82,6 +99,9 @@ private:
   struct item {
     std::shared_ptr<const callback> tell;
     value_ptr value;
+    std::deque<value_ptr> undelivered;
+    bool is_delivering = false;
+    bool has_overflowed = false;
   };
 
   expected<std::uint64_t> refuse(errc code, std::string text);

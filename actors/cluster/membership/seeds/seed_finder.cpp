@@ -22,14 +22,16 @@ constexpr unsigned intervals_with_others = 15;
 
 class finder {
 public:
-  finder(std::vector<seed_source> sources, const caf::actor_addr& self,
+  finder(std::vector<seed_source> sources, seed_function function, const caf::actor_addr& self,
          membership_actor_handle membership, std::shared_ptr<const shared_view> view,
          std::shared_ptr<net::transport> network)
-      : names_(std::move(sources),
-               [self] {
-                 if (const auto here = caf::actor_cast<caf::actor>(self))
-                   compat::tell(here, name_answered{});
-               }),
+      : names_(
+          std::move(sources),
+          [self] {
+            if (const auto here = caf::actor_cast<caf::actor>(self))
+              compat::tell(here, name_answered{});
+          },
+          {}, std::move(function)),
         membership_(std::move(membership)),
         view_(std::move(view)),
         network_(std::move(network)) {}
@@ -90,11 +92,12 @@ std::vector<seed_source> seed_sources(const config& cfg) {
 }
 
 caf::behavior seed_finder(caf::event_based_actor* self, std::vector<seed_source> sources,
-                          const membership_actor_handle& membership,
+                          seed_function function, const membership_actor_handle& membership,
                           std::shared_ptr<const shared_view> view,
                           std::shared_ptr<net::transport> network) {
-  const auto all = std::make_shared<finder>(std::move(sources), self->address(), membership,
-                                            std::move(view), std::move(network));
+  const auto all =
+      std::make_shared<finder>(std::move(sources), std::move(function), self->address(), membership,
+                               std::move(view), std::move(network));
   self->attach_functor([all] { all->stop(); });
   return compat::with_idle_handler(
       self, search_interval, [=] { all->look_again(); },

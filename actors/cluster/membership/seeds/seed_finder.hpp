@@ -10,6 +10,7 @@
 #include "actors/cluster/membership/shared_view.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/config/settings.hpp"
+#include "caf_gossip/base/seed_function.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
@@ -22,7 +23,7 @@ namespace caf_gossip {
 /// every two seconds while this node is alone, and then every half minute. It reads files, so spawn
 /// it detached.
 caf::behavior seed_finder(caf::event_based_actor* self, std::vector<seed_source> sources,
-                          const membership_actor_handle& membership,
+                          seed_function function, const membership_actor_handle& membership,
                           std::shared_ptr<const shared_view> view,
                           std::shared_ptr<net::transport> network);
 

@@ -318,6 +318,77 @@ BOOST_FIXTURE_TEST_CASE(lets_its_callback_use_the_cluster, checking_nodes,
   BOOST_TEST(take().empty());
 }
 
+// The first callback returns only after the other actors have handled three more changes.
+BOOST_FIXTURE_TEST_CASE(is_not_delayed_by_the_callback_of_another_check, checking_node) {
+  (void)node.start();
+  told slow;
+  told fast;
+  const auto blocked = sut.register_consensus_check("key", first_byte, [&](const number& now) {
+    slow.push_back(now);
+    if (slow.size() > 1)
+      return;
+    set(2);
+    set(3);
+    BOOST_REQUIRE(sut.remove_state("key"));
+    world.settle();
+    BOOST_TEST(fast == (told{1, 2, 3, std::nullopt}));
+    BOOST_TEST(slow == told{1}, "a callback never overlaps with itself");
+  });
+  const auto other = sut.register_consensus_check("key", first_byte,
+                                                  [&](const number& now) { fast.push_back(now); });
+  set(1);
+  BOOST_TEST(slow == (told{1, 2, 3, std::nullopt}));
+}
+
+BOOST_FIXTURE_TEST_CASE(lets_its_callback_change_the_checked_key, checking_node) {
+  (void)node.start();
+  told seen;
+  const auto handle = sut.register_consensus_check("key", first_byte, [&](const number& now) {
+    if (now < 3U)
+      set(static_cast<std::uint8_t>(now.value() + 1));
+    seen.push_back(now);
+  });
+  set(1);
+  BOOST_TEST(seen == (told{1, 2, 3}));
+}
+
+BOOST_FIXTURE_TEST_CASE(drops_the_waiting_changes_at_its_removal, checking_node) {
+  (void)node.start();
+  told seen;
+  consensus_handle<std::uint64_t> handle;
+  const auto change_and_remove = [&](const number& now) {
+    seen.push_back(now);
+    set(2);
+    handle = {};
+  };
+  handle = sut.register_consensus_check("key", first_byte, change_and_remove).value();
+  set(1);
+  BOOST_TEST(seen == told{1});
+}
+
+BOOST_FIXTURE_TEST_CASE(limits_the_changes_that_wait_and_keeps_the_last, checking_node) {
+  constexpr auto limit = consensus_registry::notifications_max;
+  (void)node.start();
+  const auto events = node.subscribed();
+  told seen;
+  const auto handle = sut.register_consensus_check("key", first_byte, [&](const number& now) {
+    seen.push_back(now);
+    if (seen.size() > 1)
+      return;
+    for (std::size_t i = 0; i < limit + 10; ++i)
+      set(i % 2 == 0 ? 2 : 3);
+    set(4);
+  });
+  set(1);
+  BOOST_REQUIRE(seen.size() == 1 + limit);
+  BOOST_TEST((seen[1] == 2U && seen[2] == 3U && seen.back() == 4U));
+  const auto reports = events.told<gossip_input_refused>();
+  BOOST_REQUIRE(reports.size() == 1U);
+  BOOST_TEST(reports[0].reason.find("too slow") != std::string::npos, reports[0].reason);
+  set(5);
+  BOOST_TEST(seen.back() == number{5});
+}
+
 BOOST_FIXTURE_TEST_CASE(survives_a_callback_that_throws, checking_node, *description("S2.11.3")) {
   (void)node.start();
   auto events = node.subscribed();

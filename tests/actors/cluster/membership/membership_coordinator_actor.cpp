@@ -225,6 +225,7 @@ BOOST_FIXTURE_TEST_CASE(answers_a_leave_that_a_shutdown_cuts_short, started_node
 BOOST_FIXTURE_TEST_CASE(answers_a_leave_when_it_is_ended, started_node) {
   add(peer);
   const auto leaving = node.ask<leave_finished>(node.owner().membership(), leave_cluster{});
+  node.owner().supervision().stop();
   compat::send_exit(node.owner().membership(), caf::exit_reason::user_shutdown);
   world.settle();
   BOOST_REQUIRE(leaving.arrived());
@@ -317,25 +318,37 @@ BOOST_AUTO_TEST_CASE(refuses_a_topology_before_the_start_and_after_a_failed_one)
   auto all = node.subscribed();
   const auto whom = node.owner().membership();
   const apply_topology update{topology_of({peer})};
-  BOOST_TEST(node.ask<void>(whom, update).code() == errc::invalid_topology);
+  BOOST_TEST(node.ask<void>(whom, update).code() == errc::not_started);
   const start_membership wrong{{"", 0, {}}, {}, node_mode::member};
   BOOST_TEST(node.ask<void>(whom, wrong).code() == errc::invalid_config);
-  BOOST_TEST(node.ask<void>(whom, update).code() == errc::invalid_topology);
+  BOOST_TEST(node.ask<void>(whom, update).code() == errc::not_started);
   BOOST_TEST(all.told<topology_apply_failed>().size() == 2U);
   BOOST_TEST(node.facade().members().empty());
 }
 
 // S3.4.5
-BOOST_FIXTURE_TEST_CASE(applies_a_foreign_topology_without_publishing_it_again, started_node) {
+BOOST_FIXTURE_TEST_CASE(publishes_nothing_for_a_topology_that_it_has, started_node) {
   add(peer);
   all.forget();
-  const auto sorted = topology_of({other, peer});
-  BOOST_TEST(tell(apply_topology{sorted}).code() == errc::none);
-  BOOST_TEST(node.facade().members() == sorted.members);
   const auto applied = node.owner().view()->applied();
-  BOOST_TEST(tell(apply_topology{sorted}).code() == errc::none);
+  BOOST_TEST(tell(apply_topology{topology_of(applied.members)}).code() == errc::none);
+  world.advance(1s);
   BOOST_TEST(node.owner().view()->applied() == applied);
   BOOST_TEST(all.told<topology_updated>().empty());
+  BOOST_TEST(all.told<topology_apply_failed>().empty());
+}
+
+// S3.4.5
+BOOST_FIXTURE_TEST_CASE(admits_the_new_members_of_a_foreign_topology, started_node) {
+  add(peer);
+  all.forget();
+  const auto sorted = topology_of({other, peer, node.facade().self()});
+  BOOST_TEST(tell(apply_topology{sorted}).code() == errc::none);
+  BOOST_TEST(node.facade().members() == sorted.members);
+  BOOST_TEST(node.status().peers == 2U);
+  BOOST_TEST(tell(apply_topology{sorted}).code() == errc::none);
+  BOOST_REQUIRE(all.told<topology_updated>().size() == 1U);
+  BOOST_TEST(all.told<topology_updated>().front().update.joined == std::vector{other});
   BOOST_TEST(all.told<topology_apply_failed>().empty());
 }
 

@@ -135,6 +135,36 @@ BOOST_FIXTURE_TEST_CASE(lets_its_gossiper_be_spawned_by_name, world_fixture) {
   BOOST_TEST(!!node.sys().spawn<starter>("gossip", caf::make_message()));
 }
 
+// S2.12.1
+BOOST_FIXTURE_TEST_CASE(lets_its_gossiper_be_spawned_by_the_configured_name, world_fixture) {
+  auto& node = world.add("a", {{"actor-name", caf::config_value{"my_gossip"}}});
+  const auto spawn = [](virtual_node& host, const std::string& name) {
+    const auto spawned = host.sys().spawn<gossiper_handle>(name, caf::make_message());
+    return spawned && *spawned == host.facade().gossiper();
+  };
+  BOOST_TEST(spawn(node, "my_gossip"));
+  BOOST_TEST(node.start().code() == errc::none);
+  BOOST_TEST(spawn(node, "my_gossip"));
+  BOOST_TEST(spawn(node, "gossip"));
+  BOOST_TEST(!node.sys().spawn<gossiper_handle>("my_gossip", caf::make_message(5)));
+  BOOST_TEST(!spawn(world.add("b"), "my_gossip"));
+  BOOST_TEST(node.owner().counter()->read().actor_counts.empty());
+}
+
+// S3.5.3
+BOOST_FIXTURE_TEST_CASE(gives_no_state_metrics_when_they_are_disabled, world_fixture) {
+  const auto metrics_of = [](virtual_node& node) {
+    return node.ask<state_metrics>(node.facade().gossiper(), get_state_metrics{}).code();
+  };
+  auto& mute = world.add("a", {{"metrics-enabled", caf::config_value{false}}});
+  BOOST_TEST(metrics_of(mute) == errc::disabled);
+  (void)mute.start();
+  BOOST_TEST(metrics_of(mute) == errc::disabled);
+  (void)mute.stop();
+  BOOST_TEST(metrics_of(mute) == errc::disabled);
+  BOOST_TEST(metrics_of(world.add("b")) == errc::none);
+}
+
 BOOST_FIXTURE_TEST_CASE(refuses_to_spawn_what_it_is_not, world_fixture) {
   auto& node = world.add("a");
   BOOST_TEST(!node.sys().spawn<gossiper_handle>("gossip", caf::make_message(5)));

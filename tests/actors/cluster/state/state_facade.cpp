@@ -1,4 +1,8 @@
 // The facade's calls for state: typed values, waiting, and being called from everywhere.
+#include <set>
+#include <string>
+
+#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
@@ -225,6 +229,55 @@ BOOST_AUTO_TEST_CASE(misses_the_module_politely) {
   node.set_actor_counter({});
   auto& broken = world.add("b", {{"fan-out", caf::config_value{0}}});
   BOOST_TEST(code_of_all(broken.facade()) == errc::invalid_config);
+}
+
+BOOST_FIXTURE_TEST_CASE(refuses_each_write_of_a_reserved_key, two_nodes) {
+  auto& node = *nodes[0];
+  auto sut = facade(0);
+  const auto code_of = [](const expected<void>& result) {
+    return result ? errc::none : result.error().code;
+  };
+  const auto writes = [&](const std::string& key) {
+    return std::set{code_of(sut.set_state(key, {1})),
+                    code_of(sut.set_state(key, {1}, 1s)),
+                    code_of(sut.set_state_request(key, {1})),
+                    code_of(sut.set(key, 1)),
+                    code_of(sut.remove_state(key)),
+                    code_of(sut.set_map_state(key, "x", {1})),
+                    code_of(sut.set_map_entry(key, "x", {1}, 1s)),
+                    code_of(sut.remove_map_state(key, "x")),
+                    node.ask<void>(sut.gossiper(), set_map_state{key, "x", {1}}).code(),
+                    node.ask<void>(sut.node_actor(), set_map_entry{key, "x", {1}}).code(),
+                    node.ask<void>(sut.gossiper(), remove_map_state{key, "x"}).code(),
+                    node.ask<void>(sut.gossiper(), set_state{key, {1}}).code(),
+                    node.ask<void>(sut.gossiper(), remove_state{key}).code()};
+  };
+  BOOST_REQUIRE(detail::library_state{sut}.set_state("caf.share", bytes_of("kept")));
+  for (const auto* key : {"heartbeat", "gracefully_left", "caf.actors", "caf.endpoint", "caf.share",
+                          "caf.census", "caf.down/b", "caf.unused", "caf."})
+    BOOST_TEST(writes(key) == std::set{errc::invalid_argument}, key);
+  for (const auto* key : {"caf", "cafe.open", "my.caf.key", "CAF.key"})
+    BOOST_TEST(writes(key) == std::set{errc::none}, key);
+  BOOST_TEST(sut.set_map_state("map", "caf.entry", {1}).has_value());
+  world.advance(1s);
+  BOOST_TEST(seen(1, "a", "caf.share") == "kept");
+}
+
+BOOST_FIXTURE_TEST_CASE(counts_no_removed_key_against_the_limit_of_keys, deterministic_actors) {
+  auto& node = add("a", {{"state-keys-max", caf::config_value{16}}});
+  (void)node.start();
+  auto sut = node.facade();
+  for (int i = 0; i < 100; ++i) {
+    const auto key = std::to_string(i);
+    BOOST_REQUIRE((sut.set_state(key, {1}) && sut.remove_state(key)));
+    BOOST_REQUIRE((sut.set_map_state("map", key, {1}) && sut.remove_map_state("map", key)));
+    BOOST_REQUIRE(sut.set_state("lease " + key, {1}, 1ms));
+    advance(2ms);
+  }
+  int kept = 0;
+  while (kept < 100 && sut.set_state("kept " + std::to_string(kept), {1}))
+    ++kept;
+  BOOST_TEST((kept > 0 && kept <= 16), kept);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -14,6 +14,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
@@ -411,14 +412,14 @@ BOOST_AUTO_TEST_CASE(keeps_the_census_format_of_the_previous_release) {
                           std::uint64_t{3}, std::vector<shard_id>{4}, std::vector<shard_id>{5},
                           std::uint64_t{6}, std::uint64_t{7}, std::string{"problem"}, true})
           .value();
-  BOOST_REQUIRE(facade(0).set_map_state(entity_stats_key, "old", old_value));
+  auto publisher = facade(0);
+  BOOST_REQUIRE(detail::library_state{publisher}.set_map_state(entity_stats_key, "old", old_value));
   world.advance(1s);
   entity_stats stats{"old", "a", 1, 2, 3, {4}, {5}, 6, 7, "problem", true};
   BOOST_TEST((facade(3).entities_of().value() == std::vector{stats}));
   std::uint64_t number = 10;
   for (const auto& field : health_fields)
     stats.*field.value = ++number;
-  auto publisher = facade(0);
   publish_entity_stats(publisher, stats);
   world.advance(1s);
   BOOST_TEST((publisher.get_map_state(entity_stats_key, "old").value() == old_value));

@@ -1,11 +1,13 @@
 // The events of a node on a group of CAF 0.17.
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 #include <caf/group.hpp>
 
 #include "seam/sending.hpp"
+#include "tests/actors/listener.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -42,6 +44,22 @@ BOOST_AUTO_TEST_CASE(has_the_changes_of_the_topology) {
   nodes.world.advance(3s);
   BOOST_TEST((joined == std::vector{newcomer.facade().self()}));
   kill(nodes.world, member);
+}
+
+BOOST_AUTO_TEST_CASE(lacks_the_events_that_a_subscriber_must_name) {
+  started_nodes nodes{1};
+  listener<labels_changed, oldest_changed> named{nodes[0].sys()};
+  nodes.facade(0).subscribe<labels_changed, oldest_changed>(named.handle);
+  listener<labels_changed, oldest_changed, topology_updated> member{nodes[0].sys()};
+  BOOST_REQUIRE(nodes.facade(0).events().subscribe(member.pointer()));
+  nodes.add({{"roles", caf::config_value{std::vector<std::string>{"worker"}}},
+             {"labels", caf::config_value{std::vector<std::string>{"rack=1"}}}});
+  nodes.world.advance(3s);
+  BOOST_TEST(
+      (named.take<labels_changed>().size() == 1 && named.take<oldest_changed>().size() == 1));
+  BOOST_TEST(member.take<topology_updated>().size() == 1U);
+  BOOST_TEST((member.take<labels_changed>().empty() && member.take<oldest_changed>().empty()));
+  nodes.facade(0).events().unsubscribe(member.pointer().get());
 }
 
 BOOST_AUTO_TEST_CASE(is_invalid_without_the_module) {

@@ -1,0 +1,243 @@
+#include "actors/cluster/module/node_actor.hpp"
+
+#include <functional>
+#include <list>
+#include <map>
+#include <string>
+#include <utility>
+
+#include <caf/typed_event_based_actor.hpp>
+
+#include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/module/module.hpp"
+#include "caf_gossip/member_access.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+using polling_node_handle = node_actor_handle::extend<compat::signature<loop_tick>>;
+
+consensus_values same_bytes(const consensus_values& values) {
+  return values;
+}
+
+template <class Value>
+caf::result<Value> or_unknown(std::optional<Value> value, const std::string& text) {
+  if (!value)
+    return to_caf({errc::unknown_authority, text});
+  return std::move(*value);
+}
+
+class node_actor final : public polling_node_handle::base {
+public:
+  node_actor(caf::actor_config& cfg, membership_actor_handle membership,
+             event_stream_actor_handle events)
+      : polling_node_handle::base(cfg),
+        membership_(std::move(membership)),
+        events_(std::move(events)) {}
+
+  [[nodiscard]] const char* name() const override { return "caf_gossip.node_actor"; }
+
+  void on_exit() override {
+    for (auto& waiting : std::exchange(waiters_, {}))
+      (void)waiting.try_respond(true);
+    for (const auto& [id, check] : std::exchange(watches_, {}))
+      dismiss(check.subscriber);
+    membership_ = nullptr;
+    events_ = nullptr;
+  }
+
+protected:
+  behavior_type make_behavior() override {
+    ignore_linked_exits(*this);
+    compat::set_down_handler(*this, [this](caf::scheduled_actor*, const caf::down_msg& down) {
+      std::erase_if(watches_, [&](auto& item) { return down.source == item.second.subscriber; });
+    });
+    return {
+        [this](const await_joined& request) { return wait(request.timeout, &node_actor::joined); },
+        [this](const await_converged& request) {
+          return wait(request.timeout, &node_actor::converged);
+        },
+        [this](const get_node_status&) { return status(); },
+        [this](const reload_keys&) { return to_result(facade_.reload_keys()); },
+        [this](change_labels& request) { return pass(membership_, request); },
+        [this](const get_members& query) { return facade_.members_with(query.labels, query.role); },
+        [this](const get_member& query) {
+          return or_unknown(facade_.member(query.id, query.incarnation),
+                            "no member has had the id " + in_quotes(query.id));
+        },
+        [this](const get_oldest& query) {
+          return or_unknown(
+              facade_.oldest(query.role),
+              "no member is up"
+                  + (query.role.empty() ? "" : " with the role " + in_quotes(query.role)));
+        },
+        [this](remove_voter& request) { return pass(membership_, request); },
+        [this](const get_member_state& query) {
+          return to_result(facade_.get_state(query.member, query.key));
+        },
+        [this](set_map_entry& request) { return to_result(write(request)); },
+        [this](const get_merged_map_entry& query) {
+          return to_result(
+              facade_.get_merged_map_state(query.key, query.map_key).map([](auto entries) {
+                return merged_map_values{std::move(entries)};
+              }));
+        },
+        [this](unsubscribe_key& request) { return pass(events_, request); },
+        [this](const set_actor_counts& request) { return to_result(count_actors(request.counts)); },
+        [this](const get_actor_statistics&) { return to_result(facade_.actor_statistics()); },
+        [this](const watch_agreement& request) { return to_result(add_watch(request)); },
+        [this](const unwatch_agreement& request) { watches_.erase(request.id); },
+        [this](const await_agreement& request) {
+          return wait(request.timeout,
+                      [keys = request.keys](node_actor& self) { return self.agreement(keys); });
+        },
+        [this](const loop_tick&) { poll(); },
+    };
+  }
+
+private:
+  /// The conditions change on several threads, and few actors wait for long.
+  static constexpr std::chrono::milliseconds poll_interval{10};
+
+  struct waiter {
+    time_point deadline;
+    /// Returns whether it has responded, which it does at the last attempt in any case.
+    std::function<bool(bool is_last)> try_respond;
+  };
+
+  struct watched_check {
+    caf::strong_actor_ptr subscriber;
+    consensus_registration registration;
+  };
+
+  template <class Handle, class Request>
+  caf::result<void> pass(const Handle& receiver, Request& request) {
+    return compat::delegate(this, receiver, std::move(request));
+  }
+
+  /// Repeats `attempt` while it returns a timeout.
+  template <class Attempt,
+            class Value = typename std::invoke_result_t<Attempt, node_actor&>::value_type>
+  caf::result<Value> wait(milliseconds timeout, Attempt attempt) {
+    auto first = std::invoke(attempt, *this);
+    if (first || first.error().code != errc::timeout || timeout.count() <= 0)
+      return to_result(std::move(first));
+    if (waiters_.size() >= node_waiters_max)
+      return to_caf({errc::limit_reached,
+                     std::to_string(node_waiters_max) + " await requests are waiting already"});
+    auto promise = make_response_promise<Value>();
+    const auto try_respond = [this, attempt, promise](bool is_last) mutable {
+      auto result = std::invoke(attempt, *this);
+      if (!result && result.error().code == errc::timeout && !is_last)
+        return false;
+      if (!result)
+        promise.deliver(to_caf(result.error()));
+      else if constexpr (std::is_void_v<Value>)
+        fulfil(promise);
+      else
+        promise.deliver(std::move(*result));
+      return true;
+    };
+    if (waiters_.empty())
+      compat::send_after(this, this, poll_interval, loop_tick{});
+    waiters_.push_back({clock().now() + clamp_limit(timeout), try_respond});
+    return promise;
+  }
+
+  void poll() {
+    waiters_.remove_if([now = clock().now()](waiter& waiting) {
+      return waiting.try_respond(now >= waiting.deadline);
+    });
+    if (!waiters_.empty())
+      compat::send_after(this, this, poll_interval, loop_tick{});
+  }
+
+  expected<void> joined() {
+    auto result = facade_.await_joined(milliseconds{0});
+    if (result && facade_.members().empty())
+      return fail(errc::timeout, "this node has only just joined");
+    return result;
+  }
+
+  expected<void> converged() { return facade_.await_converged(milliseconds{0}); }
+
+  expected<agreement_changed> agreement(const std::vector<std::string>& keys) {
+    const auto check = make_consensus_check<consensus_values>(keys, same_bytes);
+    if (const auto valid = consensus_checks{}.add(0, check); !valid)
+      return tl::unexpected{valid.error()};
+    const auto members = owner_.state()->read([&](const gossiper& core) {
+      return core.is_whole() ? core.values_of_active(keys) : std::vector<member_values>{};
+    });
+    if (const auto result = check_consensus(check, members); result.agreed)
+      return agreement_changed{keys, std::any_cast<consensus_values>(result.value)};
+    return fail(errc::timeout, "the members do not agree on " + in_quotes(keys.front())
+                                   + (keys.size() > 1 ? " and the other keys" : ""));
+  }
+
+  expected<std::uint64_t> add_watch(const watch_agreement& request) {
+    if (!request.subscriber)
+      return fail(errc::invalid_argument, "watch_agreement has no subscriber");
+    const auto notify_subscriber = [request](const std::optional<consensus_values>& values) {
+      compat::tell(request.subscriber, agreement_changed{request.keys, values});
+    };
+    return facade_
+        .register_consensus_check<consensus_values>(request.keys, same_bytes, notify_subscriber)
+        .map([&](consensus_registration&& check) {
+          // One monitor for each subscriber, however often it has watched and unwatched.
+          compat::demonitor(*this, request.subscriber->address());
+          compat::monitor(*this, request.subscriber);
+          const auto id = check.id();
+          watches_.emplace(id, watched_check{request.subscriber, std::move(check)});
+          return id;
+        });
+  }
+
+  expected<void> write(set_map_entry& entry) {
+    return entry.ttl
+               ? facade_.set_map_entry(entry.key, entry.map_key, std::move(entry.value), *entry.ttl)
+               : facade_.set_map_state(entry.key, entry.map_key, std::move(entry.value));
+  }
+
+  expected<void> count_actors(const std::optional<member_heartbeat>& counts) {
+    if (!counts) {
+      facade_.set_actor_counter({});
+      return {};
+    }
+    return owner_.state()
+        ->with([&](gossiper& core, time_point) { return core.set_actor_counts(*counts); })
+        .map([&] { facade_.set_actor_counter([counts] { return *counts; }); });
+  }
+
+  [[nodiscard]] node_status status() const {
+    return {facade_.self(),
+            facade_.is_joined(),
+            facade_.why_not_ready().value_or(hindrance{}).what,
+            facade_.admin_address().value_or(""),
+            facade_.own_sequence(),
+            facade_.state_holders(),
+            facade_.undecodable(),
+            facade_.consensus()};
+  }
+
+  member_access facade_ = member_access::of(system());
+  cluster_module& owner_ = *cluster_module::of(system());
+  membership_actor_handle membership_;
+  event_stream_actor_handle events_;
+  std::list<waiter> waiters_;
+  std::map<std::uint64_t, watched_check> watches_;
+};
+
+} // namespace
+
+node_actor_handle spawn_node_actor(caf::actor_system& sys,
+                                   const membership_actor_handle& membership,
+                                   const event_stream_actor_handle& events) {
+  return sys.spawn<node_actor, caf::hidden>(membership, events);
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,48 @@
+/// The members as a sequence of changes has left them, for readers outside the membership core.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "caf_gossip/membership/snapshot.hpp"
+
+namespace caf_gossip::detail {
+
+/// Invariants: no present member has a final status, and each departed member has one. `order_` has
+/// each key of `departed_` once.
+class member_roster {
+public:
+  /// The member that departed first is forgotten first.
+  explicit member_roster(std::size_t departed_max = 0) : departed_max_(departed_max) {}
+
+  /// Returns whether the member has arrived with labels, or has changed them.
+  bool apply(member_view member);
+  /// This node has stopped: all members depart.
+  void clear();
+
+  /// The joining, up, suspect and leaving members.
+  [[nodiscard]] const std::map<node_id, member_view>& present() const { return present_; }
+  /// Also finds a departed member. The incarnation 0 selects the newest one. Returns null if there
+  /// is none.
+  [[nodiscard]] const member_view* find(const node_id& id, std::uint64_t incarnation) const;
+  /// Returns for each role, and for all members under "", the up or suspect member that was
+  /// admitted first. Singletons use the same order.
+  [[nodiscard]] std::map<std::string, member_ref> oldest_by_role() const;
+
+private:
+  using run = std::pair<node_id, std::uint64_t>;
+
+  void depart(member_view member, member_status status);
+
+  std::size_t departed_max_;
+  std::map<node_id, member_view> present_;
+  std::map<run, member_view> departed_;
+  std::deque<run> order_;
+};
+
+} // namespace caf_gossip::detail
