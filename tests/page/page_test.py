@@ -185,14 +185,15 @@ class PageTest(unittest.TestCase):
     def test_shows_what_happens(self):
         a = self.start("a")
         b = self.start("b", a)
-        c = self.start("c", a, options=(*ANY_PORTS, "--gossip.zone=west", '--gossip.roles=["front", "cache"]'))
+        c = self.start("c", a, options=(*ANY_PORTS, "--gossip.zone=west", '--gossip.roles=["front", "cache"]',
+                                        '--gossip.labels=["rack=r1"]'))
         b.ask("/v1/state/load", "PUT", struct.pack(">d", 0.75))  # as CAF serializes a double
         self.browser.get(a.url + "#cluster")
         self.wait("all members are up", "document.getElementById('summary').textContent.includes('3 of 3 members up')")
         self.go("shared-state")
         self.wait("the state of b is shown", "document.getElementById('state').textContent.includes('0.75')")
         self.wait_for_text("#zones", "no zone: 2 of 2 upwest: 1 of 1 up")
-        self.assertIn(["c", "up", "west", c.address, "front, cache"], self.rows("#members tr"))
+        self.assertIn(["c", "up", "west", c.address, "front, cache", "rack=r1"], self.rows("#members tr"))
         self.go("overview")
         self.wait_for_text("#findings", "No problems found")
 
@@ -203,7 +204,7 @@ class PageTest(unittest.TestCase):
         self.browser.refresh()  # The node, not the page, remembers the dead member.
         self.wait_for_text("#summary", "2 of 3 members up, 1 dead")
         self.wait_for_text("#zones", "west: 0 of 1 up")
-        self.assertEqual(["c", "dead", "west", c.address, "front, cache"], self.rows("#members tr")[0])
+        self.assertEqual(["c", "dead", "west", c.address, "front, cache", "rack=r1"], self.rows("#members tr")[0])
         self.wait_for_text("#findings", "c is dead")
 
         self.go("cluster")
@@ -221,6 +222,25 @@ class PageTest(unittest.TestCase):
         self.wait("the graph is drawn", "document.querySelector('#traffic canvas') !== null")
         a.ask("/v1/down/c", "POST")
         self.wait_for_text("#summary", "2 of 2 members up")
+        self.check_console()
+
+    def test_shows_labels_as_text_and_marks_the_oldest_member(self):
+        b = self.start("b", options=(*ANY_PORTS, '--gossip.labels=["rack=r1", "version=1.4.2"]'))
+        a = self.start("a", b, options=(*ANY_PORTS, "--gossip.zone=west", '--gossip.roles=["front"]'))
+        self.browser.get(a.url + "#cluster")
+        oldest = "[...document.querySelectorAll('#members tr')].filter(row => row.cells[0].textContent.endsWith('oldest'))"
+        self.wait("b is the oldest", f"{oldest}.map(row => row.dataset.id).join() === 'b'")
+        note = "note=<b>bold</b> & <img src=x> " + "long " * 30
+        a.ask("/v1/labels", "POST", urllib.parse.urlencode({"set": note}))
+        self.wait_for_rows("#members tr", lambda rows: [row[5] for row in rows] == ["rack=r1, version=1.4.2", note[:60] + "…"])
+        self.press("#members [data-id=a] button")
+        self.wait_for_text("#fields", note)
+        self.assertEqual([], self.browser.find_elements(By.CSS_SELECTOR, ":is(#members, #fields) :is(b, img)"))
+        self.save_screenshot("labels")
+        b.process.kill()
+        self.wait("a is the oldest", f"{oldest}.map(row => row.dataset.id).join() === 'a'")
+        self.press("#members [data-id=b] button")
+        self.wait_for_text("#fields", "rack=r1, version=1.4.2")
         self.check_console()
 
     def test_shows_entities_singletons_and_messages(self):

@@ -72,9 +72,10 @@ words options_of_commands(const CLI::App& of) {
 }
 
 /// Prints the members that the node at the options before it knows. Shells would run what they find
-/// in a name, so only plain ones are offered, and no part of another one.
-constexpr std::string_view list_members =
-    R"sh( --json members 2>/dev/null | sed -nE 's/^ *"id": "([A-Za-z0-9._:-]+)",?$/\1/p')sh";
+/// in a name, so only plain ones are offered, and no part of another one. A label with the key
+/// "id" is indented further.
+constexpr std::string_view print_member_ids =
+    R"sh( --json members 2>/dev/null | sed -nE 's/^ {4}"id": "([A-Za-z0-9._:-]+)",?$/\1/p')sh";
 
 /// The words on the line are read as the program does: options may stand everywhere, and those that
 /// say which node is meant also hold for the question who its members are.
@@ -107,7 +108,7 @@ std::string for_bash(const CLI::App& program) {
     if (const auto nested = names_of(*one); !nested.empty())
       out << "    ' " << one->get_name() << "') offered='" << joined(nested, " ") << "' ;;\n";
   out << "    ' " << joined(commands_with_member(program), "'|' ")
-      << "') offered=$(\"$1\" \"${node[@]}\"" << list_members << R"() ;;
+      << "') offered=$(\"$1\" \"${node[@]}\"" << print_member_ids << R"() ;;
   esac
   COMPREPLY=($(compgen -W "$offered" -- "${all[last]}"))
   # Bash replaces only what stands behind the last colon.
@@ -152,7 +153,7 @@ case $command in
       out << "  ' " << one->get_name() << "') offered=(" << described(*one)
           << " ); _describe command offered ;;\n";
   out << "  ' " << joined(commands_with_member(program), "'|' ")
-      << "') offered=(${(f)\"$($words[1] $node" << list_members
+      << "') offered=(${(f)\"$($words[1] $node" << print_member_ids
       << ")\"}); compadd -a offered ;;\nesac\n";
   return out.str();
 }
@@ -187,7 +188,7 @@ function __gossipctl_read
 end
 function __gossipctl_members
   gossipctl (__gossipctl_read node))"
-      << list_members << "\nend\ncomplete -c gossipctl -f\n";
+      << print_member_ids << "\nend\ncomplete -c gossipctl -f\n";
   for (const auto& option : options_with_value(program))
     out << "complete -c gossipctl -r -" << (option.starts_with("--") ? "l " : "s ")
         << option.substr(option.find_first_not_of('-')) << '\n';

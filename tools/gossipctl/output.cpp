@@ -105,6 +105,13 @@ std::string moment(std::int64_t milliseconds, const char* format) {
 
 } // namespace
 
+json label_texts(const json& labels) {
+  json result = json::array();
+  for (const auto& [key, value] : labels.items())
+    result.push_back(key + "=" + value.get<std::string>());
+  return result;
+}
+
 json for_people(json what) {
   if (what.is_array()) {
     for (auto& one : what)
@@ -114,6 +121,8 @@ json for_people(json what) {
   for (const auto* field : {"since", "expires", "due", "time"})
     if (what.contains(field) && what[field].is_number_integer())
       what[field] = moment(what[field], "%Y-%m-%d %H:%M:%S UTC");
+  if (what.contains("labels") && what["labels"].is_object())
+    what["labels"] = label_texts(what["labels"]);
   // Older nodes do not say it.
   if (what.contains("value") && what.contains("text"))
     what["value"] = what["text"];

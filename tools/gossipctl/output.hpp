@@ -11,6 +11,9 @@ namespace caf_gossip::tools {
 /// Returns a string without control characters, a list with commas, and everything else as JSON.
 [[nodiscard]] std::string text_of(const nlohmann::json& what);
 
+/// Returns the list of "KEY=VALUE" for an object of labels.
+[[nodiscard]] nlohmann::json label_texts(const nlohmann::json& labels);
+
 /// Returns what a node answers, one object or a list of them, as people read it. Moments become
 /// dates, and published values what they most likely mean.
 [[nodiscard]] nlohmann::json for_people(nlohmann::json what);
