@@ -1,20 +1,23 @@
 """Puts the results of a run into the benchmarks page, and derives the README's headline from that page."""
 
-from sections import SECTIONS
+from sections import SECTIONS, SETUPS
 from tables import parse, read_block, render, replace_block
 
 PAGE, README = "docs/reference/benchmarks.md", "README.md"
 
 
 def updated_page(page: str, setup: str, outputs: dict[str, str | None]) -> str:
-    """`outputs` has None for a failed section. A section that did not run keeps its figures only if the setup is
-    the same, so that the page never mixes versions or machines."""
-    is_same_setup = read_block(page, "setup") == setup
+    """`outputs` has None for a failed section. A section that did not run loses its figures if its part of the page
+    gets another setup, so that a part never mixes versions or machines."""
+    old_setups = {block: read_block(page, block) for block in SETUPS}
+    changed = {block for block in (SECTIONS[name].setup for name in outputs) if old_setups[block] != setup}
     for name, section in SECTIONS.items():
         table = render(section.table, outputs.get(name))
-        if name in outputs or not is_same_setup:
+        if name in outputs or section.setup in changed:
             page = replace_block(page, name, table)
-    return replace_block(page, "setup", setup)
+    for block in changed:
+        page = replace_block(page, block, setup)
+    return page
 
 
 def headline(page: str) -> str:

@@ -5,7 +5,10 @@ The page describes these loads in prose, so change both together.
 
 import dataclasses
 
-from tables import Figure, Row, Table
+from tables import Figure, OverRounds, Row, Table
+
+# The page has two parts, which can be measured separately. Each has a block of this name for its setup.
+SETUPS = MEMBERSHIP_SETUP, ACTORS_SETUP = "membership-setup", "setup"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -16,6 +19,7 @@ class Section:
     programs: list[str]  # below $build; each file name is also a build target
     commands: list[str]
     table: Table
+    setup: str = ACTORS_SETUP
 
 
 WITH_DATABASE = "tests/support/postgres_server.py"
@@ -25,33 +29,42 @@ def with_range(prefix: str, unit: str = "") -> Figure:
     return Figure(rf"{prefix}#{unit} \(# to #\)", "{}" + unit + " ({}–{})")
 
 
-def beside_serf(label: str, title: str, layout: str) -> Row:
-    return [label, Figure(f"^{title}#", layout), Figure(rf"^{title} +\S+ +\S+ #", layout)]
+def beside_serf(label: str, key: str, layout: str, scheduler: str = "`sharing`") -> Row:
+    return [label, *(OverRounds(f"^{key}, {side}:", layout) for side in ("ours", "serf")), scheduler]
 
 
 MEMBERSHIP = Section(
-    ["tests/cluster_node"],
-    ["benchmarks/vs_serf/run --node $build/tests/cluster_node --rounds 1 --nodes 16|3 --idle 10|1 --updates 5|1"],
-    [["measurement", "caf_gossip", "serf"],
-     beside_serf("all nodes have an update", "update -> all know, ms", "{} ms"),
-     beside_serf("all detect a killed process", "kill -9 -> all know, ms", "{} ms"),
-     beside_serf("all see it after its restart", "restart 2 s later -> all see it, ms", "{} ms"),
-     beside_serf("all detect a frozen process", "frozen -> all know, ms", "{} ms"),
-     beside_serf("idle traffic per node", "idle: bytes/s per node", "{} bytes/s"),
-     beside_serf("idle CPU per node", "idle: CPU s/min per node", "{} s/min"),
-     beside_serf("resident memory per node", r"RSS per node, MB \(.*\)", "{} MB")])
+    ["tests/cluster_node", "tools/gossipd"],
+    ["benchmarks/vs_serf/run --node $build/tests/cluster_node --gossipd $build/tools/gossipd "
+     "--rounds 3|1 --nodes 16|3 --idle 10|1 --updates 5|1 --pause-step 0.5|2"],
+    [["measurement", "caf_gossip", "serf", "CAF scheduler"],
+     beside_serf("all nodes have an update", "update_all", "{} ms"),
+     beside_serf("all detect a killed process", "kill_all", "{} ms"),
+     beside_serf("all see it after its restart", "restart", "{} ms"),
+     beside_serf("the first node suspects a frozen process", "freeze_suspected", "{} ms ({}–{})"),
+     beside_serf("all declare it dead", "freeze", "{} ms ({}–{})"),
+     beside_serf("longest pause survived", "pause", "{} s ({}–{})"),
+     beside_serf("idle traffic per node", "idle_bytes", "{} bytes/s"),
+     beside_serf("idle CPU per node", "idle_cpu_default", "{} s/min", "default"),
+     beside_serf("idle CPU per node", "idle_cpu", "{} s/min"),
+     beside_serf("resident memory per node", "rss_default", "{} MB", "default"),
+     beside_serf("resident memory per node", "rss", "{} MB"),
+     beside_serf("resident memory of `gossipd`", "rss_gossipd", "{} MB")],
+    MEMBERSHIP_SETUP)
 
 
 def start_row(members: int, suffix: str = "") -> Row:
     return [f"{members}{suffix}",
-            *(with_range(f"^{members} nodes, {side}{suffix}:", " s") for side in ("ours", "memberlist"))]
+            *(OverRounds(f"^seconds for {members} nodes, {side}{suffix}:", "{} s ({}–{})")
+              for side in ("ours", "memberlist")), "`sharing`"]
 
 
 START = Section(
     ["tests/cluster_node"],
     ["benchmarks/recovery/start --node $build/tests/cluster_node --nodes 16 100 --rounds 5|1"],
-    [["members", "caf_gossip", "memberlist"],
-     start_row(16), start_row(100), start_row(100, ", from the first start")])
+    [["members", "caf_gossip", "memberlist", "CAF scheduler"],
+     start_row(16), start_row(100), start_row(100, ", from the first start")],
+    MEMBERSHIP_SETUP)
 
 ERLANG_LOADS = ("1 in flight", "256 in flight", "one way", "1 000 requests a second", "1 MiB, encrypted",
                 "1 000 entities", "1 000 entities, one replica")

@@ -37,6 +37,22 @@ class Figure:
         return self.layout.format(*(rounded(statistics.median(values)) for values in zip(*rounds)))
 
 
+class OverRounds(Figure):
+    """`pattern` precedes a summary of vs_serf/rounds.py, whose median, minimum and maximum fill `layout`.
+
+    Unless the cluster has converged in all rounds, the cell also has their count."""
+
+    def cell(self, output: str | None) -> str:
+        if output is None:
+            return NOT_MEASURED
+        if not (count := re.search(rf"{self.pattern} ((\d+) of (\d+) rounds)", output, re.MULTILINE)):
+            raise BenchmarkError(f"the output has no match for: {self.pattern}")
+        if count[2] == "0":
+            return f"converged in {count[1]}"
+        figure = Figure(rf"{self.pattern} {count[1]},# \(# to #\)", self.layout).cell(output)
+        return figure if count[2] == count[3] else f"{figure}, converged in {count[1]}"
+
+
 Row = Sequence[str | Figure]
 Table = Sequence[Row]  # The first row is the header.
 

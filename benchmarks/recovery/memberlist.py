@@ -10,6 +10,7 @@ HERE = Path(__file__).resolve().parent
 
 class Memberlist:
     name = "memberlist"
+    is_peer = True
 
     def __init__(self, program):
         self.program = program

@@ -6,6 +6,7 @@ do: the log of serf has whole seconds.
 """
 
 import atexit
+import collections
 import os
 import selectors
 import shutil
@@ -21,6 +22,10 @@ READY_SECONDS = 15
 
 class Failed(Exception):
     """A cluster did not do what every measurement needs."""
+
+
+class NotConverged(Failed):
+    """The processes run, but have not agreed in time. For a peer, this is a result and no failure."""
 
 
 class Node:
@@ -56,7 +61,9 @@ class Node:
 
 
 class Cluster:
-    """`seen[event][name]` is when that node first told that event, in nanoseconds."""
+    """`seen[event][name]` is when that node first told that event, in nanoseconds.
+
+    `declared_dead_by[member]` has the nodes whose latest report about that member is its death."""
 
     def __init__(self, side, names):
         self.side = side
@@ -64,6 +71,7 @@ class Cluster:
         self.nodes = {}
         self.killed = set()
         self.seen = {}
+        self.declared_dead_by = collections.defaultdict(set)
         self.selector = selectors.DefaultSelector()
         atexit.register(self.close)
 
@@ -138,6 +146,11 @@ class Cluster:
         node.last_lines = (node.last_lines + lines)[-LINES_KEPT:]
         for event in filter(None, map(self.side.event_of, lines)):
             self.seen.setdefault(event, {}).setdefault(node.name, now)
+            match event:
+                case ("failed", member):
+                    self.declared_dead_by[member].add(node.name)
+                case ("sees", member):
+                    self.declared_dead_by[member].discard(node.name)
 
     def _end_of(self, node):
         self.selector.unregister(node.process.stdout)

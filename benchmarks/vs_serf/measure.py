@@ -1,11 +1,13 @@
-"""One round of one side: cold start, idle, updates, a crash, a restart, a pause."""
+"""One round of one side: cold start, idle, updates, a crash, a restart, a freeze, pauses."""
 
+import itertools
 import math
 import random
+import sys
 import time
 
 import usage
-from cluster import Cluster, Failed
+from cluster import Cluster, NotConverged
 
 START_SECONDS = 30
 UPDATE_SECONDS = 20
@@ -15,6 +17,8 @@ BACK_SECONDS = 60
 SETTLE_SECONDS = 5
 # Another moment of the gossip round each time.
 PAUSE_SECONDS = (0.5, 1.5)
+# A resumed process refutes a suspicion at once. This is the time for the refutation, or a death, to spread.
+VERDICT_SECONDS = 3
 
 
 def milliseconds(since, times, count):
@@ -32,7 +36,7 @@ def cold_start(cluster):
 
     since = cluster.start()
     if not cluster.wait(all_see_all, START_SECONDS):
-        raise Failed(f"{cluster.side.name}: not every node sees all after {START_SECONDS} s")
+        raise NotConverged(f"{cluster.side.name}: not every node sees all after {START_SECONDS} s")
     last = max(max(cluster.seen[event].values()) for event in everyone)
     return {"start": [(last - since) / 1e6]}
 
@@ -97,28 +101,88 @@ def restart(cluster, name):
 def freeze(cluster, name):
     """The process goes on after all others have declared it dead."""
     others = [each for each in cluster.survivors() if each != name]
-    cluster.seen.pop(("failed", name), None)
+
+    def times(kind):
+        return list(cluster.seen.get((kind, name), {}).values())
+
+    for kind in "suspects", "failed":
+        cluster.seen.pop((kind, name), None)
     since = cluster.pause(name, True)
-    cluster.wait(lambda: len(cluster.seen.get(("failed", name), ())) >= len(others), KILL_SECONDS)
-    detected = milliseconds(since, list(cluster.seen.get(("failed", name), {}).values()), len(others))
+    cluster.wait(lambda: len(times("failed")) >= len(others), KILL_SECONDS)
+    result = {"freeze_suspected": [milliseconds(since, times("suspects"), 1)],
+              "freeze_first": [milliseconds(since, times("failed"), 1)],
+              "freeze": [milliseconds(since, times("failed"), len(others))]}
     cluster.rest(2)
-    return {"freeze": [detected], "unfreeze": back(cluster, name, lambda: cluster.pause(name, False))}
+    return result | {"unfreeze": back(cluster, name, lambda: cluster.pause(name, False))}
 
 
-def one_round(side, options, number):
-    """Returns lists of samples by measurement."""
-    names = [f"node-{index + 1:02}" for index in range(options.nodes)]
-    cluster = Cluster(side, names)
+def survives_pause(cluster, name, seconds):
+    """Stops the process for `seconds`. It has survived if no node declares it dead."""
+    cluster.rest(random.uniform(*PAUSE_SECONDS))
+    cluster.seen.pop(("failed", name), None)
+    cluster.pause(name, True)
+    cluster.rest(seconds)
+    cluster.pause(name, False)
+    cluster.rest(VERDICT_SECONDS)
+    if not cluster.wait(lambda: not cluster.declared_dead_by[name], BACK_SECONDS):
+        raise NotConverged(f"{cluster.side.name}: {name} is still dead {BACK_SECONDS} s after a pause")
+    return ("failed", name) not in cluster.seen
+
+
+def longest_pause(survives, estimate, step):
+    """Returns a multiple of `step` that was survived, while the next multiple was not; 0 if none was survived.
+
+    `survives(seconds)` makes one real pause. The search starts at `estimate`, which only saves trials."""
+    steps = max(1, math.floor(estimate / step))
+    if survives(steps * step):
+        while survives((steps + 1) * step):
+            steps += 1
+        return steps * step
+    return next((fewer * step for fewer in range(steps - 1, 0, -1) if survives(fewer * step)), 0)
+
+
+def pauses(cluster, estimate, step):
+    """The nodes take turns, so that a trial does not depend on the previous one."""
+    victims = itertools.cycle(reversed(cluster.names[1:]))
+    return {"pause": [longest_pause(lambda seconds: survives_pause(cluster, next(victims), seconds), estimate, step)]}
+
+
+def idle_steps(cluster, options, _number):
+    """Like `all_steps`, but ends after the idle phase."""
+    yield cold_start(cluster)
+    cluster.rest(SETTLE_SECONDS)
+    yield usage.of_idle(cluster, options.idle)
+
+
+def all_steps(cluster, options, number):
+    """Yields lists of samples by measurement."""
+    yield from idle_steps(cluster, options, number)
+    for index in range(options.updates):
+        yield update(cluster, f"update-{index + 1}")
+    victim = cluster.names[1 + number % (len(cluster.names) - 1)]  # never the seed, it is a special case
+    yield kill(cluster, victim)
+    yield restart(cluster, victim)
+    frozen = freeze(cluster, victim)
+    yield frozen
+    if math.isfinite(frozen["freeze"][0]) and math.isfinite(frozen["unfreeze"][0]):
+        yield pauses(cluster, frozen["freeze_first"][0] / 1000, options.pause_step)
+
+
+def one_round(side, options, number, steps=all_steps):
+    """Returns lists of samples by measurement. If a peer does not converge, a sample is infinite or the remaining
+    measurements are missing. For our own side, both raise NotConverged."""
+    cluster = Cluster(side, [f"node-{index + 1:02}" for index in range(options.nodes)])
+    result = {}
     try:
-        result = cold_start(cluster)
-        cluster.rest(SETTLE_SECONDS)
-        result |= usage.of_idle(cluster, options.idle)
-        for index in range(options.updates):
-            for key, values in update(cluster, f"update-{index + 1}").items():
+        for step in steps(cluster, options, number):
+            for key, values in step.items():
+                if math.inf in values and not side.is_peer:
+                    raise NotConverged(f"{side.name}: the measurement {key} has timed out")
                 result.setdefault(key, []).extend(values)
-        victim = names[1 + number % (len(names) - 1)]  # never the seed, it is a special case
-        result |= kill(cluster, victim)
-        result |= restart(cluster, victim)
-        return result | freeze(cluster, victim)
+    except NotConverged as problem:
+        if not side.is_peer:
+            raise
+        print(problem, file=sys.stderr)
     finally:
         cluster.close()
+    return result

@@ -1,12 +1,16 @@
-"""cluster_node: JSON lines on standard output, commands on standard input."""
+"""cluster_node and gossipd: JSON lines on standard output. cluster_node takes commands on standard input."""
 
 import json
 
-KINDS = {"alive": "sees", "dead": "failed"}
+KINDS = {"alive": "sees", "suspect": "suspects", "dead": "failed"}
 
 
 class Ours:
+    """cluster_node with the scheduler policy `sharing` and two workers."""
+
     name = "ours"
+    is_peer = False
+    arguments = []
     security = []
 
     def __init__(self, program, _count):
@@ -16,7 +20,7 @@ class Ours:
     def command(self, name, _index, seed):
         seeds = [f'--gossip.seeds=["{seed}"]'] if seed else []
         return [self.program, f"--gossip.node-id={name}", "--gossip.port=0",
-                *self.security, *seeds]
+                *self.arguments, *self.security, *seeds]
 
     def event_of(self, line):
         """A member counts as seen when it is up: one that is still joining does not count."""
@@ -41,3 +45,15 @@ class Ours:
             pipe.flush()
 
         return publish
+
+
+class OursWithDefaultScheduler(Ours):
+    name = "ours with CAF's default scheduler"
+    arguments = ["--default-scheduler"]
+
+
+class Gossipd(Ours):
+    """Its admin endpoint stays on, as does the RPC endpoint of serf."""
+
+    name = "gossipd"
+    arguments = ["--gossip.log-format=json", "--gossip.admin-address=127.0.0.1:0"]

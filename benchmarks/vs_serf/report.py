@@ -4,6 +4,8 @@ import json
 import math
 import statistics
 
+from rounds import summary
+
 RSS_LIMIT_MB = 15
 
 # measurement, what the table calls it, and the ratio of the medians that is the target
@@ -14,15 +16,23 @@ ROWS = [
     ("kill_first", "kill -9 -> first knows, ms", None),
     ("kill_all", "kill -9 -> all know, ms", 1 / 4),
     ("restart", "restart 2 s later -> all see it, ms", 1),
+    ("freeze_suspected", "frozen -> first suspects, ms", None),
+    ("freeze_first", "frozen -> first knows, ms", None),
     ("freeze", "frozen -> all know, ms", None),
     ("unfreeze", "frozen, goes on -> all see it, ms", 1),
+    ("pause", "longest pause survived, s", None),
     ("false_deaths", "living nodes declared dead", None),
     ("idle_bytes", "idle: bytes/s per node", 1),
     ("idle_packets", "idle: packets/s per node", None),
     ("idle_cpu", "idle: CPU s/min per node", 1),
-    ("rss", f"RSS per node, MB (<= {RSS_LIMIT_MB})", 1),
+    ("idle_cpu_default", "  with CAF's default scheduler", None),
+    ("rss", f"RSS per node, MB (<= {RSS_LIMIT_MB})", 0.85),
+    ("rss_default", "  with CAF's default scheduler", 0.85),
+    ("rss_gossipd", "  of gossipd", 1),
     ("pss", "PSS per node, MB", None),
 ]
+# Serf has one configuration, so the variants of our side are compared with the same samples.
+SERF_KEYS = {"idle_cpu_default": "idle_cpu", "rss_default": "rss", "rss_gossipd": "rss"}
 
 
 def number(value):
@@ -40,7 +50,7 @@ def judge(key, ours, ratio, target):
 
 def row(key, title, target, ours, serf):
     if not ours or not serf:
-        return f"{title:36} not readable"
+        return f"{title:36} no samples"
     medians = statistics.median(ours), statistics.median(serf)
     cells = [number(each) for each in (medians[0], max(ours), medians[1], max(serf))]
     if medians[1] == 0:
@@ -54,9 +64,24 @@ def row(key, title, target, ours, serf):
 def table(samples):
     """`samples[side][measurement]` is a list of all values of all rounds."""
     head = f"{'':36}{'ours':>9}{'worst':>9}{'serf':>9}{'worst':>9}{'ratio':>9}  target"
-    rows = (row(key, title, target, samples["ours"].get(key), samples["serf"].get(key))
+    rows = (row(key, title, target, samples["ours"].get(key), samples["serf"].get(SERF_KEYS.get(key, key)))
             for key, title, target in ROWS)
     return "\n".join([head, *rows])
+
+
+def value_of_round(samples):
+    """Infinite unless the round has samples, and all of them are finite."""
+    return statistics.median(samples) if samples and math.inf not in samples else math.inf
+
+
+def by_rounds(rounds):
+    """One line for each measurement and side, for the benchmarks page."""
+    lines = []
+    for key, _, _ in ROWS:
+        for side, side_key in ("ours", key), ("serf", SERF_KEYS.get(key, key)):
+            values = [value_of_round(one.get(side_key)) for one in rounds if one["side"] == side]
+            lines.append(f"{key}, {side}: {summary(values)}")
+    return "\n".join(lines)
 
 
 def write_json(path, about, rounds):

@@ -12,6 +12,7 @@ import socket
 LINES = [
     (re.compile(rb"serf: EventMemberJoin: (\S+)"), "sees"),
     (re.compile(rb"serf: EventMemberFailed: (\S+)"), "failed"),
+    (re.compile(rb"memberlist: Suspect (\S+) has failed"), "suspects"),
     (re.compile(rb"agent: Received event: user-event: (\S+)"), "update"),
 ]
 BIND = re.compile(rb"Bind addr: '([^']+)'")
@@ -51,6 +52,7 @@ def packed(value):
 
 class Serf:
     name = "serf"
+    is_peer = True
     security = []
 
     def __init__(self, program, count):

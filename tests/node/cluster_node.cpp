@@ -1,4 +1,4 @@
-/// One node of a cluster as a process.
+/// One node of a cluster as a process. It links only caf_gossip::cluster.
 ///
 /// Usage: cluster_node [--gossip.node-id=NAME] [--gossip.port=N] [--gossip.seeds=["host:port"]] ...
 ///
@@ -9,6 +9,9 @@
 ///
 /// --joins-only prints "ready ADDRESS" and "sees ID" instead of the events, as the memberlist node
 /// of benchmarks/recovery does.
+///
+/// The scheduler policy is `sharing`, with two workers. --default-scheduler keeps CAF's defaults.
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -17,6 +20,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <caf/actor_system.hpp>
@@ -25,7 +29,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/admin/lines/event_lines.hpp"
-#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/member_access.hpp"
 #include "seam/module/options.hpp"
 #include "seam/runtime.hpp"
 #include "tests/node/command_input.hpp"
@@ -39,13 +43,16 @@ struct node_config : caf::actor_system_config {
   bool human = false;
   bool joins_only = false;
 
-  node_config() {
+  explicit node_config(bool keeps_default_scheduler) {
     opt_group{custom_options_, "global"}
         .add(human, "human", "print sentences instead of JSON")
-        .add(joins_only, "joins-only", "print only the own address and the members that are up");
-    compat::set_policy(*this, "sharing");
-    set(compat::option_name("scheduler.max-threads"), 2);
-    caf_gossip::load(*this);
+        .add(joins_only, "joins-only", "print only the own address and the members that are up")
+        .add<bool>("default-scheduler", "keep CAF's scheduler policy and number of workers");
+    if (!keeps_default_scheduler) {
+      compat::set_policy(*this, "sharing");
+      set(compat::option_name("scheduler.max-threads"), 2);
+    }
+    load_cluster(*this);
   }
 };
 
@@ -83,7 +90,7 @@ caf::message_handler handlers(bool human, const std::variant<Events...>*) {
 
 /// A seed that is not there fails again and again. One line a minute says it for each; a person
 /// needs it only as long as the node has not joined, because then nothing else is printed.
-caf::message_handler failures(bool human, const cluster& node) {
+caf::message_handler failures(bool human, const member_access& node) {
   using clock = std::chrono::steady_clock;
   auto told = std::make_shared<std::map<authority, clock::time_point>>();
   return {[=](const gossip_send_failed& what) {
@@ -99,7 +106,7 @@ caf::message_handler failures(bool human, const cluster& node) {
   }};
 }
 
-caf::behavior printer(caf::event_based_actor*, bool human, const cluster& node) {
+caf::behavior printer(caf::event_based_actor*, bool human, const member_access& node) {
   return failures(human, node).or_else(handlers(human, static_cast<const cluster_event*>(nullptr)));
 }
 
@@ -112,7 +119,7 @@ caf::behavior join_printer() {
 }
 
 /// Returns false when the program has to end.
-bool execute(const std::string& command, cluster& node, bool human) {
+bool execute(const std::string& command, member_access& node, bool human) {
   auto result = test::execute(command, node);
   for (auto& line : result.lines) {
     if (human)
@@ -126,7 +133,8 @@ bool execute(const std::string& command, cluster& node, bool human) {
 } // namespace
 
 int main(int argc, char** argv) {
-  node_config cfg;
+  // This flag selects the defaults that `parse` overrides, so it is read first.
+  node_config cfg{std::count(argv, argv + argc, std::string_view{"--default-scheduler"}) > 0};
   if (const auto read = parse(cfg, argc, argv); !read) {
     std::cerr << "cluster_node: " << read.error().text << '\n';
     return 2;
@@ -135,7 +143,7 @@ int main(int argc, char** argv) {
     return 0;
   test::command_input input;
   caf::actor_system sys{cfg};
-  auto node = cluster::of(sys);
+  auto node = member_access::of(sys);
   const auto listener =
       cfg.joins_only ? sys.spawn(join_printer) : sys.spawn(printer, cfg.human, node);
   if (cfg.joins_only) {

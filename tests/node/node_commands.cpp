@@ -27,7 +27,7 @@ struct command {
   /// How many words follow.
   std::size_t arguments = 0;
   std::string_view usage;
-  std::function<expected<json>(cluster&, const words&)> run;
+  std::function<expected<json>(member_access&, const words&)> run;
 };
 
 byte_buffer to_bytes(std::string_view text) {
@@ -68,20 +68,20 @@ expected<json> done(const expected<void>& result, std::string_view command_name)
   return result.map([&] { return ok(command_name); });
 }
 
-bool anybody_has(const cluster& node, const std::string& key, const byte_buffer& value) {
+bool anybody_has(const member_access& node, const std::string& key, const byte_buffer& value) {
   const auto values = node.get_state(key);
   return values && std::any_of(values->begin(), values->end(), [&](const auto& one) {
            return one.second.value == value;
          });
 }
 
-expected<json> await_value(cluster& node, const words& args) {
+expected<json> await_value(member_access& node, const words& args) {
   const auto value = to_bytes(args[1]);
-  const auto has_it = [&](const cluster& now) { return anybody_has(now, args[0], value); };
+  const auto has_it = [&](const member_access& now) { return anybody_has(now, args[0], value); };
   return done(node.await_state(has_it, test::patience), "await");
 }
 
-expected<json> show_map_entry(cluster& node, const words& args) {
+expected<json> show_map_entry(member_access& node, const words& args) {
   return node.get_map_state(args[0], args[1]).map([&](const auto& found) {
     return json{{"event", "map_entry"},
                 {"key", args[0]},
@@ -93,50 +93,53 @@ expected<json> show_map_entry(cluster& node, const words& args) {
 const std::array<command, 13>& commands() {
   static const std::array<command, 13> all{{
       {"members", 0, "members",
-       [](cluster& node, const words&) { return expected<json>{to_json(*node.snapshot())}; }},
+       [](member_access& node, const words&) { return expected<json>{to_json(*node.snapshot())}; }},
       {"set", 2, "set KEY VALUE",
-       [](cluster& node, const words& args) {
+       [](member_access& node, const words& args) {
          return done(node.set_state(args[0], to_bytes(args[1])), "set");
        }},
       {"get", 1, "get KEY",
-       [](cluster& node, const words& args) {
+       [](member_access& node, const words& args) {
          return node.get_state(args[0]).map(
              [&](const auto& values) { return to_json(args[0], values); });
        }},
       {"remove", 1, "remove KEY",
-       [](cluster& node, const words& args) { return done(node.remove_state(args[0]), "remove"); }},
+       [](member_access& node, const words& args) {
+         return done(node.remove_state(args[0]), "remove");
+       }},
       {"map-set", 3, "map-set KEY ENTRY VALUE",
-       [](cluster& node, const words& args) {
+       [](member_access& node, const words& args) {
          return done(node.set_map_state(args[0], args[1], to_bytes(args[2])), "map-set");
        }},
       {"map-get", 2, "map-get KEY ENTRY", show_map_entry},
       {"map-del", 2, "map-del KEY ENTRY",
-       [](cluster& node, const words& args) {
+       [](member_access& node, const words& args) {
          return done(node.remove_map_state(args[0], args[1]), "map-del");
        }},
       {"blocked", 0, "blocked",
-       [](cluster& node, const words&) {
+       [](member_access& node, const words&) {
          return node.get_blocked_members().map([](const auto& ids) {
            return json{{"event", "blocked_members"}, {"members", ids}};
          });
        }},
       {"unblock", 1, "unblock ID",
-       [](cluster& node, const words& args) {
+       [](member_access& node, const words& args) {
          return done(node.unblock_member(args[0]), "unblock");
        }},
       {"await", 2, "await KEY VALUE", await_value},
       {"join", 1, "join HOST:PORT",
-       [](cluster& node, const words& args) {
+       [](member_access& node, const words& args) {
          return parse_authority(args[0]).and_then(
              [&](const authority& who) { return done(node.join(who), "join"); });
        }},
       {"quarantine", 2, "quarantine HOST:PORT REASON",
-       [](cluster& node, const words& args) {
+       [](member_access& node, const words& args) {
          return parse_authority(args[0]).and_then([&](const authority& who) {
            return done(node.quarantine(who, args[1]), "quarantine");
          });
        }},
-      {"leave", 0, "leave", [](cluster& node, const words&) { return done(node.stop(), "leave"); }},
+      {"leave", 0, "leave",
+       [](member_access& node, const words&) { return done(node.stop(), "leave"); }},
   }};
   return all;
 }
@@ -154,7 +157,7 @@ std::string take_word(std::string& rest) {
   return word;
 }
 
-json run(const command& what, std::string rest, cluster& node) {
+json run(const command& what, std::string rest, member_access& node) {
   words args;
   for (std::size_t i = 0; i < what.arguments; ++i) {
     const bool takes_all =
@@ -176,7 +179,7 @@ std::string all_usages() {
 
 } // namespace
 
-command_result execute(const std::string& line, cluster& node) {
+command_result execute(const std::string& line, member_access& node) {
   auto rest = line;
   const auto name = take_word(rest);
   if (name == "quit")

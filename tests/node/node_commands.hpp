@@ -6,7 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/member_access.hpp"
 
 namespace caf_gossip::test {
 
@@ -20,6 +20,6 @@ struct command_result {
 /// VALUE`, `map-get KEY ENTRY`, `map-del KEY ENTRY`, `blocked`, `unblock ID`, `await KEY VALUE`,
 /// `leave` or `quit`. A value is the rest of the line; an empty line does nothing. Whatever goes
 /// wrong becomes a line with the event "error".
-[[nodiscard]] command_result execute(const std::string& line, cluster& node);
+[[nodiscard]] command_result execute(const std::string& line, member_access& node);
 
 } // namespace caf_gossip::test

@@ -10,14 +10,17 @@ from checkout import ROOT, CheckoutTest
 
 sys.path.append(str(ROOT / "benchmarks/page"))
 from documents import PAGE, README, headline  # noqa: E402
-from sections import SECTIONS  # noqa: E402
-from tables import NOT_MEASURED, BenchmarkError, Figure, parse, read_block, render  # noqa: E402
+from sections import SECTIONS, SETUPS  # noqa: E402
+from tables import NOT_MEASURED, BenchmarkError, Figure, OverRounds, parse, read_block, render  # noqa: E402
 
 
 def cell_pattern(cell):
     if isinstance(cell, str):
         return re.escape(cell)
-    return re.escape(cell.layout).replace(r"\{\}", r"\d[\d .]*") + f"|{NOT_MEASURED}"
+    figure = re.escape(cell.layout).replace(r"\{\}", r"\d[\d .]*")
+    if isinstance(cell, OverRounds) and "ours" not in cell.pattern:
+        figure += rf"|({figure}, )?converged in \d+ of \d+ rounds"
+    return f"{figure}|{NOT_MEASURED}"
 
 
 class Manual(unittest.TestCase):
@@ -31,8 +34,10 @@ class Manual(unittest.TestCase):
                         self.assertRegex(text, f"^({cell_pattern(cell)})$")
 
     def test_the_page_has_no_other_table(self):
+        blocks = [block for setup in SETUPS
+                  for block in (setup, *(name for name, section in SECTIONS.items() if section.setup == setup))]
         self.assertEqual(re.findall(r"(?m)^\|.*", self.page),
-                         [line for name in ("setup", *SECTIONS) for line in read_block(self.page, name).splitlines()])
+                         [line for name in blocks for line in read_block(self.page, name).splitlines()])
 
     def test_the_readme_has_the_figures_of_the_page(self):
         self.assertEqual(read_block((ROOT / README).read_text(), "headline"), headline(self.page))
@@ -106,6 +111,22 @@ class Command(CheckoutTest):
         self.write("out/CMakeCache.txt", "CMAKE_PROJECT_VERSION:STATIC=9.1.0\n")
         self.run_command("--write", "feed", status=1)
         self.assertEqual(self.memory_table(), render(SECTIONS["memory"].table))
+
+    def test_each_part_of_the_page_has_its_own_setup(self):
+        def blocks(*names):
+            return [read_block((self.root / PAGE).read_text(), name) for name in names]
+
+        membership = "membership-setup", "membership", "start"
+        rest = "setup", *(name for name in SECTIONS if name not in membership)
+        before = blocks(*membership)
+        self.run_command("--write", "memory")
+        self.assertEqual(blocks(*membership), before)
+        before = blocks(*rest)
+        self.write("out/CMakeCache.txt", "CMAKE_PROJECT_VERSION:STATIC=9.1.0\n")
+        self.run_command("--write", "membership", status=1)
+        self.assertEqual(blocks(*rest), before)
+        self.assertIn("caf_gossip 9.1.0", *blocks("membership-setup"))
+        self.assertEqual(blocks("start"), [render(SECTIONS["start"].table)])
 
     def test_it_builds_only_the_programs_of_the_sections(self):
         self.write_program("bin/cmake", 'echo "$@"; mkdir -p build; cp -rT out build/release')
