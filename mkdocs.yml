@@ -41,6 +41,7 @@ nav:
       - The cluster:
           - guide/membership.md
           - guide/sharing-state.md
+          - guide/node-actors.md
           - guide/actors.md
       - Entities:
           - guide/entities.md
@@ -83,6 +84,7 @@ nav:
   - Reference:
       - reference/configuration.md
       - reference/api.md
+      - reference/messages.md
       - reference/entities.md
       - reference/exactly-once.md
       - reference/errors.md

@@ -67,6 +67,18 @@ if(CAF_GOSSIP_INSTALL AND NOT CAF_GOSSIP_CORE_ONLY AND NOT CAF_GOSSIP_SANITIZE)
   set_tests_properties(install.components PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT})
 endif()
 
+# The tables of the message reference, as C++.
+if(TARGET caf_gossip_cluster)
+  separate_arguments(table_flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
+  set(table_definitions "$<TARGET_PROPERTY:caf_gossip_cluster,INTERFACE_COMPILE_DEFINITIONS>")
+  add_test(NAME manual.message_table
+           COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/message_table_test.py" "${CMAKE_CXX_COMPILER}" ${table_flags}
+                   "-I$<JOIN:$<TARGET_PROPERTY:caf_gossip_cluster,INCLUDE_DIRECTORIES>,;-I>"
+                   "$<$<BOOL:${table_definitions}>:-D$<JOIN:${table_definitions},;-D>>"
+           COMMAND_EXPAND_LISTS)
+  set_tests_properties(manual.message_table PROPERTIES LABELS unit TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT})
+endif()
+
 # The rest checks how programs compile and link. The examples and the integration tests run the same calls.
 if(CAF_GOSSIP_SANITIZE OR NOT CAF_GOSSIP_PACKAGE_TESTS)
   return()

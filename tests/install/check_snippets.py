@@ -5,7 +5,7 @@ usage: check_snippets.py SOURCE_DIR BUILD_DIR WORK_DIR CXX CXX_FLAGS SEAM CAF_DI
 
 Each program is the main.cpp of a project whose CMakeLists.txt is that of the README. The program must end
 by itself with 0. The README's program also runs with the README's settings. A server is only linked, and
-code without `main` is only compiled.
+code without `main` is only compiled. A program with CAF_GOSSIP_CLUSTER_MAIN links only caf_gossip::cluster.
 
 SEAM is caf_1 or caf_0_17. With PAGE, such as docs/guide/actors.md, only these pages are checked.
 """
@@ -68,6 +68,8 @@ def write_project(folder, listing, program):
     """Writes what a reader of the documentation would write."""
     (folder / "src" / "actors").mkdir(parents=True, exist_ok=True)
     stores = "".join(lines for header, lines in STORES.items() if header in program)
+    if "CAF_GOSSIP_CLUSTER_MAIN(" in program:
+        listing = listing.replace("caf_gossip::actors", "caf_gossip::cluster")
     (folder / "CMakeLists.txt").write_text(listing + stores)
     (folder / "main.cpp").write_text(program)
     # A header of the reader's own with a name that is ours inside the repository, and -Isrc.
