@@ -52,7 +52,8 @@ manual=(docs '*.md')
 everything=("${sources[@]}" "${manual[@]}" mkdocs.yml .ci .github)
 simulator=("${build_system[@]}" caf_gossip simulator tools/gossip_sim tests/simulation ':!*.md')
 feature=(@finished_features)
-platform=("${feature[@]}" "${build_system[@]}" packaging scripts/bootstrap actors/include @installed_core_headers ':!*.md')
+platform=("${feature[@]}" "${build_system[@]}" {actors,caf_gossip,tools}/CMakeLists.txt packaging scripts/bootstrap
+          actors/include @installed_core_headers ':!*.md')
 
 # -- which steps run when, in which lane, and what their passes depend on ---------------------------------------------
 
@@ -74,19 +75,25 @@ register full,release main chaos entities effects sagas -- "${simulator[@]}"
 register release main sanitize-actors -- "${code[@]}"
 register release main caf-1-actors -- "${code[@]}" @caf_1
 
-register full,release main core-only tests-by-g++ opentelemetry newest-gcc newest-clang -- "${platform[@]}"
+register full,release main core-only tests-by-g++ newest-gcc newest-clang -- "${platform[@]}"
+register full,release main opentelemetry -- "${platform[@]}" tests/tracing
 register full,release main debian-13 -- "${platform[@]}" scripts/in_debian
 register full,release main deployment -- "${platform[@]}" scripts/check_deployment tests/deployment .github .dockerignore
 register nightly,release main package -- "${platform[@]}" scripts/package
-register release main caf-1-release -- "${platform[@]}" @caf_1
+register release main caf-1-release -- "${platform[@]}" tests/install @caf_1
 register release main manual -- "${sources[@]}" "${manual[@]}" @caf_1
 
 register full,release main sanitize includes tsan tsan-actors -- "${feature[@]}"
 register nightly,release main scenarios -- "${feature[@]}"
 register release main caf-1 -- "${feature[@]}" @caf_1
 register release main mixed-caf -- "${feature[@]}" schemas ':!*.md' @caf_1
-register full,release alone soak timing rollout durability patroni reminders -- "${feature[@]}"
-register nightly,release alone network-faults zones flood -- "${feature[@]}"
+register full,release alone soak -- "${feature[@]}" benchmarks/soak
+register full,release alone timing -- "${feature[@]}" tests/timing
+register full,release alone rollout -- "${feature[@]}" tests/demo/shop_rollout_test.py
+register full,release alone durability patroni reminders -- "${feature[@]}" 'tests/durability/*.py'
+register nightly,release alone network-faults -- "${feature[@]}" tests/faults
+register nightly,release alone zones -- "${feature[@]}" 'tests/durability/*.py'
+register nightly,release alone flood -- "${feature[@]}" benchmarks/flood
 register nightly,release alone all-releases -- "${feature[@]}" scripts/check_released
 
 register nightly main long-chaos endurance -- "${simulator[@]}"

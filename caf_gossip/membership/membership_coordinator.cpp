@@ -42,7 +42,8 @@ probe_mode confirmation_mode(const config& cfg) {
   return cfg.security_certificate_file.empty() ? probe_mode::at_once : probe_mode::ping_first;
 }
 
-/// An outdated topology must neither remove a member that it does not know, nor bring one back.
+/// An outdated topology must neither remove a member that it does not know, nor bring back one that
+/// has a tombstone.
 expected<void> check_against(const member_table& table, const member_ref& self,
                              const topology& update) {
   const auto refuse = [](const member_ref& member, const char* reason) {

@@ -61,9 +61,9 @@ auto answers() {
       blocked_view{"id", 5, block_reason::expired_heartbeat, unix_time{milliseconds{77}}},
       std::vector<blocked_view>{
           {"id", 5, block_reason::gracefully_left, unix_time{milliseconds{77}}}},
-      member_view{full, unix_time{milliseconds{5}}, why},
-      std::vector<member_view>{{full, unix_time{milliseconds{5}}, why}},
-      gossip_key_value{{1, 2, 3}, 4, 5, {}, true},
+      found_member{{full, unix_time{milliseconds{5}}, why}},
+      member_list{{{full, unix_time{milliseconds{5}}, why}}},
+      member_state_value{{{1, 2, 3}, 4, 5, {}, true}},
       counted};
 }
 
@@ -164,11 +164,11 @@ auto plain_samples() {
 
 /// The same for the node actor, with its responses.
 auto node_samples() {
-  const member_heartbeat counts{{{"worker", 2}}};
+  const actor_count_map counts{{"worker", 2}};
   return std::tuple{await_joined{milliseconds{5}},
                     await_converged{milliseconds{6}},
                     get_node_status{},
-                    node_status{someone, true, "reason", "host:81", 2, {3, 4}, 5, {6, 7, 8}},
+                    node_status{someone, true, "reason", "host:81", 2, 3, 4, 5, {6, 7, 8}},
                     reload_keys{},
                     change_labels{{{"gpu", "a100"}}, {"rack"}},
                     get_members{"worker", {{"gpu", "a100"}}},
@@ -182,7 +182,7 @@ auto node_samples() {
                     set_actor_counts{counts},
                     set_actor_counts{std::nullopt},
                     get_actor_statistics{},
-                    actor_statistics{{{"id", counts}}, counts.actor_counts},
+                    actor_statistics{{{"id", counts}}, counts},
                     watch_agreement{nullptr, {"one", "two"}},
                     unwatch_agreement{7},
                     await_agreement{{"one", "two"}, milliseconds{5}},

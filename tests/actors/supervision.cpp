@@ -158,11 +158,16 @@ BOOST_FIXTURE_TEST_CASE(a_node_outlives_a_linked_actor_of_another_node, supervis
   check_is_whole("gossiper");
 }
 
+BOOST_FIXTURE_TEST_CASE(a_node_fails_without_its_gate, supervised_nodes) {
+  compat::send_exit(node.services().directory()->wire()->exposed().find(remoting::gate_number).who);
+  check_has_failed("gate");
+}
+
 // CAF passes `kill` on to linked actors, and no exit handler gets it.
-BOOST_FIXTURE_TEST_CASE(a_node_fails_with_a_linked_actor_that_is_killed, supervised_nodes) {
+BOOST_FIXTURE_TEST_CASE(a_node_outlives_a_linked_actor_that_is_killed, supervised_nodes) {
   auto linked = link(node, actor_named("gossiper"));
   kill(world, linked);
-  check_has_failed("gossiper");
+  check_is_whole("gossiper");
 }
 
 BOOST_AUTO_TEST_CASE(a_node_fails_after_an_anonymous_exit_signal) {

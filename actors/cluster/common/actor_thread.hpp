@@ -19,12 +19,14 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/resumable.hpp>
 
+#include "actors/cluster/common/ending.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/net/transport.hpp"
 #include "seam/actors.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip {
 
@@ -106,11 +108,16 @@ private:
 
 /// Makes an actor run on an `actor_thread`, which may be null: then it runs as all others, so that
 /// tests can let time pass. `Base` is the base class of an event-based actor.
+///
+/// Unless it `follows_links`, the actor outlives the actors that are linked to it. Their signals
+/// stay out of its mailbox, because no exit handler could ignore the reason `kill`.
 template <class Base>
 class apart : public compat::intercepting<Base> {
 public:
-  apart(caf::actor_config& cfg, std::shared_ptr<actor_thread> thread)
-      : compat::intercepting<Base>(cfg), thread_(std::move(thread)) {}
+  apart(caf::actor_config& cfg, std::shared_ptr<actor_thread> thread, bool follows_links = false)
+      : compat::intercepting<Base>(cfg),
+        thread_(std::move(thread)),
+        follows_links_(follows_links) {}
 
   void launch(compat::execution_unit* ctx, bool lazy, bool hide) override {
     Base::launch(thread_ ? thread_->entrance() : ctx, lazy, hide);
@@ -120,6 +127,11 @@ protected:
   [[nodiscard]] actor_thread* own_thread() const { return thread_.get(); }
 
   void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+    if (const auto& content = element->content();
+        !follows_links_ && compat::holds_only<caf::exit_msg>(content))
+      if (const auto& signal = content.template get_as<caf::exit_msg>(0);
+          is_from_link(signal, this->node()))
+        return this->unlink_from(signal.source);
     // NOLINTNEXTLINE(bugprone-parent-virtual-call): `intercepting` has called this function
     Base::enqueue(std::move(element), thread_ ? thread_->entrance() : ctx);
   }
@@ -142,6 +154,7 @@ protected:
 
 private:
   const std::shared_ptr<actor_thread> thread_;
+  const bool follows_links_;
   /// The message that CAF's clock will bring.
   time_point armed_ = never;
 };

@@ -1,14 +1,11 @@
 /// Actors that have ended, and how this library ends those of the program.
 #pragma once
 
-#include <utility>
-
 #include <caf/abstract_actor.hpp>
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
 #include <caf/actor_control_block.hpp>
 #include <caf/exit_reason.hpp>
-#include <caf/scheduled_actor.hpp>
 #include <caf/system_messages.hpp>
 
 #include "seam/actors.hpp"
@@ -28,16 +25,11 @@ inline void dismiss(const caf::strong_actor_ptr& who) {
       who, caf::exit_msg{caf::actor_cast<caf::actor_addr>(who), caf::exit_reason::user_shutdown});
 }
 
-/// Lets one of the node's own actors outlive the actors that are linked to it. A link signals the
-/// end of its other actor, whereas a running actor of this system, or nobody, sends an order.
-inline void ignore_linked_exits(caf::scheduled_actor& actor) {
-  compat::set_exit_handler(actor, [](caf::scheduled_actor* self, caf::exit_msg& signal) {
-    const auto source = caf::actor_cast<caf::strong_actor_ptr>(signal.source);
-    const bool is_running_here =
-        source && source->node() == self->node() && !has_ended(*source->get());
-    if (signal.reason && (is_running_here || !signal.source))
-      self->quit(std::move(signal.reason));
-  });
+/// A link signals the end of its other actor, whereas a running actor of this system, or nobody,
+/// sends an order.
+[[nodiscard]] inline bool is_from_link(const caf::exit_msg& signal, const caf::node_id& here) {
+  const auto source = caf::actor_cast<caf::strong_actor_ptr>(signal.source);
+  return signal.source && (!source || source->node() != here || has_ended(*source->get()));
 }
 
 } // namespace caf_gossip

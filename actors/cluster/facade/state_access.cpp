@@ -202,8 +202,8 @@ expected<caf_gossip::actor_statistics> state_access::actor_statistics() const {
     caf_gossip::actor_statistics result;
     for (const auto& [id, heartbeat] : heartbeats) {
       const auto& counts = result.members[id] =
-          decode_heartbeat(heartbeat.value).value_or(member_heartbeat{});
-      for (const auto& [kind, count] : counts.actor_counts) // Another member can send any number.
+          decode_heartbeat(heartbeat.value).value_or(member_heartbeat{}).actor_counts;
+      for (const auto& [kind, count] : counts) // Another member can send any number.
         (void)__builtin_add_overflow(result.totals[kind], count, &result.totals[kind]);
     }
     return result;

@@ -45,7 +45,6 @@ store_reader::behavior_type read_store(store_reader::pointer,
 
 gossiper_actor::gossiper_actor(caf::actor_config& cfg, gossiper_context context)
     : in_turn(cfg, context.thread, context.state), context_(std::move(context)) {
-  ignore_linked_exits(*this);
   context_.state->on_outcome(
       std::make_shared<wake_up>(notify<gossiper_actor_handle, outcome_ready>(ctrl())));
   context_.state->node().number_requests_by(

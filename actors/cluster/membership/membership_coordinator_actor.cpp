@@ -4,7 +4,6 @@
 #include <variant>
 
 #include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/notify.hpp"
 #include "actors/cluster/transport/transport_actor.hpp"
@@ -21,7 +20,6 @@ membership_coordinator_actor::membership_coordinator_actor(caf::actor_config& cf
       clock_(context_.state->clock()),
       core_(context_.state->node().membership()),
       driver_(context_.state->node(), *context_.network) {
-  ignore_linked_exits(*this);
   if (context_.voters)
     core_.persist_voters(context_.voters->last);
   if (context_.has_actors)

@@ -25,20 +25,18 @@ consensus_values same_bytes(const consensus_values& values) {
   return values;
 }
 
-template <class Value>
-caf::result<Value> or_unknown(std::optional<Value> value, const std::string& text) {
+template <class Response, class Value>
+caf::result<Response> or_unknown(std::optional<Value> value, const std::string& text) {
   if (!value)
     return to_caf({errc::unknown_authority, text});
-  return std::move(*value);
+  return Response{std::move(*value)};
 }
 
-class node_actor final : public polling_node_handle::base {
+class node_actor final : public apart<polling_node_handle::base> {
 public:
   node_actor(caf::actor_config& cfg, membership_actor_handle membership,
              event_stream_actor_handle events)
-      : polling_node_handle::base(cfg),
-        membership_(std::move(membership)),
-        events_(std::move(events)) {}
+      : apart(cfg, nullptr), membership_(std::move(membership)), events_(std::move(events)) {}
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.node_actor"; }
 
@@ -53,7 +51,6 @@ public:
 
 protected:
   behavior_type make_behavior() override {
-    ignore_linked_exits(*this);
     compat::set_down_handler(*this, [this](caf::scheduled_actor*, const caf::down_msg& down) {
       std::erase_if(watches_, [&](auto& item) { return down.source == item.second.subscriber; });
     });
@@ -65,20 +62,24 @@ protected:
         [this](const get_node_status&) { return status(); },
         [this](const reload_keys&) { return to_result(facade_.reload_keys()); },
         [this](change_labels& request) { return pass(membership_, request); },
-        [this](const get_members& query) { return facade_.members_with(query.labels, query.role); },
+        [this](const get_members& query) {
+          return member_list{facade_.members_with(query.labels, query.role)};
+        },
         [this](const get_member& query) {
-          return or_unknown(facade_.member(query.id, query.incarnation),
-                            "no member has had the id " + in_quotes(query.id));
+          return or_unknown<found_member>(facade_.member(query.id, query.incarnation),
+                                          "no member has had the id " + in_quotes(query.id));
         },
         [this](const get_oldest& query) {
-          return or_unknown(
+          return or_unknown<member_ref>(
               facade_.oldest(query.role),
               "no member is up"
                   + (query.role.empty() ? "" : " with the role " + in_quotes(query.role)));
         },
         [this](remove_voter& request) { return pass(membership_, request); },
         [this](const get_member_state& query) {
-          return to_result(facade_.get_state(query.member, query.key));
+          return to_result(facade_.get_state(query.member, query.key).map([](auto entry) {
+            return member_state_value{std::move(entry)};
+          }));
         },
         [this](set_map_entry& request) { return to_result(write(request)); },
         [this](const get_merged_map_entry& query) {
@@ -203,23 +204,25 @@ private:
                : facade_.set_map_state(entry.key, entry.map_key, std::move(entry.value));
   }
 
-  expected<void> count_actors(const std::optional<member_heartbeat>& counts) {
+  expected<void> count_actors(const std::optional<actor_count_map>& counts) {
     if (!counts) {
       facade_.set_actor_counter({});
       return {};
     }
     return owner_.state()
-        ->with([&](gossiper& core, time_point) { return core.set_actor_counts(*counts); })
-        .map([&] { facade_.set_actor_counter([counts] { return *counts; }); });
+        ->with([&](gossiper& core, time_point) { return core.set_actor_counts({*counts}); })
+        .map([&] { facade_.set_actor_counter([counts] { return member_heartbeat{*counts}; }); });
   }
 
   [[nodiscard]] node_status status() const {
+    const auto [holders, peers] = facade_.state_holders();
     return {facade_.self(),
             facade_.is_joined(),
             facade_.why_not_ready().value_or(hindrance{}).what,
             facade_.admin_address().value_or(""),
             facade_.own_sequence(),
-            facade_.state_holders(),
+            holders,
+            peers,
             facade_.undecodable(),
             facade_.consensus()};
   }

@@ -35,10 +35,9 @@ expected<void> check_frame(const wire::frame& frame) {
 
 transport_actor::transport_actor(caf::actor_config& cfg, std::shared_ptr<net::transport> network,
                                  std::shared_ptr<actor_thread> thread, caf::actor owner)
-    : apart(cfg, std::move(thread)), network_(std::move(network)), owner_(std::move(owner)) {
-  if (!owner_)
-    ignore_linked_exits(*this);
-}
+    : apart(cfg, std::move(thread), owner != nullptr),
+      network_(std::move(network)),
+      owner_(std::move(owner)) {}
 
 void transport_actor::on_exit() {
   network_->stop_in_background(std::chrono::milliseconds{0}, [] {});

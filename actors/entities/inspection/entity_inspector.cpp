@@ -17,7 +17,7 @@
 #include <caf/response_promise.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/common/actor_thread.hpp"
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/messages.hpp"
 #include "actors/entities/entity_services.hpp"
@@ -68,16 +68,15 @@ std::chrono::milliseconds& timeout_of(auto& request) {
     return request.timeout;
 }
 
-class inspector_actor final : public caf::event_based_actor {
+class inspector_actor final : public apart<caf::event_based_actor> {
 public:
   inspector_actor(caf::actor_config& cfg, std::weak_ptr<actor_directory> directory)
-      : caf::event_based_actor(cfg), directory_(std::move(directory)) {}
+      : apart(cfg, nullptr), directory_(std::move(directory)) {}
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.entity_inspector"; }
 
 protected:
   caf::behavior make_behavior() override {
-    ignore_linked_exits(*this);
     return {
         [this](list_entities& query) { return begin_listing(std::move(query)); },
         [this](const describe_entity& query) { return begin_entity_command<entity_info>(query); },

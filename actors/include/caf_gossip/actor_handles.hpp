@@ -73,7 +73,9 @@ struct watch_agreement;
 struct unwatch_agreement;
 struct await_agreement;
 struct agreement_changed;
-struct member_view;
+struct member_list;
+struct found_member;
+struct member_state_value;
 struct member_ref;
 
 struct publish_actor;
@@ -134,9 +136,9 @@ using event_stream_handle = caf::typed_actor<
 using node_actor_handle = caf::typed_actor<
     compat::signature<await_joined>, compat::signature<await_converged>,
     compat::signature<get_node_status, node_status>, compat::signature<reload_keys>,
-    compat::signature<change_labels>, compat::signature<get_members, std::vector<member_view>>,
-    compat::signature<get_member, member_view>, compat::signature<get_oldest, member_ref>,
-    compat::signature<remove_voter>, compat::signature<get_member_state, gossip_key_value>,
+    compat::signature<change_labels>, compat::signature<get_members, member_list>,
+    compat::signature<get_member, found_member>, compat::signature<get_oldest, member_ref>,
+    compat::signature<remove_voter>, compat::signature<get_member_state, member_state_value>,
     compat::signature<set_map_entry>, compat::signature<get_merged_map_entry, merged_map_values>,
     compat::signature<unsubscribe_key>, compat::signature<set_actor_counts>,
     compat::signature<get_actor_statistics, actor_statistics>,

@@ -12,7 +12,6 @@
 #include "caf_gossip/membership/member_events.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 #include "caf_gossip/state/event.hpp"
-#include "caf_gossip/state/liveness/member_heartbeat.hpp"
 #include "caf_gossip/state/metrics.hpp"
 #include "caf_gossip/views.hpp"
 
@@ -103,8 +102,6 @@ CAF_GOSSIP_METRIC_FIELDS(state_metrics, requests_refused, members, entries, byte
 #undef CAF_GOSSIP_METRIC_FIELDS
 
 CAF_GOSSIP_FIELDS(gossiper_status, state, self, ticks, peers, is_whole, entries, entries_expected)
-CAF_GOSSIP_FIELDS(state_holders, holders, peers)
-CAF_GOSSIP_FIELDS(member_heartbeat, actor_counts)
 CAF_GOSSIP_FIELDS(setting_values, values)
 CAF_GOSSIP_FIELDS(quarantine_view, id, address, reason, expires_at)
 CAF_GOSSIP_FIELDS(blocked_view, id, incarnation, reason, since)

@@ -70,7 +70,7 @@ void load_cluster(caf::actor_system_config& cfg);
 ///
 /// `function` is called as often as DNS seeds are looked up, on a thread of its own and one call at
 /// a time. It may block, but the node's shutdown waits for it. After an error or an exception, the
-/// last addresses stay in use.
+/// last addresses stay in use. The test kit does not call it.
 void set_seed_function(caf::actor_system_config& cfg, seed_function function);
 
 /// Reads the configuration file and the command line, as `cfg.parse` does, which loses settings of

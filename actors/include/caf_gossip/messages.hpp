@@ -163,7 +163,7 @@ struct get_quarantine {};
 struct get_membership_metrics {};
 
 /// Admits, removes and downs members as a topology from another source says, for the whole cluster.
-/// It must name each present member. If it is contradictory or outdated, the response is
+/// It must name each present member. If it omits one, or has one with a tombstone, the response is
 /// invalid_topology, and a `topology_apply_failed` is published.
 struct apply_topology {
   topology update;

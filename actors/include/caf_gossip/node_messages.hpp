@@ -14,7 +14,8 @@
 #include "caf_gossip/actor_handles.hpp"
 #include "caf_gossip/base/labels.hpp"
 #include "caf_gossip/inspect.hpp"
-#include "caf_gossip/state/liveness/member_heartbeat.hpp"
+
+// No released type gets a type id or an `inspect` here, because programs may have added their own.
 
 namespace caf_gossip {
 
@@ -40,7 +41,9 @@ struct node_status {
   /// Empty without an endpoint.
   std::string admin_address;
   std::uint64_t own_sequence = 0;
-  caf_gossip::state_holders state_holders;
+  /// The peers that have all that this node has published, and all peers.
+  std::uint64_t holders = 0;
+  std::uint64_t peers = 0;
   std::uint64_t undecodable = 0;
   consensus_stats consensus;
 };
@@ -61,11 +64,20 @@ struct get_members {
   label_map labels{};
 };
 
+/// Sorted by id.
+struct member_list {
+  std::vector<member_view> members;
+};
+
 /// Also finds a member that has left or died. The incarnation 0 selects the newest one. Errors:
 /// unknown_authority.
 struct get_member {
   node_id id;
   std::uint64_t incarnation = 0;
+};
+
+struct found_member {
+  member_view member;
 };
 
 /// Errors: unknown_authority.
@@ -83,6 +95,10 @@ struct remove_voter {
 struct get_member_state {
   node_id member;
   std::string key;
+};
+
+struct member_state_value {
+  gossip_key_value entry;
 };
 
 /// Like `set_map_state`. With `ttl`, of at least 1 ms, the entry is removed after that time.
@@ -107,18 +123,20 @@ struct unsubscribe_key {
 
 // -- actor statistics -----------------------------------------------------------------------------
 
+/// The number of actors of each kind.
+using actor_count_map = std::map<std::string, std::int64_t>;
+
 /// Sets the counts in this node's heartbeats. Nothing = count the actors spawned by name again.
 struct set_actor_counts {
-  std::optional<member_heartbeat> counts;
+  std::optional<actor_count_map> counts;
 };
 
 struct get_actor_statistics {};
 
 struct actor_statistics {
   /// As of the last heartbeat of each member, this node included.
-  std::map<node_id, member_heartbeat> members;
-  /// The sum for each kind.
-  std::map<std::string, std::int64_t> totals;
+  std::map<node_id, actor_count_map> members;
+  actor_count_map totals;
 };
 
 // -- agreement ------------------------------------------------------------------------------------
@@ -150,12 +168,15 @@ struct agreement_changed {
 CAF_GOSSIP_FIELDS(await_joined, timeout)
 CAF_GOSSIP_FIELDS(await_converged, timeout)
 CAF_GOSSIP_FIELDS(get_node_status)
-CAF_GOSSIP_FIELDS(node_status, self, is_joined, why_not_ready, admin_address, own_sequence,
-                  state_holders, undecodable, consensus)
+CAF_GOSSIP_FIELDS(node_status, self, is_joined, why_not_ready, admin_address, own_sequence, holders,
+                  peers, undecodable, consensus)
 CAF_GOSSIP_FIELDS(reload_keys)
 CAF_GOSSIP_FIELDS(change_labels, set, remove)
 CAF_GOSSIP_FIELDS(get_members, role, labels)
 CAF_GOSSIP_FIELDS(get_member, id, incarnation)
+CAF_GOSSIP_FIELDS(member_list, members)
+CAF_GOSSIP_FIELDS(found_member, member)
+CAF_GOSSIP_FIELDS(member_state_value, entry)
 CAF_GOSSIP_FIELDS(get_oldest, role)
 CAF_GOSSIP_FIELDS(remove_voter, address)
 CAF_GOSSIP_FIELDS(get_member_state, member, key)

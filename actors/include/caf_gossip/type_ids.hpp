@@ -54,6 +54,7 @@ struct entity_state_unreadable;
 struct entity_states_lost;
 struct event_page;
 struct event_stats;
+struct found_member;
 struct get_actor_statistics;
 struct get_blocked;
 struct get_event_stats;
@@ -88,11 +89,12 @@ struct list_entities;
 struct map_state_keys;
 struct map_state_value;
 struct member_blocked;
+struct member_list;
 struct member_quarantined;
 struct member_ref;
+struct member_state_value;
 struct member_status_changed;
 struct member_unblocked;
-struct member_view;
 struct membership_metrics;
 struct membership_snapshot;
 struct merged_map_values;
@@ -259,11 +261,11 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::watch_agreement))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::unwatch_agreement))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::await_agreement))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::agreement_changed))
-CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::member_view))
-CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::gossip_key_value))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::found_member))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::member_state_value))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::labels_changed))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::oldest_changed))
-CAF_ADD_TYPE_ID(caf_gossip, (std::vector<caf_gossip::member_view>))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::member_list))
 
 // From `actor_up` on, the types belong to caf_gossip::actors.
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::actor_up))

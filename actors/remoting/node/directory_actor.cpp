@@ -12,6 +12,7 @@
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/notify.hpp"
 #include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/module/module.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/links/relay/relay_router.hpp"
@@ -175,7 +176,6 @@ void directory_actor::on_exit() {
 }
 
 directory_actor::behavior_type directory_actor::make_behavior() {
-  ignore_linked_exits(*this);
   const auto me = caf::actor_cast<caf::strong_actor_ptr>(this);
   compat::tell(context_.events, subscribe_events{me, start_with::live});
   if (context_.directory->wire()) {
@@ -230,6 +230,8 @@ void directory_actor::open() {
   auto& directory = *context_.directory;
   gate_ = spawn_node_service(
       system(), {spawner_, context_.topics, caf::weak_actor_ptr{ctrl()}, context_.service_thread});
+  if (const auto* owner = cluster_module::of(system()))
+    owner->supervision().watch(gate_, "gate");
   directory.wire()->exposed().give(gate_, remoting::gate_number);
   (void)directory.publish(gate_name, gate_, {});
 }

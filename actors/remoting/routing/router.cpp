@@ -29,19 +29,16 @@ void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* c
   if (handle_system_message(*what, ctx, false))
     return;
   const auto all = directory_->index().find(name_);
+  const auto admitted = filter_.apply(all);
   // Later messages must not overtake those that wait.
-  if (has_waiting_ || must_wait(all))
+  if (has_waiting_ || must_wait(*all, *admitted))
     keep(std::move(what));
   else
-    forward(all, std::move(what), ctx);
+    forward(all, *admitted, std::move(what), ctx);
 }
 
-void router::forward(const zone_filter::listing_ptr& all, caf::mailbox_element_ptr what,
-                     compat::execution_unit* ctx) {
-  const auto candidates = filter_.apply(all);
-  const auto& to = *candidates;
-  if (to.empty() && filter_.selector().is_enabled()) // The labels have just changed.
-    return keep(std::move(what));
+void router::forward(const zone_filter::listing_ptr& all, const actor_listing& to,
+                     caf::mailbox_element_ptr what, compat::execution_unit* ctx) {
   if (to.empty())
     return directory_->wire()->give_up(
         *what,
@@ -63,8 +60,9 @@ void router::forward(const zone_filter::listing_ptr& all, caf::mailbox_element_p
   }
 }
 
-bool router::must_wait(const zone_filter::listing_ptr& all) {
-  return all->empty() || (filter_.selector().is_enabled() && filter_.apply(all)->empty());
+/// Without labels, actors that are not admitted have a wrong interface, which waiting cannot fix.
+bool router::must_wait(const actor_listing& all, const actor_listing& admitted) const {
+  return filter_.selector().is_enabled() ? admitted.empty() : all.empty();
 }
 
 void router::keep(caf::mailbox_element_ptr what) {
@@ -104,7 +102,8 @@ void router::wake() {
     return; // the other call goes on with what has changed
   while (!waiting_.empty()) {
     const auto all = directory_->index().find(name_);
-    const bool has_no_actor = must_wait(all);
+    const auto admitted = filter_.apply(all);
+    const bool has_no_actor = must_wait(*all, *admitted);
     if (has_no_actor && !directory_->is_closed() && waiting_.front().deadline > state_->now())
       break;
     auto next = std::move(waiting_.front().what);
@@ -115,7 +114,7 @@ void router::wake() {
       failure.text += filter_.selector().suffix();
       directory_->wire()->give_up(*next, to_caf(failure));
     } else {
-      forward(all, std::move(next), nullptr);
+      forward(all, *admitted, std::move(next), nullptr);
     }
     guard.lock();
   }

@@ -38,9 +38,9 @@ private:
     caf::mailbox_element_ptr what;
   };
 
-  void forward(const zone_filter::listing_ptr& all, caf::mailbox_element_ptr what,
-               compat::execution_unit* ctx);
-  [[nodiscard]] bool must_wait(const zone_filter::listing_ptr& all);
+  void forward(const zone_filter::listing_ptr& all, const actor_listing& to,
+               caf::mailbox_element_ptr what, compat::execution_unit* ctx);
+  [[nodiscard]] bool must_wait(const actor_listing& all, const actor_listing& admitted) const;
   void keep(caf::mailbox_element_ptr what);
   void wait();
   /// There is an actor, or the time of the first message is over.

@@ -102,7 +102,7 @@ struct config {
   // -- key/value state ------------------------------------------------------------------------
 
   std::uint32_t state_value_bytes_max = 64U << 10U;
-  /// Per member, including map entries and their tombstones.
+  /// Per member, including map entries.
   std::uint32_t state_keys_max = 4096;
   /// Keys and values of one member, as entry_bytes counts them.
   std::uint32_t state_member_bytes_max = 4U << 20U;

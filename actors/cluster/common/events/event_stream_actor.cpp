@@ -49,7 +49,6 @@ event_stream_actor::event_stream_actor(caf::actor_config& cfg, compat::event_gro
       events_(std::move(events)),
       state_(std::move(state)),
       clock_(wall_clock(clock().now())) {
-  ignore_linked_exits(*this);
   // A subscriber that is gone needs no events; its place in the group would keep it in memory.
   compat::set_down_handler(*this, [this](caf::scheduled_actor*, caf::down_msg& msg) {
     remove_state(msg.source);

@@ -6,6 +6,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/cluster/common/notify.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
@@ -98,7 +99,7 @@ void consensus_actor::enter(consensus_checks::change what) {
   auto now = std::make_shared<const std::any>(std::move(what.now.value));
   const auto next = registry_->set(what.id, what.now.agreed ? now : nullptr);
   if (next == consensus_registry::delivery::start)
-    system().spawn<caf::hidden>(run_callback, state_, registry_, what.id);
+    spawn_blocking(system(), run_callback, state_, registry_, what.id);
   else if (next == consensus_registry::delivery::overflow)
     report_check(*state_, "consensus callback", what.id,
                  "the callback is too slow, and misses changes before the last one");

@@ -2,7 +2,7 @@
 /// changed, and at once after a registration.
 ///
 /// It is an actor of its own, so that extractors run under no lock and hold up no gossip. The
-/// callback of each check runs in a further actor, so a slow one delays no other check.
+/// callback of each check runs on a thread of its own, so a slow one delays no other check.
 #pragma once
 
 #include <cstdint>

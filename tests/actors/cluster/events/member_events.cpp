@@ -82,7 +82,7 @@ struct departing_nodes : labeled_nodes {
     for (const auto& view : {by_status.front(), by_topology.front()}) {
       BOOST_REQUIRE(view);
       BOOST_TEST(ref_of(view->rec) == b);
-      BOOST_TEST(is_final(view->rec.status));
+      BOOST_TEST(!is_active(view->rec.status));
       BOOST_TEST(roles_of(view->rec) == texts{"worker"});
       BOOST_TEST(labels_of(view->rec) == labels);
     }

@@ -79,6 +79,8 @@ BOOST_AUTO_TEST_CASE(removes_a_member_that_has_left_everywhere, *description("S2
 
 BOOST_AUTO_TEST_CASE(is_not_undone_by_the_next_change) {
   cut_off(2);
+  world.network.cut(c.address, deterministic_actors::at(3));
+  world.network.cut(deterministic_actors::at(3), c.address);
   BOOST_TEST(apply({a, b}, {}, {c}).code() == errc::none);
   add(described_by({"worker"}, {}));
   world.advance(2s);
@@ -94,9 +96,10 @@ BOOST_AUTO_TEST_CASE(admits_a_running_node_that_has_no_seeds) {
   BOOST_TEST(apply({a, b, c, d}).code() == errc::none);
   BOOST_TEST(last_topology(0).joined == refs{d});
   world.advance(1min);
-  check_readers(0, {a, b, c, d});
-  check_readers(1, {a, b, c, d});
-  BOOST_TEST(loner.facade().members() == (refs{a, b, c, d}));
+  const refs merged{a, b, c, loner.facade().self()}; // It has rejoined as a new incarnation.
+  check_readers(0, merged);
+  check_readers(1, merged);
+  BOOST_TEST(loner.facade().members() == merged);
 }
 
 BOOST_AUTO_TEST_CASE(must_name_each_member) {

@@ -23,14 +23,14 @@ using counts = std::map<std::string, std::int64_t>;
 struct asked_nodes : labeled_nodes {
   texts ids_of(const get_members& query, std::size_t index = 0) {
     texts ids;
-    const auto response = ask<std::vector<member_view>>(query, index);
-    for (const auto& member : response.value())
+    const auto response = ask<member_list>(query, index);
+    for (const auto& member : response.value().members)
       ids.push_back(member.rec.id);
     return ids;
   }
 
   label_map labels_seen(const node_id& id) {
-    return labels_of(ask<member_view>(get_member{id}).value().rec);
+    return labels_of(ask<found_member>(get_member{id}).value().member.rec);
   }
 
   void set_everywhere(const std::string& key, std::uint8_t value) {
@@ -130,7 +130,7 @@ BOOST_AUTO_TEST_CASE(tells_the_status_that_the_facade_has) {
   BOOST_TEST(status.why_not_ready == "");
   BOOST_TEST(status.admin_address == "");
   BOOST_TEST(status.own_sequence == sut.own_sequence());
-  BOOST_TEST(status.state_holders == (state_holders{2, 2}));
+  BOOST_TEST((state_holders{status.holders, status.peers}) == (state_holders{2, 2}));
   BOOST_TEST(status.undecodable == 1U);
   BOOST_TEST(status.consensus.checks == 1U);
   const auto late = add_idle();
@@ -191,11 +191,11 @@ BOOST_AUTO_TEST_CASE(keeps_labels_from_before_the_start_and_across_a_stop) {
 BOOST_AUTO_TEST_CASE(finds_a_member_also_after_it_has_left) {
   const auto b = ref(1);
   stop(1);
-  BOOST_TEST(ref_of(ask<member_view>(get_member{"b"}).value().rec) == b);
-  BOOST_TEST(ref_of(ask<member_view>(get_member{"b", b.incarnation}).value().rec) == b);
-  BOOST_TEST(ask<member_view>(get_member{"b", b.incarnation + 1}).code()
+  BOOST_TEST(ref_of(ask<found_member>(get_member{"b"}).value().member.rec) == b);
+  BOOST_TEST(ref_of(ask<found_member>(get_member{"b", b.incarnation}).value().member.rec) == b);
+  BOOST_TEST(ask<found_member>(get_member{"b", b.incarnation + 1}).code()
              == errc::unknown_authority);
-  BOOST_TEST(ask<member_view>(get_member{"nobody"}).code() == errc::unknown_authority);
+  BOOST_TEST(ask<found_member>(get_member{"nobody"}).code() == errc::unknown_authority);
 }
 
 BOOST_AUTO_TEST_CASE(names_the_same_oldest_member_on_each_node) {
@@ -224,9 +224,11 @@ BOOST_AUTO_TEST_CASE(removes_only_a_voter_that_is_gone) {
 BOOST_AUTO_TEST_CASE(reads_the_value_of_one_member) {
   BOOST_REQUIRE(facade(1).set_state("key", {7}));
   world.advance(1s);
-  BOOST_TEST(ask<gossip_key_value>(get_member_state{"b", "key"}).value().value == byte_buffer{7});
-  BOOST_TEST(ask<gossip_key_value>(get_member_state{"c", "key"}).code() == errc::state_not_found);
-  BOOST_TEST(ask<gossip_key_value>(get_member_state{"d", "key"}).code() == errc::unknown_authority);
+  BOOST_TEST(ask<member_state_value>(get_member_state{"b", "key"}).value().entry.value
+             == byte_buffer{7});
+  BOOST_TEST(ask<member_state_value>(get_member_state{"c", "key"}).code() == errc::state_not_found);
+  BOOST_TEST(ask<member_state_value>(get_member_state{"d", "key"}).code()
+             == errc::unknown_authority);
 }
 
 BOOST_AUTO_TEST_CASE(reads_one_entry_of_all_members) {
@@ -293,10 +295,10 @@ BOOST_AUTO_TEST_CASE(ends_one_subscription_and_keeps_the_others) {
 // -- actor statistics -----------------------------------------------------------------------------
 
 BOOST_AUTO_TEST_CASE(sums_the_actor_counts_of_all_members) {
-  const member_heartbeat of_b{{{"clerk", 1}, {"worker", 2}}};
+  const actor_count_map of_b{{"clerk", 1}, {"worker", 2}};
   BOOST_TEST(ask(set_actor_counts{of_b}, 1).code() == errc::none);
-  BOOST_TEST(ask(set_actor_counts{member_heartbeat{{{"worker", 3}}}}).code() == errc::none);
-  BOOST_TEST(ask(set_actor_counts{member_heartbeat{{{"", 3}}}}).code() == errc::invalid_argument);
+  BOOST_TEST(ask(set_actor_counts{actor_count_map{{"worker", 3}}}).code() == errc::none);
+  BOOST_TEST(ask(set_actor_counts{actor_count_map{{"", 3}}}).code() == errc::invalid_argument);
   world.advance(30s);
   const auto statistics = ask<actor_statistics>(get_actor_statistics{}).value();
   BOOST_TEST(statistics.members.size() == 3U);

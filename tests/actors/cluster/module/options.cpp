@@ -77,6 +77,7 @@ const std::map<std::string_view, std::vector<std::string>> texts{
     {"advertise", {"h:1"}},
     {"seeds", {"a:1", "b:2"}},
     {"roles", {"worker"}},
+    {"labels", {"gpu=a100", "rack=1"}},
     {"zone", {"eu-1a"}},
     {"profile", {"wan"}},
     {"mode", {"client"}},
