@@ -61,9 +61,6 @@ auto answers() {
       blocked_view{"id", 5, block_reason::expired_heartbeat, unix_time{milliseconds{77}}},
       std::vector<blocked_view>{
           {"id", 5, block_reason::gracefully_left, unix_time{milliseconds{77}}}},
-      found_member{{full, unix_time{milliseconds{5}}, why}},
-      member_list{{{full, unix_time{milliseconds{5}}, why}}},
-      member_state_value{{{1, 2, 3}, 4, 5, {}, true}},
       counted};
 }
 
@@ -165,6 +162,7 @@ auto plain_samples() {
 /// The same for the node actor, with its responses.
 auto node_samples() {
   const actor_count_map counts{{"worker", 2}};
+  const member_view member{{"id", {"host", 1}, 2, 3, member_status::up, {{"k", "v"}}}, {}, {}};
   return std::tuple{await_joined{milliseconds{5}},
                     await_converged{milliseconds{6}},
                     get_node_status{},
@@ -173,6 +171,9 @@ auto node_samples() {
                     change_labels{{{"gpu", "a100"}}, {"rack"}},
                     get_members{"worker", {{"gpu", "a100"}}},
                     get_member{"id", 7},
+                    found_member{member},
+                    member_list{{member}},
+                    member_state_value{{{1, 2, 3}, 4, 5, {}, true}},
                     get_oldest{"worker"},
                     get_member_state{"id", "key"},
                     set_map_entry{"key", "map key", {1}},
