@@ -159,9 +159,8 @@ BOOST_AUTO_TEST_CASE(checks_may_come_and_go_while_they_are_evaluated,
   std::thread evaluating{[&] {
     while (!ended)
       for (const auto& [id, check] : sut.take().added)
-        if (sut.set(id, std::make_shared<const std::any>(1)) == consensus_registry::delivery::start)
-          while (const auto next = sut.next_notification(id))
-            (*next->tell)(*next->value);
+        if (const auto first = sut.set(id, std::make_shared<const std::any>(1)).first)
+          (*first->tell)(*first->value);
   }};
   in_threads(8, [&](int) {
     for (int i = 0; i < 200; ++i) {

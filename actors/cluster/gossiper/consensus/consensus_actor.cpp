@@ -21,9 +21,10 @@ void report_check(shared_gossiper& state, const char* part, std::uint64_t id,
 }
 
 void run_callback(caf::event_based_actor*, const std::shared_ptr<shared_gossiper>& state,
-                  const std::shared_ptr<consensus_registry>& registry, std::uint64_t id) {
+                  const std::shared_ptr<consensus_registry>& registry, std::uint64_t id,
+                  const consensus_registry::notification& first) {
   const std::any no_agreement;
-  while (const auto next = registry->next_notification(id))
+  for (std::optional next = first; next; next = registry->next_notification(id))
     if (const auto thrown =
             thrown_by([&] { (*next->tell)(next->value ? *next->value : no_agreement); }))
       report_check(*state, "consensus callback", id, *thrown);
@@ -98,9 +99,9 @@ void consensus_actor::enter(consensus_checks::change what) {
                  "member " + thrown->first + ": " + thrown->second);
   auto now = std::make_shared<const std::any>(std::move(what.now.value));
   const auto next = registry_->set(what.id, what.now.agreed ? now : nullptr);
-  if (next == consensus_registry::delivery::start)
-    spawn_blocking(system(), run_callback, state_, registry_, what.id);
-  else if (next == consensus_registry::delivery::overflow)
+  if (next.first)
+    spawn_blocking(system(), run_callback, state_, registry_, what.id, *next.first);
+  else if (next.has_overflowed)
     report_check(*state_, "consensus callback", what.id,
                  "the callback is too slow, and misses changes before the last one");
 }

@@ -108,18 +108,20 @@ consensus_registry::delivery consensus_registry::set(std::uint64_t id, value_ptr
   const std::lock_guard guard{mutex_};
   const auto found = items_.find(id);
   if (found == items_.end())
-    return delivery::none;
+    return {};
   auto& check = found->second;
   check.value.swap(replaced);
   changed_.notify_all();
   if (!check.tell || (!replaced && !now))
-    return delivery::none;
+    return {};
+  if (!std::exchange(check.is_delivering, true))
+    return {.first = notification{check.tell, std::move(now)}};
   if (check.undelivered.size() == notifications_max) {
     skipped = std::exchange(check.undelivered.back(), std::move(now));
-    return std::exchange(check.has_overflowed, true) ? delivery::none : delivery::overflow;
+    return {.has_overflowed = !std::exchange(check.has_overflowed, true)};
   }
   check.undelivered.push_back(std::move(now));
-  return std::exchange(check.is_delivering, true) ? delivery::none : delivery::start;
+  return {};
 }
 
 std::optional<consensus_registry::notification>

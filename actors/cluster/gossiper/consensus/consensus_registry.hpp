@@ -73,19 +73,20 @@ public:
   /// The changes of one check that wait for its callback.
   static constexpr std::size_t notifications_max = 1024;
 
-  enum class delivery : std::uint8_t {
-    none,    ///< The caller has nothing to do.
-    start,   ///< The caller has to call `next_notification` until that returns nothing.
-    overflow ///< The callback has begun to miss changes; it still gets the last one.
-  };
-
-  /// Enters what a check comes to now, and queues a change for its callback.
-  [[nodiscard]] delivery set(std::uint64_t id, value_ptr now);
-
   struct notification {
     std::shared_ptr<const callback> tell;
     value_ptr value;
   };
+
+  struct delivery {
+    /// The caller delivers it, even if the check ends first, and then each `next_notification`.
+    std::optional<notification> first{};
+    /// The callback has begun to miss changes; it still gets the last one.
+    bool has_overflowed = false;
+  };
+
+  /// Enters what a check comes to now. The change is queued if its callback is still running.
+  [[nodiscard]] delivery set(std::uint64_t id, value_ptr now);
 
   [[nodiscard]] std::optional<notification> next_notification(std::uint64_t id);
 
