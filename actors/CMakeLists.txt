@@ -15,8 +15,11 @@ target_link_libraries(caf_gossip_cluster PUBLIC caf_gossip_net CAF::core
 # do without ids.
 target_compile_definitions(caf_gossip_cluster PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
 caf_gossip_unity_groups(caf_gossip_cluster "cluster/admin/" "(caf_[0-9_]+/)?cluster/(module|facade)/")
-# These serialize each state of an entity; benchmarks/counts measures them.
-caf_gossip_hot_unit(caf_gossip_cluster value_codec message_types typed_state)
+# Most of this layer dispatches to the core, or runs once. Its size decides the resident memory of a member.
+target_compile_options(caf_gossip_cluster PRIVATE $<$<CONFIG:Release>:-Os>)
+# Each request to an actor or entity passes through these; benchmarks/counts measures them.
+caf_gossip_hot_unit(caf_gossip_cluster value_codec message_types typed_state content batching_clock
+                    duration_histogram response_origin runtime)
 caf_gossip_precompile(caf_gossip_cluster cluster)
 
 # Only a program that calls wait_for_signal may link its handler for process 1.

@@ -106,7 +106,7 @@ function(caf_gossip_hot_unit target)
   file(CONFIGURE OUTPUT "${unit}" CONTENT "@includes@" @ONLY)
   target_sources(${target} PRIVATE "${unit}")
   set_source_files_properties("${unit}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
-                                                   COMPILE_OPTIONS "--param=inline-unit-growth=200;-fno-plt")
+                                                   COMPILE_OPTIONS "-O3;--param=inline-unit-growth=200;-fno-plt")
 endfunction()
 
 # caf_gossip_precompile(<target> <name>): the target precompiles precompiled/<name>.hpp for itself.
