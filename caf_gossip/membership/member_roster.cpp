@@ -1,6 +1,7 @@
 #include "caf_gossip/membership/member_roster.hpp"
 
 #include <cassert>
+#include <iterator>
 #include <limits>
 
 namespace caf_gossip::detail {
@@ -48,9 +49,12 @@ const member_view* member_roster::find(const node_id& id, std::uint64_t incarnat
   };
   if (const auto found = present_.find(id); found != present_.end() && matches(found->second))
     return &found->second;
-  auto newest = departed_.upper_bound(
+  const auto after = departed_.upper_bound(
       {id, incarnation == 0 ? std::numeric_limits<std::uint64_t>::max() : incarnation});
-  return newest != departed_.begin() && matches((--newest)->second) ? &newest->second : nullptr;
+  if (after == departed_.begin())
+    return nullptr;
+  const auto& newest = std::prev(after)->second;
+  return matches(newest) ? &newest : nullptr;
 }
 
 std::map<std::string, member_ref> member_roster::oldest_by_role() const {

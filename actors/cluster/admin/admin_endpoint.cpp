@@ -388,8 +388,9 @@ http_response change_labels(admin_context& at, const admin_request& request) {
     else if (name == "remove" && key == value && detail::is_label(key + "="))
       remove.push_back(std::move(value));
     else
-      return problem(400, in_quotes(name + "=" + value) + "; expected remove=KEY, or set="
-                              + std::string{detail::label_syntax});
+      return problem(400,
+                     in_quotes(value) + " is invalid for " + in_quotes(name)
+                         + "; expected remove=KEY, or set=" + std::string{detail::label_syntax});
   }
   return done(at.node.change_labels(std::move(set), std::move(remove)));
 }

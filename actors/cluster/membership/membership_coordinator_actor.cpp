@@ -58,32 +58,25 @@ void membership_coordinator_actor::drive_after(void (membership_coordinator::*in
 }
 
 membership_coordinator_actor::behavior_type membership_coordinator_actor::make_behavior() {
+  using core_type = membership_coordinator;
+  const auto call = [this](auto operation, const auto& argument) {
+    return drive([&](core_type& core, time_point now) { return (core.*operation)(argument, now); });
+  };
   return {
       [this](const start_membership& what) { return start(what); },
       [this](const shut_down_membership&) { return shut_down(); },
-      [this](const join_member& what) {
-        return drive([&](auto& core, time_point now) { return core.join(what.newcomer, now); });
-      },
-      [this](const join_through& what) {
-        return drive([&](auto& core, time_point now) { return core.join_through(what.who, now); });
-      },
-      [this](const leave_member& what) {
-        return drive([&](auto& core, time_point now) { return core.leave(what.who, now); });
-      },
-      [this](const down_member& what) {
-        return drive([&](auto& core, time_point now) { return core.down(what.who, now); });
-      },
-      [this](const heard_member& what) {
-        return drive([&](auto& core, time_point now) { return core.heard(what.who, now); });
-      },
+      [=](const join_member& request) { return call(&core_type::join, request.newcomer); },
+      [=](const join_through& request) { return call(&core_type::join_through, request.who); },
+      [=](const leave_member& request) { return call(&core_type::leave, request.who); },
+      [=](const down_member& request) { return call(&core_type::down, request.who); },
+      [=](const heard_member& request) { return call(&core_type::heard, request.who); },
       [this](const quarantine_member& what) {
         return drive([&](auto& core, time_point now) {
           return core.quarantine_authority(what.who, what.reason, what.ttl, now);
         });
       },
-      [this](const clear_quarantine& what) {
-        return drive(
-            [&](auto& core, time_point now) { return core.clear_quarantine(what.who, now); });
+      [=](const clear_quarantine& request) {
+        return call(&core_type::clear_quarantine, request.who);
       },
       [this](const change_setting& what) {
         return drive([&](auto& core, time_point now) {
@@ -113,9 +106,7 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       [this](const core_tick&) { drive(); },
       [this](enable_voting) { drive_after(&membership_coordinator::enable_voting); },
       [this](flush_topology) { drive_after(&membership_coordinator::flush_topology); },
-      [this](const remove_voter& request) {
-        return drive([&](auto& core, auto now) { return core.remove_voter(request.address, now); });
-      },
+      [=](const remove_voter& request) { return call(&core_type::remove_voter, request.address); },
       [this](const change_labels& request) {
         return drive([&](auto& core, auto now) {
           return core.change_labels(request.set, request.remove, now);

@@ -124,7 +124,7 @@ private:
   /// Repeats `attempt` while it returns a timeout.
   template <class Attempt,
             class Value = typename std::invoke_result_t<Attempt, node_actor&>::value_type>
-  caf::result<Value> wait(milliseconds timeout, Attempt attempt) {
+  caf::result<Value> wait(milliseconds timeout, const Attempt& attempt) {
     auto first = std::invoke(attempt, *this);
     if (first || first.error().code != errc::timeout || timeout.count() <= 0)
       return to_result(std::move(first));

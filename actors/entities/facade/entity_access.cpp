@@ -107,18 +107,21 @@ entity_inspector_handle cluster::entity_inspector() const {
 // -- looking inside entities ----------------------------------------------------------------------
 
 expected<entity_key_page> cluster::list_entities(caf_gossip::list_entities request) const {
+  const auto timeout = request.timeout;
   return ask_inspector<entity_key_page>(require_entities(require_module(), owner()), system(),
-                                        request, request.timeout);
+                                        std::move(request), timeout);
 }
 
 expected<entity_info> cluster::describe_entity(caf_gossip::describe_entity request) const {
-  return ask_inspector<entity_info>(require_entities(require_module(), owner()), system(), request,
-                                    request.timeout);
+  const auto timeout = request.timeout;
+  return ask_inspector<entity_info>(require_entities(require_module(), owner()), system(),
+                                    std::move(request), timeout);
 }
 
 expected<void> cluster::delete_entity(caf_gossip::delete_entity request) {
-  return ask_inspector<void>(require_entities(require_module(), owner()), system(), request,
-                             request.timeout);
+  const auto timeout = request.timeout;
+  return ask_inspector<void>(require_entities(require_module(), owner()), system(),
+                             std::move(request), timeout);
 }
 
 // -- stored messages ------------------------------------------------------------------------------

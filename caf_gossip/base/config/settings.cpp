@@ -266,6 +266,9 @@ constexpr setting_rule a_list(double most, bool (*takes)(std::string_view),
   return {0, most, takes, which};
 }
 
+/// The shortest label takes three bytes.
+constexpr std::size_t labels_max = labels_bytes_max / 3;
+
 constexpr setting_rule a_text(bool (*takes)(std::string_view), std::string_view which) {
   return {0, 0, takes, which};
 }
@@ -298,7 +301,7 @@ constexpr setting settings_table[] = {
      a_list(8, is_role, "1 to 15 letters, digits, '-' and '_'"), everyday},
     {"labels", &config::labels,
      "Keys and values that describe this member, 1024 bytes in all; they can change",
-     a_list(labels_bytes_max / 3, detail::is_label, detail::label_syntax), everyday},
+     a_list(labels_max, detail::is_label, detail::label_syntax), everyday},
     {"zone", &config::zone, "Availability zone of this node; empty = the unnamed zone",
      a_text(is_zone, "empty, or up to 63 letters, digits, '-', '_' and '.'"), everyday},
     {"profile", &config::profile, "Preset for all timing settings",
