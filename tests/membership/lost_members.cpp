@@ -138,6 +138,18 @@ BOOST_AUTO_TEST_CASE(that_were_replaced_end_when_they_return_or_lose_their_addre
   BOOST_TEST(lost() == "a", "a restart replaces no other member");
 }
 
+BOOST_AUTO_TEST_CASE(that_were_replaced_are_bounded) {
+  tell("d", joining, up);
+  tell("e", joining, up);
+  for (std::size_t i = 1; i < sut.remembered_max; ++i) {
+    tell("old" + std::to_string(i), suspect, dead);
+    tell("new" + std::to_string(i), joining, up);
+  }
+  const auto replaced = sut.replaced_after(0, time);
+  BOOST_TEST_REQUIRE(replaced.size() == sut.remembered_max);
+  BOOST_TEST(replaced.front().member.id == "c");
+}
+
 BOOST_AUTO_TEST_CASE(that_were_replaced_can_be_given_up) {
   tell("d", joining, up);
   tell("e", joining, up);
