@@ -30,6 +30,7 @@
 #include "actors/cluster/module/syntax_hint.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/config/settings_file.hpp"
+#include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/member_access.hpp"
 #include "caf_gossip/net/text_file.hpp"
@@ -71,6 +72,17 @@ concept word = requires(Field& to) {
   read_value(std::string_view{}, to);
 };
 
+/// Reads `a=1,b=2` or `[a=1, b=2]`. CAF 0.17 ends a string without quotes at '='.
+caf::config_value parse_assignments(std::string_view text) {
+  if (text.starts_with('[') && text.ends_with(']'))
+    text = text.substr(1, text.size() - 2);
+  std::vector<std::string> items;
+  std::istringstream stream{std::string{text}};
+  for (std::string item; std::getline(stream, item, ',');)
+    items.emplace_back(trimmed(item));
+  return to_caf_value(items);
+}
+
 /// Parses like CAF on the command line. What is no value of the type is taken as a file would take
 /// it, or as a text.
 template <class Field>
@@ -80,6 +92,9 @@ caf::config_value parse_anything(std::string_view text) {
       return to_caf_value(value);
   if (auto value = compat::parse_as<cli_type<Field>>(text))
     return std::move(*value);
+  if constexpr (std::is_same_v<Field, std::vector<std::string>>)
+    if (text.find('=') != std::string_view::npos && text.find('"') == std::string_view::npos)
+      return parse_assignments(text);
   if (auto value = caf::config_value::parse(view(text)))
     return std::move(*value);
   return caf::config_value{std::string{text}};

@@ -259,6 +259,18 @@ BOOST_AUTO_TEST_CASE(is_overridden_by_all_values_of_a_repeated_list_option) {
   BOOST_TEST((taken().seeds == list{"code:1"}), "the program has replaced them");
 }
 
+BOOST_AUTO_TEST_CASE(takes_labels_without_quotes_from_the_command_line) {
+  using list = std::vector<std::string>;
+  const std::pair<std::string, list> forms[] = {{"gpu=a100", {"gpu=a100"}},
+                                                {"a=1,b=x=y", {"a=1", "b=x=y"}},
+                                                {"[a=1, b=]", {"a=1", "b="}},
+                                                {R"(["a=1,2"])", {"a=1,2"}}};
+  for (const auto& [text, labels] : forms) {
+    BOOST_REQUIRE(read("", {"--gossip.labels=" + text}));
+    BOOST_TEST((taken().labels == labels), text);
+  }
+}
+
 BOOST_AUTO_TEST_CASE(names_the_cause_of_an_almost_valid_value) {
   const auto says = [](const std::string& message, const std::string& cause) {
     BOOST_TEST(message.find(cause) != std::string::npos, message);
