@@ -106,6 +106,8 @@ struct supervised_nodes : standard_error, entity_fixture {
     BOOST_TEST((restart.arrived() && restart.code() != errc::none));
     if (name != "gossiper")
       BOOST_TEST((restart.code() == errc::invalid_state && restart.text() == reason));
+    for (const auto& result : {sut.start(), sut.change_labels({{"key", "value"}})})
+      BOOST_TEST((!result && result.error().text == reason));
     BOOST_TEST(sut.why_not_ready().value_or(hindrance{}).what == reason);
   }
 };
@@ -160,7 +162,7 @@ BOOST_FIXTURE_TEST_CASE(a_node_outlives_a_linked_actor_of_another_node, supervis
 
 BOOST_FIXTURE_TEST_CASE(a_node_fails_without_its_gate, supervised_nodes) {
   compat::send_exit(node.services().directory()->wire()->exposed().find(remoting::gate_number).who);
-  check_has_failed("gate");
+  check_has_failed("node service actor");
 }
 
 // CAF passes `kill` on to linked actors, and no exit handler gets it.

@@ -165,7 +165,7 @@ BOOST_AUTO_TEST_CASE(doctor_reports_a_crash_that_a_scale_up_has_followed) {
 }
 
 BOOST_AUTO_TEST_CASE(shows_and_changes_labels) {
-  const service a{"a", {"--gossip.labels=[\"rack=r1\"]"}};
+  const service a{"a", {"--gossip.labels=rack=r1"}};
   const service b{"b", seed(a)};
   BOOST_REQUIRE(awaits_members(b, 2));
   BOOST_TEST(control(a, "labels").second == "rack=r1\n");
@@ -176,11 +176,12 @@ BOOST_AUTO_TEST_CASE(shows_and_changes_labels) {
   BOOST_TEST(eventually([&] { return has(control(b, "members").second, "yes     " + shown); }));
   BOOST_TEST(has(control(b, "member a").second, shown));
   BOOST_TEST(nlohmann::json::parse(control(a, "labels --json").second).at("version") == "2");
-  for (const auto* wrong : {"labels set rack", "labels set a=1 a=2", "labels remove version=2"}) {
+  for (const auto* wrong : {"labels set =r1", "labels set a=1 a=2", "labels remove version=2"}) {
     const auto [code, text] = control(a, wrong);
     BOOST_TEST((code == 1 && has(text, "expected")), wrong << ": " << text);
   }
-  for (const auto* wrong : {"labels set", "labels remove", "members --label rack"})
+  for (const auto* wrong :
+       {"labels set", "labels set rack", "labels remove", "members --label rack"})
     BOOST_TEST(control(a, wrong).first == 2, wrong);
 }
 

@@ -77,6 +77,8 @@ void check_names(const membership_snapshot& now, const event_log& events, findin
 
 /// Seeds with names are left out, because members tell their addresses.
 void check_seeds(const membership_snapshot& now, const config& cfg, findings& to) {
+  if (now.mode == node_mode::stopped)
+    return;
   if (now.joined && !now.seeds_missing.empty())
     to.push_back({"cannot resolve a seed: " + now.seeds_missing,
                   "check gossip.seeds and this host's DNS; new nodes may be unable to join"});

@@ -49,6 +49,12 @@ void publish_first_topology(const cluster_module& module, std::chrono::milliseco
   module.view()->wait_for_topology(limit);
 }
 
+expected<void> require_intact(const expected<void>& loaded, const cluster_module* owner) {
+  if (const auto failure = loaded ? owner->supervision().failure() : std::nullopt)
+    return fail(errc::invalid_state, failure->what);
+  return loaded;
+}
+
 bool is_confirmed(const membership_snapshot& now) {
   return now.joined && now.phase == gossip_phase::confirmed;
 }
@@ -62,7 +68,7 @@ cluster_module* member_access::module_of(caf::actor_system& sys) {
 // -- commands -------------------------------------------------------------------------------------
 
 expected<void> member_access::start(std::chrono::milliseconds limit) {
-  return require_module().and_then([&] {
+  return require_intact(require_module(), owner()).and_then([&] {
     return detail::ask_and_wait(system(), owner()->gossiper(), limit, start_gossip{}, [] {})
         .map_error([this](const error& why) { return with_line(system().config(), why); });
   });
@@ -112,7 +118,7 @@ expected<void> member_access::change_setting(std::string name, std::string value
 }
 
 expected<void> member_access::change_labels(label_map set, std::vector<std::string> remove) {
-  return command(require_module(), system(), owner(),
+  return command(require_intact(require_module(), owner()), system(), owner(),
                  caf_gossip::change_labels{std::move(set), std::move(remove)});
 }
 

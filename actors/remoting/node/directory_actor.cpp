@@ -231,7 +231,7 @@ void directory_actor::open() {
   gate_ = spawn_node_service(
       system(), {spawner_, context_.topics, caf::weak_actor_ptr{ctrl()}, context_.service_thread});
   if (const auto* owner = cluster_module::of(system()))
-    owner->supervision().watch(gate_, "gate");
+    owner->supervision().watch(gate_, "node service actor");
   directory.wire()->exposed().give(gate_, remoting::gate_number);
   (void)directory.publish(gate_name, gate_, {});
 }
