@@ -71,7 +71,8 @@ class MixedCluster(Cluster):
 
     def check_doctor(self):
         for finding in self.ask(CALLER, "/v1/doctor"):
-            if re.search(rf"\b({MEMBER_ID}|{re.escape(self.network.address(MEMBER))})\b", finding["what"]):
+            subject = re.sub(rf"(reported|recently) by {MEMBER_ID}\b", "", finding["what"])
+            if re.search(rf"\b({MEMBER_ID}|{re.escape(self.network.address(MEMBER))})\b", subject):
                 raise Failure(f"doctor has a finding about the member: {finding}")
 
     def check(self, situation, member_count):
