@@ -155,7 +155,7 @@ http_response members(admin_context& at, const admin_request& what) {
   return json_answer(result);
 }
 
-/// Also tells what has happened to it, because whoever asks for one member wants to know why.
+/// The response includes the member's history, which explains its status.
 http_response member(admin_context& at, const admin_request& what) {
   json result{{"id", what.name}, {"status", "gone"}};
   const auto now = at.node.snapshot();
@@ -595,9 +595,9 @@ std::string bearer_of(const net::http_request& what) {
 
 /// Returns the refusal for a request that is not allowed, if it is not.
 ///
-/// With a token, whoever knows it may do everything. Without one, the host of the request must be a
-/// loopback one, so that a web page cannot reach this node by a name that it has made point here.
-/// Pages of other origins are refused in any case. The files of the live page are no secret.
+/// With a token, a client that presents it has full access. Otherwise the host of the request must
+/// be a loopback one, so that a web page cannot reach this node by a name that it has made point
+/// here. Pages of other origins are refused in any case. The files of the live page are no secret.
 std::optional<net::http_response> refuse_access(const net::http_request& what,
                                                 const std::string& token) {
   // The page is no secret. It asks for the token.
