@@ -539,7 +539,7 @@ expected<void> feed_store::drop_follower(const std::string& name) const {
     const feed_statement discard{
         replace_in_sql(discard_copies_sql, {{"{copies}", follower_copies_sql}}),
         {name, follower.target.type, follower.target.key, follower.source_type,
-         std::string_view{&event_payload::prefix, 1}, feed_rows_max},
+         std::string_view{&payload_prefix::event, 1}, feed_rows_max},
         feed_access::long_write,
         replace_in_sql(discard_copies_guard, {{"{copies}", follower_copies_sql}})};
     return tables_

@@ -3,9 +3,8 @@
 #include <set>
 #include <utility>
 
-#include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/stores/renamed_types.hpp"
-#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/message_kind.hpp"
 
 namespace caf_gossip::detail {
 

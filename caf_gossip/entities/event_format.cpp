@@ -6,7 +6,7 @@
 namespace caf_gossip::detail {
 
 outbox_message encode_event(const event_payload& fields) {
-  std::string payload{event_payload::prefix, fields.is_deletion ? 'd' : 'e'};
+  std::string payload{payload_prefix::event, fields.is_deletion ? 'd' : 'e'};
   for (const auto text : {fields.name, fields.id, fields.json}) {
     assert(text.find('\0') == std::string_view::npos);
     payload.append(text).push_back('\0');
@@ -16,9 +16,9 @@ outbox_message encode_event(const event_payload& fields) {
 }
 
 std::optional<event_payload> decode_event(std::string_view payload) {
-  event_payload fields{.is_deletion = payload.starts_with("fd")};
-  if (!fields.is_deletion && !payload.starts_with("fe"))
+  if (!is_event(payload) || payload.size() < 2 || (payload[1] != 'd' && payload[1] != 'e'))
     return std::nullopt;
+  event_payload fields{.is_deletion = payload[1] == 'd'};
   payload.remove_prefix(2);
   for (auto* text : {&fields.name, &fields.id, &fields.json}) {
     const auto end = payload.find('\0');

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/message_kind.hpp"
 
 namespace caf_gossip::detail {
 
@@ -19,8 +20,6 @@ inline constexpr std::string_view feed_receiver_type = "\001feed";
 /// The payload of an event, in the feed and in a follower's inbox. The SQL view splits it, so
 /// `name`, `id` and `json` must be UTF-8 without NUL.
 struct event_payload {
-  static constexpr char prefix = 'f';
-
   bool is_deletion = false;
   std::string_view name{};
   /// The id of the source entity, as in `json_row`.
@@ -32,10 +31,6 @@ struct event_payload {
 
   friend bool operator==(const event_payload&, const event_payload&) = default;
 };
-
-[[nodiscard]] inline bool is_event(std::string_view payload) {
-  return payload.starts_with(event_payload::prefix);
-}
 
 /// Returns the message for `entity_change::sent`.
 [[nodiscard]] outbox_message encode_event(const event_payload& fields);

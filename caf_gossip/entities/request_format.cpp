@@ -10,32 +10,25 @@ namespace caf_gossip::detail {
 
 namespace {
 
-constexpr char request_prefix = 'q';
-constexpr char reply_prefix = 'a';
-constexpr char withheld_prefix = 'w';
-constexpr char refusal_prefix = 'x';
-constexpr char dismissal_prefix = 'd';
 constexpr std::size_t refusal_text_bytes_max = std::size_t{64} << 10U;
 
-// A durable message is this prefix and a list: a count, and for each value a label, a fingerprint
+// A durable message is its prefix and a list: a count, and for each value a label, a fingerprint
 // and bytes. Its reader skips the first value, so the header of a reply takes that place. The
 // fingerprint is the request's number, and the bytes are the count and the size of the context.
-constexpr char message_prefix = 'v';
-constexpr std::string_view reply_label{"\014caf.response"};
 constexpr std::uint8_t reply_header_bytes = sizeof(std::uint8_t) + sizeof(std::uint32_t);
 /// A higher count has several bytes.
 constexpr unsigned short_count_max = 127;
 
 std::optional<std::string> encode_reply_as_message(const stored_reply& reply) {
   const auto& [number, context, response] = reply;
-  if (context.empty() || response.size() < 2 || response.front() != message_prefix)
+  if (context.empty() || response.size() < 2 || response.front() != payload_prefix::values)
     return std::nullopt;
   const auto count =
       1U + static_cast<unsigned char>(context[0]) + static_cast<unsigned char>(response[1]);
   if (count > short_count_max)
     return std::nullopt;
-  std::string payload{message_prefix, static_cast<char>(count)};
-  payload.append(reply_label);
+  std::string payload{payload_prefix::values, static_cast<char>(count)};
+  payload.append(response_label);
   append_number(payload, number);
   append_number(payload, reply_header_bytes);
   payload.push_back(context[0]);
@@ -46,12 +39,12 @@ std::optional<std::string> encode_reply_as_message(const stored_reply& reply) {
 
 stored_reply read_reply_as_message(byte_reader& reader) {
   const auto count = reader.number<std::uint8_t>();
-  (void)reader.take(reply_label.size());
+  (void)reader.take(response_label.size());
   stored_reply reply{reader.number<call_number>()};
   (void)reader.take(sizeof reply_header_bytes);
   const auto context_count = reader.number<std::uint8_t>();
   reply.context.append(1, static_cast<char>(context_count)).append(reader.text());
-  reply.response = {message_prefix, static_cast<char>(count - 1 - context_count)};
+  reply.response = {payload_prefix::values, static_cast<char>(count - 1 - context_count)};
   reply.response.append(reader.rest());
   return reply;
 }
@@ -66,18 +59,8 @@ std::string encode_envelope(char prefix, const stored_request& parts) {
 
 } // namespace
 
-bool is_request(std::string_view payload) {
-  return payload.starts_with(request_prefix);
-}
-
-bool is_response(std::string_view payload) {
-  return payload.starts_with(reply_prefix) || is_withheld(payload)
-         || (payload.size() > 2 && payload.front() == message_prefix
-             && payload.substr(2).starts_with(reply_label));
-}
-
 std::string encode_request(const stored_request& request) {
-  return encode_envelope(request_prefix, request);
+  return encode_envelope(payload_prefix::request, request);
 }
 
 std::optional<stored_request> decode_request(std::string_view payload) {
@@ -91,14 +74,15 @@ std::optional<stored_request> decode_request(std::string_view payload) {
 std::string encode_reply(const stored_reply& reply) {
   auto message = encode_reply_as_message(reply);
   return message ? std::move(*message)
-                 : encode_envelope(reply_prefix, {reply.number, reply.context, reply.response});
+                 : encode_envelope(payload_prefix::response,
+                                   {reply.number, reply.context, reply.response});
 }
 
 std::optional<stored_reply> decode_reply(std::string_view payload) {
   if (!is_response(payload))
     return std::nullopt;
   byte_reader reader{payload.substr(1)};
-  auto reply = payload.front() == message_prefix
+  auto reply = payload.front() == payload_prefix::values
                    ? read_reply_as_message(reader)
                    : stored_reply{reader.number<call_number>(), std::string{reader.text()},
                                   std::string{reader.rest()}};
@@ -111,23 +95,19 @@ std::string response_to(std::string_view request_payload, std::string response) 
 }
 
 std::string as_withheld(std::string refusal_payload) {
-  assert(refusal_payload.starts_with(reply_prefix));
-  refusal_payload.front() = withheld_prefix;
+  assert(refusal_payload.starts_with(payload_prefix::response));
+  refusal_payload.front() = payload_prefix::withheld;
   return refusal_payload;
 }
 
-bool is_withheld(std::string_view payload) {
-  return payload.starts_with(withheld_prefix);
-}
-
 std::string encode_dismissal(call_number request) {
-  std::string payload{dismissal_prefix};
+  std::string payload{payload_prefix::dismissal};
   append_number(payload, request);
   return payload;
 }
 
 std::optional<call_number> decode_dismissal(std::string_view payload) {
-  if (!payload.starts_with(dismissal_prefix) || payload.size() != 1 + sizeof(call_number))
+  if (kind_of(payload) != message_kind::dismissal)
     return std::nullopt;
   return byte_reader{payload.substr(1)}.number<call_number>();
 }
@@ -138,12 +118,12 @@ std::string request_without_values(call_number request) {
 }
 
 std::string encode_refusal(const error& reason) {
-  return std::string{refusal_prefix, static_cast<char>(reason.code)}
+  return std::string{payload_prefix::refusal, static_cast<char>(reason.code)}
          + reason.text.substr(0, refusal_text_bytes_max);
 }
 
 std::optional<error> decode_refusal(std::string_view response) {
-  if (response.size() < 2 || response.front() != refusal_prefix)
+  if (response.size() < 2 || response.front() != payload_prefix::refusal)
     return std::nullopt;
   return error{to_errc(static_cast<std::uint8_t>(response[1])).value_or(errc::application_error),
                std::string{response.substr(2)}};

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/message_kind.hpp"
 #include "caf_gossip/entities/open_calls.hpp"
 
 namespace caf_gossip::detail {
@@ -33,9 +34,6 @@ struct stored_reply {
   friend bool operator==(const stored_reply&, const stored_reply&) = default;
 };
 
-[[nodiscard]] bool is_request(std::string_view payload);
-[[nodiscard]] bool is_response(std::string_view payload);
-
 // The decoders return nothing for other or corrupt bytes.
 
 [[nodiscard]] std::string encode_request(const stored_request& request);
@@ -49,7 +47,6 @@ struct stored_reply {
 
 /// Turns the payload of a refusal into a response that is parked until an operator retries it.
 [[nodiscard]] std::string as_withheld(std::string refusal_payload);
-[[nodiscard]] bool is_withheld(std::string_view payload);
 
 /// A message from an entity to itself: an operator has given up on the promise for this request, or
 /// with 0 on all lost promises. The number can also be that of a dropped reply token.

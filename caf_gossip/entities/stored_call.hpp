@@ -7,13 +7,12 @@
 #include <string_view>
 
 #include "caf_gossip/entities/byte_codec.hpp"
+#include "caf_gossip/entities/message_kind.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip::detail {
 
 struct stored_call {
-  static constexpr char prefix = 'c';
-
   /// The receiver's type and key; without a type, `target` is the name of a transaction.
   std::string type;
   std::string target;
@@ -27,12 +26,8 @@ struct stored_call {
   friend bool operator==(const stored_call&, const stored_call&) = default;
 };
 
-[[nodiscard]] inline bool is_stored_call(std::string_view payload) {
-  return payload.starts_with(stored_call::prefix);
-}
-
 [[nodiscard]] inline std::string encode_stored_call(const stored_call& call) {
-  std::string payload(1, stored_call::prefix);
+  std::string payload(1, payload_prefix::stored_call);
   append_text(payload, call.type);
   append_text(payload, call.target);
   append_text(payload, call.id);

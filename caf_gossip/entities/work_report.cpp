@@ -86,7 +86,7 @@ std::string work_report::text() const {
 
 std::string encode_work_report(const work_report& report) {
   assert(!report.work.receiver);
-  auto payload = work_report::prefix + encode_work_mark(report.work);
+  auto payload = payload_prefix::report + encode_work_mark(report.work);
   append_text(payload, std::string_view{report.reason}.substr(0, work_mark::text_bytes_max));
   return payload;
 }

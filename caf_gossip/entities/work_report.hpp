@@ -9,6 +9,7 @@
 
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/keyed_call.hpp"
+#include "caf_gossip/entities/message_kind.hpp"
 
 namespace caf_gossip::detail {
 
@@ -40,8 +41,7 @@ struct work_mark {
 
 /// A durable message from an entity to itself, which is parked and never delivered.
 struct work_report {
-  /// The statements that count reports contain these two.
-  static constexpr char prefix = 'u';
+  /// The statements that count reports contain this limit and the prefix.
   static constexpr std::size_t bytes_max = 2048;
 
   work_mark work;
@@ -50,9 +50,6 @@ struct work_report {
   [[nodiscard]] std::string text() const;
 };
 
-[[nodiscard]] inline bool is_work_report(std::string_view payload) {
-  return payload.starts_with(work_report::prefix);
-}
 [[nodiscard]] std::string encode_work_report(const work_report& report);
 /// Returns nothing for any other payload.
 [[nodiscard]] std::optional<work_report> decode_work_report(std::string_view payload);

@@ -20,9 +20,9 @@ namespace caf_gossip {
 
 namespace {
 
-/// The sender of a returned message, a response or an event expects nothing back.
+/// The sender of such a message expects nothing back.
 bool is_final_message(const std::string& payload) {
-  return is_returned(payload) || detail::is_response(payload) || detail::is_event(payload);
+  return detail::rules_of(payload).on_refusal == detail::refusal_action::fail_turn;
 }
 
 detail::handler_result response_of(caf::actor_system& sys, const caf::message* content) {
@@ -56,7 +56,7 @@ detail::handler_result result_of(const inbox_message& message, const caf::messag
     return {kind::dropped};
   return {failure == caf::sec::unexpected_message ? kind::unhandled : kind::refusal,
           from_caf(failure).text,
-          is_final_message(message.payload) ? "" : as_returned(message.payload)};
+          is_final_message(message.payload) ? "" : detail::as_returned(message.payload)};
 }
 
 } // namespace

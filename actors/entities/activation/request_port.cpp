@@ -18,6 +18,7 @@
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/turn/durable_calls.hpp"
@@ -83,6 +84,7 @@ public:
     }
     const auto commit = [&](const std::string& encoded) {
       notify_waiter(token, encoded);
+      report_missed_refusal(token, encoded);
       detail::reply_to_token(activation_.turn(), std::exchange(token, 0), encoded, now());
       return activation_.turn().check_effect_bytes();
     };
@@ -134,11 +136,9 @@ private:
   [[nodiscard]] expected<detail::call_number> add_token() const {
     auto token = activation_.machine().defer(now(), random_call_seed());
     const auto* message = activation_.machine().handled_message();
-    if (!token || message == nullptr || detail::is_request(message->payload)
-        || detail::is_response(message->payload) || is_returned(message->payload))
+    if (!token || message == nullptr)
       return token;
-    return detail::return_if_refused(activation_.turn(), *token, message->sender,
-                                     as_deferred_return(message->payload), message->context);
+    return detail::keep_sender(activation_.turn(), *token, *message);
   }
 
   /// The request leaves the activation, which can then be passivated.
@@ -165,6 +165,20 @@ private:
     };
     after_commit(self.system(), activation_, on_commit, true, std::move(keyed));
     return {};
+  }
+
+  void report_missed_refusal(detail::call_number token, const std::string& response) const {
+    const auto refusal = detail::decode_refusal(response);
+    if (!refusal || !detail::drops_refusal(activation_.turn().header().calls.tokens.at(token)))
+      return;
+    const auto text = "a refusal reaches nobody, because its reply token belongs to an event, a "
+                      "response or a returned message: "
+                      + in_quotes(refusal->text);
+    after_commit(region_->system(), activation_,
+                 [region = region_, key = activation_.key(), text](const caf::error& failure) {
+                   if (!failure)
+                     region->reports().report_missed(key, 1, text);
+                 });
   }
 
   void notify_waiter(detail::call_number token, const std::string& response) const {

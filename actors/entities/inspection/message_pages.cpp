@@ -92,6 +92,8 @@ expected<void> validate_query(const message_query& query) {
 /// Otherwise its caller would wait forever.
 void refuse_if_request(inbox_edit& edit, const error& reason) {
   auto& payload = edit.row.payload;
+  if (rules_of(payload).on_removal != removal_action::refuse)
+    return;
   const auto report = decode_work_report(payload);
   const auto request =
       decode_request(report && report->work.is_payload ? report->work.message : payload);
@@ -313,7 +315,7 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
     std::set<row_id> receivers;
     std::set<row_id> presumed;
     for (const auto& row : rows) {
-      if (is_returned(row.payload))
+      if (rules_of(row.payload).on_bulk_retry == bulk_retry::unless_deleted)
         receivers.insert({query_.type, row.key});
       if (is_deferred_return(row.payload))
         presumed.insert({query_.type, row.key});
@@ -322,8 +324,9 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
     if (!deleted)
       return tl::unexpected<error>{deleted.error()};
     std::erase_if(rows, [&](const inbox_row& row) {
-      return is_withheld(row.payload)
-             || (is_returned(row.payload) && deleted->contains({query_.type, row.key}));
+      const auto rule = rules_of(row.payload).on_bulk_retry;
+      return rule == bulk_retry::never
+             || (rule == bulk_retry::unless_deleted && deleted->contains({query_.type, row.key}));
     });
   }
   std::vector<inbox_edit> edits;
@@ -368,8 +371,7 @@ expected<bool> message_pages::clear_inbox(const std::string& key, bool is_delete
   for (auto& row : page->rows) {
     const bool is_from_other = row.sender != row_id{query_.type, key};
     const bool goes_back = request_.operation == inbox_operation::delete_and_return && is_from_other
-                           && !is_returned(row.payload) && !is_request(row.payload)
-                           && !is_response(row.payload) && !is_event(row.payload);
+                           && rules_of(row.payload).on_removal == removal_action::return_to_sender;
     if (goes_back && !row.payload.empty())
       row.payload = as_returned(std::move(row.payload));
     edits.push_back(

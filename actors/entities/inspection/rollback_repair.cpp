@@ -6,10 +6,8 @@
 
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/serialization/stored_messages.hpp"
 #include "caf_gossip/batching_store.hpp"
-#include "caf_gossip/entities/request_format.hpp"
-#include "caf_gossip/entities/stored_call.hpp"
+#include "caf_gossip/entities/message_kind.hpp"
 
 namespace caf_gossip::detail {
 
@@ -17,9 +15,7 @@ namespace {
 
 /// A table without send times has no errors either, so it would make poison look like such a row.
 bool is_parked_by_rollback(const inbox_row& row) {
-  return row.age_ms && row.last_error.empty()
-         && (is_request(row.payload) || is_response(row.payload) || is_stored_call(row.payload)
-             || is_deferred_return(row.payload) || decode_dismissal(row.payload));
+  return row.age_ms && row.last_error.empty() && rules_of(row.payload).is_unknown_to_0_5;
 }
 
 expected<void> resume_rolled_back(shard_region& region, inbox_range& range) {

@@ -17,13 +17,6 @@ namespace caf_gossip {
 
 namespace {
 
-// The first byte; other lower-case letters are reserved for later formats.
-// The values of an error are its code, its category and its context.
-constexpr char values_prefix = 'v';
-constexpr char error_prefix = 'e';
-constexpr char returned_prefix = 'r';
-constexpr char deferred_return_prefix = 't';
-
 expected<std::string> encode_as(char kind, caf::actor_system& sys, const caf::message& values) {
   const auto bytes = encode_reminder_message(sys, values);
   if (bytes && bytes->size() > stored_message_bytes_max)
@@ -40,7 +33,8 @@ expected<std::string_view> bytes_after_prefix(std::string_view bytes) {
     return event->values;
   if (bytes.empty() || detail::is_request(bytes) || bytes.front() < 'a' || bytes.front() > 'z')
     return fail(errc::invalid_argument, "its message is corrupt");
-  if (bytes.front() != values_prefix && bytes.front() != error_prefix && !is_returned(bytes))
+  if (bytes.front() != detail::payload_prefix::values
+      && bytes.front() != detail::payload_prefix::error && !detail::is_returned(bytes))
     return fail(errc::wrong_interface, "it has an unknown format; upgrade caf_gossip");
   return bytes.substr(1);
 }
@@ -52,7 +46,7 @@ expected<caf::message> decode_after_prefix(caf::actor_system& sys, std::string_v
 }
 
 bool is_refusal(std::string_view response) {
-  return response.starts_with(error_prefix) || detail::decode_refusal(response);
+  return response.starts_with(detail::payload_prefix::error) || detail::decode_refusal(response);
 }
 
 refused to_refusal(const caf::error& failure) {
@@ -101,20 +95,23 @@ expected<std::string> list_reply_values(caf::actor_system* sys, const detail::st
 
 } // namespace
 
+// The values of an error are its code, its category and its context.
 expected<std::string> encode_response(caf::actor_system& sys, const caf::message& response) {
   if (!response.match_elements<caf::error>())
-    return encode_as(values_prefix, sys, response).map_error([](const error& failure) {
-      return error{failure.code, "the response cannot be stored: " + failure.text};
-    });
+    return encode_as(detail::payload_prefix::values, sys, response)
+        .map_error([](const error& failure) {
+          return error{failure.code, "the response cannot be stored: " + failure.text};
+        });
   const auto failure = as_delivered(response).get_as<caf::error>(0);
   const auto [code, category] = compat::number_of(failure);
   const auto number = caf::make_message(code, category);
   if (!failure || failure.context().empty())
-    return encode_as(error_prefix, sys, number);
-  if (auto whole = encode_as(error_prefix, sys, compat::concat(number, failure.context())))
+    return encode_as(detail::payload_prefix::error, sys, number);
+  if (auto whole =
+          encode_as(detail::payload_prefix::error, sys, compat::concat(number, failure.context())))
     return whole;
   const auto text = text_of_context(failure.context()).substr(0, stored_message_bytes_max / 2);
-  return encode_as(error_prefix, sys, caf::make_message(code, category, text));
+  return encode_as(detail::payload_prefix::error, sys, caf::make_message(code, category, text));
 }
 
 expected<std::string> encode_outcome(caf::actor_system& sys, const caf::message& result) {
@@ -143,8 +140,8 @@ caf::message decode_response(caf::actor_system& sys, std::string_view bytes) {
     return caf::make_message(to_caf(
         {errc::invalid_state,
          "the request has taken effect, but its response cannot be read: " + values.error().text}));
-  if (bytes.front() != error_prefix || values->size() < 2 || !values->match_element<std::uint8_t>(0)
-      || !values->match_element<std::uint64_t>(1))
+  if (bytes.front() != detail::payload_prefix::error || values->size() < 2
+      || !values->match_element<std::uint8_t>(0) || !values->match_element<std::uint64_t>(1))
     return std::move(*values);
   return caf::make_message(
       compat::error_of({values->get_as<std::uint8_t>(0), values->get_as<std::uint64_t>(1)},
@@ -152,7 +149,7 @@ caf::message decode_response(caf::actor_system& sys, std::string_view bytes) {
 }
 
 expected<std::string> encode_durable(caf::actor_system& sys, const caf::message& content) {
-  return encode_as(values_prefix, sys, content);
+  return encode_as(detail::payload_prefix::values, sys, content);
 }
 
 expected<caf::message> decode_durable(caf::actor_system& sys, std::string_view payload) {
@@ -160,7 +157,7 @@ expected<caf::message> decode_durable(caf::actor_system& sys, std::string_view p
     return decode_reply_values(sys, *reply);
   if (detail::is_event(payload)) // It starts with the id of its source.
     return decode_after_prefix(sys, payload);
-  if (!is_returned(payload))
+  if (!detail::is_returned(payload))
     return decode_after_prefix(sys, payload, 1);
   return decode_after_prefix(sys, payload).map([](const caf::message& content) {
     return compat::concat_copies(caf::make_message(returned_message{}), content);
@@ -202,25 +199,9 @@ std::string durable_kind(std::string_view payload) {
     return is_refusal(reply->response) ? "refusal" : "response";
   if (detail::is_event(payload))
     return "event";
-  return detail::is_request(payload) ? "request" : is_returned(payload) ? "returned" : "message";
-}
-
-bool is_returned(std::string_view payload) {
-  return payload.starts_with(returned_prefix) || is_deferred_return(payload);
-}
-
-bool is_deferred_return(std::string_view payload) {
-  return payload.starts_with(deferred_return_prefix);
-}
-
-std::string as_deferred_return(std::string payload) {
-  payload.front() = deferred_return_prefix;
-  return payload;
-}
-
-std::string as_returned(std::string payload) {
-  payload.front() = returned_prefix;
-  return payload;
+  return detail::is_request(payload)    ? "request"
+         : detail::is_returned(payload) ? "returned"
+                                        : "message";
 }
 
 } // namespace caf_gossip

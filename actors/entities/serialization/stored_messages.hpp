@@ -10,6 +10,7 @@
 #include <caf/message.hpp>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/message_kind.hpp"
 
 namespace caf_gossip {
 
@@ -40,10 +41,5 @@ inline constexpr std::size_t stored_message_bytes_max = std::size_t{4} << 20U;
                                                     std::string_view payload);
 /// See `listed_message::kind`.
 [[nodiscard]] std::string durable_kind(std::string_view payload);
-[[nodiscard]] bool is_returned(std::string_view payload);
-[[nodiscard]] std::string as_returned(std::string payload);
-/// A returned message that has waited in a reply token, where no deletion or rename has found it.
-[[nodiscard]] bool is_deferred_return(std::string_view payload);
-[[nodiscard]] std::string as_deferred_return(std::string payload);
 
 } // namespace caf_gossip

@@ -15,7 +15,7 @@
 namespace caf_gossip::sqlite_impl {
 
 static_assert(static_cast<int>(message_mark::parked) == 3, "the statements contain this number");
-static_assert(detail::work_report::prefix == 0x75 && detail::work_report::bytes_max == 2048);
+static_assert(detail::payload_prefix::report == 0x75 && detail::work_report::bytes_max == 2048);
 
 /// Serves one transaction. In all statements ?1 is the type and ?2 the key. Results must be empty
 /// at the start. Writers take turns and positions only grow, so every visible position is a cursor.

@@ -6,6 +6,7 @@
 
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
@@ -101,14 +102,27 @@ expected<call_number> open_token(entity_turn& turn, const keyed_call* call, wake
   return add_checked_token(turn, std::move(caller), seed);
 }
 
-expected<call_number> return_if_refused(entity_turn& turn, call_number token, row_id sender,
-                                        std::string returned, std::string trace) {
+expected<call_number> keep_sender(entity_turn& turn, call_number token,
+                                  const inbox_message& message) {
+  const auto on_refusal = rules_of(message.payload).on_refusal;
+  if (on_refusal == refusal_action::respond)
+    return token;
   auto caller = turn.edit_calls().remove_token(token);
   assert(caller.kind == caller_kind::ordinary);
-  caller.entity = std::move(sender);
-  caller.context = std::move(returned);
-  caller.trace = std::move(trace);
+  caller.entity.type = message.sender.type;
+  if (on_refusal == refusal_action::return_to_sender) {
+    caller.entity.key = message.sender.key;
+    caller.context = as_deferred_return(message.payload);
+    caller.trace = message.context;
+  }
   return add_checked_token(turn, std::move(caller), token);
+}
+
+bool drops_refusal(const waiting_caller& caller) {
+  if (caller.kind != caller_kind::ordinary || caller.entity.type.empty())
+    return false;
+  // 0.6.0 has kept an event as if it were a message to return.
+  return caller.context.empty() || decode_event(payload_prefix::event + caller.context.substr(1));
 }
 
 void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
@@ -123,7 +137,7 @@ void reply_to_token(entity_turn& turn, call_number token, const std::string& res
                                   {caller.receipt_prefix + response, caller.expires_at + waited});
   } else if (caller.kind != caller_kind::ordinary) {
     turn.effects().send(reply_message(std::move(caller), response));
-  } else if (!caller.context.empty() && decode_refusal(response)) {
+  } else if (!caller.context.empty() && decode_refusal(response) && !drops_refusal(caller)) {
     const auto shard = shard_of(caller.entity.key, shard_count);
     turn.effects().send(
         {std::move(caller.entity), shard, std::move(caller.context), std::move(caller.trace)});

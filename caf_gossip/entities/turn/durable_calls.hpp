@@ -45,11 +45,13 @@ void consume_without_handler(entity_turn& turn, const inbox_message& message);
 /// For a keyed request, or without `call` for an ordinary message.
 [[nodiscard]] expected<call_number> open_token(entity_turn& turn, const keyed_call* call,
                                                wake_time now, std::uint64_t seed);
-/// Replaces the token of a durable message by a token whose refusal sends the payload `returned`.
-/// Its `waiting_caller` is ordinary, with that payload as the context.
-[[nodiscard]] expected<call_number> return_if_refused(entity_turn& turn, call_number token,
-                                                      row_id sender, std::string returned,
-                                                      std::string trace = {});
+/// Replaces the token of a stored message by a token that follows the message's `refusal_action`.
+/// Unless the message is a request, its `waiting_caller` is ordinary, and has the sender's type. If
+/// a refusal returns the message, the context is that payload.
+[[nodiscard]] expected<call_number> keep_sender(entity_turn& turn, call_number token,
+                                                const inbox_message& message);
+/// Does the token belong to a stored message whose sender expects nothing back?
+[[nodiscard]] bool drops_refusal(const waiting_caller& caller);
 /// The token must be open. Fails the turn if its effects become too large.
 void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
                     wake_time now);

@@ -315,7 +315,7 @@ BOOST_AUTO_TEST_CASE(show_unknown_values_and_tell_them_from_corrupt_bytes) {
   payload.replace(payload.find("fare"), 4, "gone");
   BOOST_TEST(mentions(why_kept(payload), "not registered"));
   BOOST_TEST(mentions(why_kept("w"), "upgrade caf_gossip"));
-  BOOST_TEST(durable_type_names(as_returned(payload)).value()
+  BOOST_TEST(durable_type_names(detail::as_returned(payload)).value()
              == (std::vector<std::string>{"gone", "@str"}));
   BOOST_TEST(mentions(durable_to_json(sys(), payload).value(), R"("hex":"00000005"},{"type")"));
   const auto short_number = 'r' + join_stored_values({{"@i32", 0, "abc"}}).value();
