@@ -21,7 +21,15 @@ constexpr std::chrono::seconds reaction_time{15};
 /// The same for a partition, in which an isolated node waits for `isolation-timeout`.
 constexpr std::chrono::seconds partition_reaction_time{45};
 
+/// The virtual clock counts from `virtual_epoch`, and its timers need room before they overflow.
+constexpr std::chrono::sys_days earliest_start = std::chrono::year{2020} / 1 / 2;
+constexpr std::chrono::sys_days start_limit = std::chrono::year{2100} / 1 / 1;
+
 time_point start_time(const test_options& options) {
+  if (options.start && (*options.start < earliest_start || *options.start >= start_limit))
+    throw test_failure{"test_options::start must be from 2020-01-02 to 2099-12-31"};
+  if (options.start)
+    return time_point{options.start->time_since_epoch() - virtual_epoch};
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   const std::chrono::seconds unit = options.seed ? std::chrono::days{1} : std::chrono::seconds{1};
   return time_point{now - now % unit - virtual_epoch};

@@ -44,11 +44,14 @@ struct test_options {
   /// failed or was parked, after interrupted work, and after a reminder without a handler.
   /// By default it is on in `crash_after_each_step`, and off in other tests.
   std::optional<bool> strict{};
-  /// Makes gossip peers and retry delays repeatable, and starts the clock at midnight UTC.
+  /// Makes gossip peers and retry delays repeatable.
   /// `crash_after_each_step` always uses a seed.
   std::optional<std::uint64_t> seed{};
   /// Runs after `configure`, and also gets the node's name: "caller", "host-1" and so on.
   std::function<void(const node_id&, caf::actor_system_config&)> configure_host{};
+  /// The time of day at which the clock starts, from 2020-01-02 to 2099-12-31. The hosts then need
+  /// a few seconds to join. By default it is the real time, or with a seed the last midnight UTC.
+  std::optional<std::chrono::system_clock::time_point> start{};
 };
 
 /// The affected hosts start again after each of these faults.
@@ -183,7 +186,7 @@ public:
 
   // -- time ---------------------------------------------------------------------------------------
 
-  /// The time of day that reminders and the store see. Without a seed, it starts at the real time.
+  /// The time of day that reminders and the store see. See `test_options::start`.
   [[nodiscard]] std::chrono::system_clock::time_point now() const;
   /// Runs actors until all are idle. The clock stands still.
   void run();

@@ -313,4 +313,22 @@ BOOST_AUTO_TEST_CASE(mistakes_are_named) {
   check_throws("in-partition", [&] { const test_cluster failing{broken, {.configure = invalid}}; });
 }
 
+BOOST_AUTO_TEST_CASE(the_clock_starts_at_the_chosen_date) {
+  using namespace std::chrono;
+  for (const sys_days date : {2020y / 1 / 2, 2031y / 1 / 31, 2099y / 12 / 31}) {
+    bank dated{{}, true, {.seed = 1, .start = date}};
+    BOOST_TEST((dated.nodes.now() - date) / 1min == 0);
+    dated.run_in(1, [date](account_actor* self) {
+      BOOST_TEST((time_of_day(self) - date) / 1min == 0);
+      set_reminder(self, "renewal", date + days{30}, std::string{"renew"});
+    });
+    dated.nodes.restart_all();
+    BOOST_TEST(dated.nodes.advance_until([&] { return !dated.fired.empty(); }, days{31}));
+    BOOST_TEST((dated.nodes.now() - date) / 1h == 30 * 24);
+  }
+  for (const sys_days date : {2020y / 1 / 1, 2100y / 1 / 1})
+    check_throws("2020-01-02 to 2099-12-31",
+                 [date] { const test_cluster nodes{test_options{.start = date}}; });
+}
+
 BOOST_AUTO_TEST_SUITE_END()
