@@ -71,6 +71,7 @@ struct entity_config {
   bool blocks_behind_poison = false;
   /// `entity_options::events`.
   bool has_events = false;
+  bool restart_after_transaction = true;
   /// Simulations lower these two, so that five hosts act like many. The first is the number of
   /// members that a host always informs; beyond the second, members batch (`placement_pace`).
   std::size_t witnesses = 3;

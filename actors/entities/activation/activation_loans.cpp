@@ -56,7 +56,7 @@ void entity_activation::resume(entity_body& body, const std::optional<std::strin
             && (!load_entity_state(body, region_->type(), stored)
                 || !has_entity_state(body, region_->type(), state))))
       return terminate_lent(body);
-    if (has_changed)
+    if (has_changed && region_->config().restart_after_transaction)
       renewal_.note_change(body.as_actor());
   }
   machine_.end_loan(record.has_value());

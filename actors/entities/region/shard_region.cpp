@@ -81,7 +81,8 @@ entity_config entity_config_for(const config& node, const std::string& name,
                        .inbox_max = options.inbox_max,
                        .message_attempts = options.message_attempts,
                        .blocks_behind_poison = options.on_poison == poison_policy::block_sender,
-                       .has_events = options.events};
+                       .has_events = options.events,
+                       .restart_after_transaction = options.restart_after_transaction};
   if (options.request_age_max.count() > 0)
     result.request_age_max = clamp_limit(options.request_age_max);
   if (type.provider)

@@ -111,6 +111,10 @@ struct entity_options {
   /// Its entities can call `add_event`, and each deletion adds `entity_deleted` to the feed. Needs
   /// a `sqlite_store` or a `postgres_store`, and write-through. Docs: guide/feed.md.
   bool events = false;
+  /// After a transaction has changed an entity's state, its factory runs again. If false, as in
+  /// 0.5.0, a transaction runs no factory: an active entity keeps its behavior, captured variables
+  /// and promises, and a new participant has its default-constructed state.
+  bool restart_after_transaction = true;
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state

@@ -104,7 +104,8 @@ void loan_table::borrow(const member_ref& borrower, const loan_ref& wanted, time
       || (!table_.accepts_work(shard, now) && !lends_while_draining(shard)))
     return;
   const entity_loan::request request{borrower, wanted.number, now + entity_loan::term,
-                                     wanted.factory == factory_status::wanted};
+                                     wanted.factory == factory_status::wanted,
+                                     !config_.restart_after_transaction};
   auto& loan = loans_.try_emplace(wanted.key, entity_loan{shard, request, now}).first->second;
   if (loan.is != loan_stage::reloading && loan.current.number == wanted.number) {
     loan.current = request;

@@ -32,6 +32,8 @@ struct entity_loan {
     std::uint64_t number = 0;
     time_point expiry{};
     bool wants_factory = false;
+    /// The type runs no factory for a transaction, so the stored state is all there is to lend.
+    bool omits_factory = false;
   };
 
   shard_id shard = 0;
@@ -46,10 +48,12 @@ struct entity_loan {
   unsigned activations = 0;
 
   [[nodiscard]] bool awaits_factory() const {
-    return is == stage::requested && current.wants_factory && factory == factory_status::not_run;
+    return is == stage::requested && current.wants_factory && !current.omits_factory
+           && factory == factory_status::not_run;
   }
   [[nodiscard]] loan_ref grant(const std::string& key) const {
-    return {key, current.number, factory, problem};
+    return {key, current.number, current.omits_factory ? factory_status::committed : factory,
+            problem};
   }
 };
 

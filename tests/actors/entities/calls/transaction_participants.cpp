@@ -158,6 +158,10 @@ struct crowded_cards : cards_fixture {
   crowded_cards() : cards_fixture({.running_max = 4}) {}
 };
 
+struct cards_without_restart : cards_fixture {
+  cards_without_restart() : cards_fixture({.restart_after_transaction = false}) {}
+};
+
 struct impatient_cards : cards_fixture {
   impatient_cards() : cards_fixture({.handoff_timeout = 2s}) {}
 };
@@ -564,6 +568,42 @@ BOOST_FIXTURE_TEST_CASE(a_factory_can_fill_its_own_mailbox, cards_fixture) {
   state();
   nodes.advance(1s);
   BOOST_TEST(state() == 40'000'000);
+}
+
+BOOST_FIXTURE_TEST_CASE(without_restarts_a_participant_keeps_its_behavior, cards_without_restart) {
+  BOOST_TEST(captured() == 0);
+  for (int round = 1; round <= 5; ++round) {
+    add({1}, 10);
+    BOOST_TEST(state() == 10 * round);
+  }
+  BOOST_TEST(captured() == 0);
+  BOOST_TEST(factory_runs == 1);
+}
+
+BOOST_FIXTURE_TEST_CASE(without_restarts_a_captured_promise_survives, cards_without_restart) {
+  const auto waiter = std::make_shared<promise>();
+  on_put = [waiter](card_actor* self) -> caf::result<int> {
+    if (!waiter->pending())
+      return *waiter = self->make_response_promise<int>();
+    waiter->deliver(compat::state_of(self));
+    return 0;
+  };
+  const auto poll = nodes.request<int>(cards, card_id{1}, caf::put_atom{});
+  nodes.run();
+  add({1}, 10);
+  nodes.advance(10s);
+  nodes.call<int>(cards, card_id{1}, caf::put_atom{});
+  BOOST_TEST(poll.value() == 10);
+  BOOST_TEST(factory_runs == 1);
+}
+
+BOOST_FIXTURE_TEST_CASE(without_restarts_a_new_participant_runs_no_factory, cards_without_restart) {
+  in_factory = [](card_actor* self, int) { compat::state_of(self) += 100; };
+  BOOST_TEST(add({1}, 10) == 10);
+  // A coordinator asks for the factories at once after so many new participants.
+  BOOST_TEST(add(first_ids(300), 1) == 310);
+  BOOST_TEST(add({301, 302}, 1) == 2);
+  BOOST_TEST(factory_runs == 0);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
