@@ -10,7 +10,9 @@ namespace caf_gossip::detail {
 
 namespace {
 
-constexpr std::uint8_t open_calls_format = 1;
+/// `with_items` ends with the totals of the items. 0.6.0 would take their tokens for closed, so it
+/// has to refuse such a record.
+enum class calls_format : std::uint8_t { in_record = 1, with_items = 2 };
 /// Beside a `caller_kind`: the token ends with a trace context.
 constexpr std::uint8_t traced_token_flag = 0x80;
 
@@ -35,13 +37,70 @@ row_id read_row_id(byte_reader& reader) {
   return {std::string{reader.text()}, std::string{reader.text()}};
 }
 
+void append_token(std::string& bytes, const waiting_caller& caller) {
+  append_number(bytes, static_cast<std::uint8_t>(static_cast<std::uint8_t>(caller.kind)
+                                                 | (caller.trace.empty() ? 0 : traced_token_flag)));
+  append_number(bytes, caller.since);
+  append_row_id(bytes, caller.entity);
+  append_number(bytes, caller.request);
+  for (const auto* text : {&caller.context, &caller.receipt_id, &caller.receipt_prefix})
+    append_text(bytes, *text);
+  append_number(bytes, caller.expires_at);
+  if (!caller.trace.empty())
+    append_text(bytes, caller.trace);
+}
+
+std::optional<waiting_caller> read_token(byte_reader& reader) {
+  const auto kind = reader.number<std::uint8_t>();
+  waiting_caller caller{static_cast<caller_kind>(kind & ~traced_token_flag),
+                        reader.number<wake_time>(),
+                        read_row_id(reader),
+                        reader.number<call_number>(),
+                        std::string{reader.text()},
+                        std::string{reader.text()},
+                        std::string{reader.text()},
+                        reader.number<wake_time>()};
+  if ((kind & traced_token_flag) != 0)
+    caller.trace = reader.text();
+  return caller.kind > caller_kind::promised ? std::nullopt : std::optional{std::move(caller)};
+}
+
+token_totals totals_of(const open_calls& calls) {
+  auto totals = calls.in_items;
+  for (const auto& [token, caller] : calls.tokens)
+    totals.add(caller);
+  return totals;
+}
+
 } // namespace
 
+std::string encode_token(const waiting_caller& caller) {
+  std::string bytes;
+  append_token(bytes, caller);
+  return bytes;
+}
+
+std::optional<waiting_caller> decode_token(std::string_view bytes) {
+  byte_reader reader{bytes};
+  auto caller = read_token(reader);
+  return reader.is_complete() ? std::move(caller) : std::nullopt;
+}
+
+void token_totals::add(const waiting_caller& caller) {
+  ++count;
+  bytes += variable_bytes(caller);
+  trace_bytes += caller.trace.size();
+}
+
+void token_totals::remove(const waiting_caller& caller) {
+  --count;
+  bytes -= variable_bytes(caller);
+  trace_bytes -= caller.trace.size();
+}
+
 bool open_calls::has_room_for(const waiting_caller& caller) const {
-  auto bytes = variable_bytes(caller);
-  for (const auto& [number, waiting] : tokens)
-    bytes += variable_bytes(waiting);
-  return tokens.size() < tokens_max && bytes <= token_bytes_max;
+  const auto totals = totals_of(*this);
+  return totals.count < tokens_max && totals.bytes + variable_bytes(caller) <= token_bytes_max;
 }
 
 call_number open_calls::add_request(awaited_request request, std::uint64_t seed) {
@@ -54,12 +113,8 @@ call_number open_calls::add_request(awaited_request request, std::uint64_t seed)
 
 call_number open_calls::add_token(waiting_caller caller, std::uint64_t seed) {
   const auto number = take_call_number(*this, seed);
-  if (auto trace_bytes = caller.trace.size(); trace_bytes > 0) {
-    for (const auto& [token, waiting] : tokens)
-      trace_bytes += waiting.trace.size();
-    if (trace_bytes > trace_bytes_max)
-      std::string{dropped_context}.swap(caller.trace);
-  }
+  if (!caller.trace.empty() && totals_of(*this).trace_bytes + caller.trace.size() > trace_bytes_max)
+    std::string{dropped_context}.swap(caller.trace);
   tokens.emplace(number, std::move(caller));
   return number;
 }
@@ -82,7 +137,7 @@ waiting_caller open_calls::remove_token(call_number token) {
 
 std::string open_calls::encode() const {
   std::string bytes;
-  append_number(bytes, open_calls_format);
+  append_number(bytes, in_items.count > 0 ? calls_format::with_items : calls_format::in_record);
   for (const auto number : {first_number, next_number, request_count})
     append_number(bytes, number);
   append_number(bytes, static_cast<std::uint32_t>(requests.size()));
@@ -95,24 +150,18 @@ std::string open_calls::encode() const {
   append_number(bytes, static_cast<std::uint32_t>(tokens.size()));
   for (const auto& [number, caller] : tokens) {
     append_number(bytes, number);
-    append_number(bytes,
-                  static_cast<std::uint8_t>(static_cast<std::uint8_t>(caller.kind)
-                                            | (caller.trace.empty() ? 0 : traced_token_flag)));
-    append_number(bytes, caller.since);
-    append_row_id(bytes, caller.entity);
-    append_number(bytes, caller.request);
-    for (const auto* text : {&caller.context, &caller.receipt_id, &caller.receipt_prefix})
-      append_text(bytes, *text);
-    append_number(bytes, caller.expires_at);
-    if (!caller.trace.empty())
-      append_text(bytes, caller.trace);
+    append_token(bytes, caller);
   }
+  if (in_items.count > 0)
+    for (const auto total : {in_items.count, in_items.bytes, in_items.trace_bytes})
+      append_number(bytes, total);
   return bytes;
 }
 
 std::optional<open_calls> open_calls::decode(std::string_view bytes) {
   byte_reader reader{bytes};
-  if (reader.number<std::uint8_t>() != open_calls_format)
+  const auto format = reader.number<calls_format>();
+  if (format != calls_format::in_record && format != calls_format::with_items)
     return std::nullopt;
   open_calls calls{reader.number<call_number>(), reader.number<call_number>(),
                    reader.number<std::uint64_t>()};
@@ -120,21 +169,15 @@ std::optional<open_calls> open_calls::decode(std::string_view bytes) {
     calls.requests.push_back({reader.number<call_number>(), read_row_id(reader),
                               std::string{reader.text()}, reader.number<wake_time>()});
   for (auto left = reader.number<std::uint32_t>(); left > 0 && !reader.has_failed(); --left) {
-    auto& caller = calls.tokens[reader.number<call_number>()];
-    const auto kind = reader.number<std::uint8_t>();
-    caller = {static_cast<caller_kind>(kind & ~traced_token_flag),
-              reader.number<wake_time>(),
-              read_row_id(reader),
-              reader.number<call_number>(),
-              std::string{reader.text()},
-              std::string{reader.text()},
-              std::string{reader.text()},
-              reader.number<wake_time>()};
-    if ((kind & traced_token_flag) != 0)
-      caller.trace = reader.text();
-    if (caller.kind > caller_kind::promised)
+    const auto number = reader.number<call_number>();
+    auto caller = read_token(reader);
+    if (!caller)
       return std::nullopt;
+    calls.tokens.emplace(number, std::move(*caller));
   }
+  if (format == calls_format::with_items)
+    calls.in_items = {reader.number<std::uint64_t>(), reader.number<std::uint64_t>(),
+                      reader.number<std::uint64_t>()};
   return reader.is_complete() ? std::optional{std::move(calls)} : std::nullopt;
 }
 

@@ -1,5 +1,6 @@
 /// The durable requests that an entity waits for, and the callers that wait for the entity. They
-/// are a part of its record, so they cost no row and need no activation.
+/// are a part of its record, so they cost no row and need no activation. Many tokens move to items
+/// (token_items.hpp).
 ///
 /// Invariants:
 /// * Requests and tokens have distinct numbers in [`first_number`, `next_number`), and never 0.
@@ -68,10 +69,27 @@ struct waiting_caller {
   friend bool operator==(const waiting_caller&, const waiting_caller&) = default;
 };
 
+using token_map = std::map<call_number, waiting_caller>;
+
+[[nodiscard]] std::string encode_token(const waiting_caller& caller);
+[[nodiscard]] std::optional<waiting_caller> decode_token(std::string_view bytes);
+
+/// What tokens use of the limits of `open_calls`.
+struct token_totals {
+  std::uint64_t count = 0;
+  std::uint64_t bytes = 0;
+  std::uint64_t trace_bytes = 0;
+
+  void add(const waiting_caller& caller);
+  void remove(const waiting_caller& caller);
+
+  friend bool operator==(const token_totals&, const token_totals&) = default;
+};
+
 struct open_calls {
   /// Further requests are only counted, so that a wide fan-out keeps the record small.
   static constexpr std::size_t described_max = 16;
-  /// Each commit of the entity rewrites its tokens.
+  /// An activation loads all tokens, and a deletion refuses them in one commit.
   static constexpr std::size_t tokens_max = 10'000;
   static constexpr std::size_t token_bytes_max = std::size_t{4} << 20U;
   /// Further tokens lose their trace contexts, because tracing must fail no request.
@@ -81,9 +99,12 @@ struct open_calls {
   call_number next_number = 0;
   std::uint64_t request_count = 0;
   std::vector<awaited_request> requests{};
-  std::map<call_number, waiting_caller> tokens{};
+  /// Only those in the record.
+  token_map tokens{};
+  token_totals in_items{};
 
-  [[nodiscard]] bool empty() const { return request_count == 0 && tokens.empty(); }
+  [[nodiscard]] bool empty() const { return request_count == 0 && token_count() == 0; }
+  [[nodiscard]] std::uint64_t token_count() const { return tokens.size() + in_items.count; }
   [[nodiscard]] bool awaits(call_number request) const {
     return request_count > 0 && request >= first_number && request < next_number;
   }
@@ -93,6 +114,7 @@ struct open_calls {
   call_number add_request(awaited_request request, std::uint64_t seed);
   call_number add_token(waiting_caller caller, std::uint64_t seed);
   void remove_request(call_number request);
+  /// The token must be in the record.
   waiting_caller remove_token(call_number token);
 
   [[nodiscard]] std::string encode() const;

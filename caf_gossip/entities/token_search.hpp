@@ -1,6 +1,7 @@
 /// Finds reply tokens in serialized values, without their types.
 #pragma once
 
+#include <algorithm>
 #include <set>
 #include <string_view>
 
@@ -10,26 +11,19 @@
 namespace caf_gossip::detail {
 
 /// A stored token is its number in 8 big-endian bytes. The number has 52 random bits, so other
-/// data is unlikely to match, and such a match would only hide a loss.
+/// data is unlikely to match. The cost does not depend on the number of open tokens.
 class token_search {
 public:
-  /// Searches for the open tokens, except those of promises, which no value holds.
-  explicit token_search(const open_calls& calls) {
-    for (const auto& [token, caller] : calls.tokens)
-      if (caller.kind != caller_kind::promised)
-        missing_.insert(missing_.end(), token);
-  }
+  /// Searches for the whole range of `calls`, so it also finds the copies of closed tokens.
+  explicit token_search(const open_calls& calls)
+      : first_(calls.first_number), end_(calls.next_number) {}
 
   void scan(std::string_view bytes) {
-    if (missing_.empty())
-      return;
-    const auto lowest = *missing_.begin();
-    const auto highest = *missing_.rbegin();
     call_number window = 0;
     for (const char byte : bytes) {
       window = (window << 8U) | static_cast<unsigned char>(byte);
-      if (window >= lowest && window <= highest)
-        missing_.erase(window);
+      if (window >= first_ && window < end_)
+        found_.insert(window);
     }
   }
   void scan(const entity_record& record) {
@@ -37,25 +31,29 @@ public:
     for (const auto& reminder : record.reminders)
       scan(reminder.message);
   }
-  void ignore(const std::set<call_number>& tokens) {
-    for (const auto token : tokens)
-      missing_.erase(token);
-  }
 
-  [[nodiscard]] const std::set<call_number>& missing() const { return missing_; }
+  [[nodiscard]] const std::set<call_number>& found() const { return found_; }
 
 private:
-  std::set<call_number> missing_;
+  call_number first_;
+  call_number end_;
+  std::set<call_number> found_;
 };
 
 /// Does `state` lack an open token that the state of `record` has?
 [[nodiscard]] inline bool drops_token(const entity_record& record, std::string_view state) {
+  const auto& tokens = record.calls.tokens;
+  if (tokens.empty())
+    return false;
   token_search before{record.calls};
   auto after = before;
   before.scan(record.state);
   after.scan(state);
-  after.ignore(before.missing());
-  return !after.missing().empty();
+  return std::ranges::any_of(before.found(), [&](call_number token) {
+    const auto open = tokens.find(token);
+    return open != tokens.end() && open->second.kind != caller_kind::promised
+           && !after.found().contains(token);
+  });
 }
 
 } // namespace caf_gossip::detail

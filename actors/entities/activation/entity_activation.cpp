@@ -139,6 +139,12 @@ expected<void> entity_activation::load(entity_body& body, const entity_record& r
     return fail(errc::invalid_argument,
                 "the state is kept, but its maps are missing from the store; restore their rows, "
                 "or copy it with them; `gossip_store rename` renames a type");
+  if (!turn().has_all_tokens())
+    return region_->config().require_effects("an entity with open reply tokens").and_then([] {
+      return expected<void>{fail(errc::invalid_argument,
+                                 "the state is kept, but the rows of its reply tokens do not match "
+                                 "it; restore or copy caf_gossip_items together with the states")};
+    });
   if ((!type.is_portable || type.may_use_last_message) && record.state.empty())
     return {};
   const bool may_be_message =

@@ -13,6 +13,7 @@
 #include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/calls/outbox.hpp"
+#include "actors/entities/host_directory.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
@@ -101,9 +102,15 @@ public:
 
   void refuse_all() const {
     const auto refusal = detail::encode_refusal(detail::deleted_receiver_error());
-    for (const auto& [token, caller] : activation_.turn().header().calls.tokens)
+    for (const auto& [token, caller] : activation_.turn().all_tokens())
       notify_waiter(token, refusal);
     detail::refuse_tokens_if_deleted(activation_.turn(), now());
+  }
+
+  void keep_open() const {
+    detail::report_dropped_tokens(activation_.turn(), detail::with_trace_id({}, current_context()));
+    if (!has_older_host())
+      activation_.turn().allow_token_items();
   }
 
 private:
@@ -111,8 +118,18 @@ private:
     return region_->time_of_day() / std::chrono::milliseconds{1};
   }
 
+  [[nodiscard]] bool has_older_host() const {
+    return region_
+           && host_directory::of(region_->system())
+                  .host_without(region_->name(), capability::token_items);
+  }
+
   [[nodiscard]] bool is_open(detail::call_number token) const {
-    return activation_.turn().header().calls.tokens.contains(token);
+    return activation_.turn().find_token(token).has_value();
+  }
+
+  [[nodiscard]] detail::waiting_caller caller_of(detail::call_number token) const {
+    return activation_.turn().find_token(token).value_or(detail::waiting_caller{});
   }
 
   [[nodiscard]] expected<void> checked(const char* prefix, const expected<void>& result) const {
@@ -169,7 +186,7 @@ private:
 
   void report_missed_refusal(detail::call_number token, const std::string& response) const {
     const auto refusal = detail::decode_refusal(response);
-    if (!refusal || !detail::drops_refusal(activation_.turn().header().calls.tokens.at(token)))
+    if (!refusal || !detail::drops_refusal(caller_of(token)))
       return;
     const auto text = "a refusal reaches nobody, because its reply token belongs to an event, a "
                       "response or a returned message: "
@@ -183,7 +200,7 @@ private:
 
   void notify_waiter(detail::call_number token, const std::string& response) const {
     using kind = detail::caller_kind;
-    const auto caller = activation_.turn().header().calls.tokens.at(token).kind;
+    const auto caller = caller_of(token).kind;
     if (caller != kind::ordinary && caller != kind::keyed)
       return;
     auto& sys = region_->system();
@@ -211,8 +228,8 @@ private:
 void conclude_tokens(entity_activation& activation) {
   if (activation.turn().is_deleting())
     request_port{activation}.refuse_all();
-  else if (!activation.turn().header().calls.tokens.empty())
-    detail::report_dropped_tokens(activation.turn(), detail::with_trace_id({}, current_context()));
+  else if (activation.turn().header().calls.token_count() > 0)
+    request_port{activation}.keep_open();
 }
 
 void refuse_dismissed_token(entity_activation& activation, std::string_view payload) {

@@ -31,10 +31,12 @@ enum class capability : std::uint8_t {
   participant_factories = 4,
   /// Regions and coordinators take a trace context beside a message.
   trace_contexts = 4,
+  /// Reads reply tokens in items, and lists the contexts of open requests.
+  token_items = 5,
 };
 
 /// By revision: the last release that has no later one. No release has revision 2.
-inline constexpr std::array earlier_releases{"0.3.0", "0.4.0", "0.4.0", "0.5.0"};
+inline constexpr std::array earlier_releases{"0.3.0", "0.4.0", "0.4.0", "0.5.0", "0.6.0"};
 
 /// The revision of this node.
 inline constexpr std::uint8_t remoting_revision = earlier_releases.size();

@@ -37,7 +37,7 @@ template <class Predicate>
 std::vector<call_number> refuse_tokens(entity_turn& turn, const error& reason, wake_time now,
                                        const Predicate& is_selected) {
   std::vector<call_number> tokens;
-  for (const auto& [token, caller] : turn.header().calls.tokens)
+  for (const auto& [token, caller] : turn.all_tokens())
     if (is_selected(caller))
       tokens.push_back(token);
   const auto refusal = encode_refusal(reason);
@@ -127,7 +127,7 @@ bool drops_refusal(const waiting_caller& caller) {
 
 void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
                     wake_time now) {
-  auto caller = turn.edit_calls().remove_token(token);
+  auto caller = turn.close_token(token);
   if (caller.kind == caller_kind::keyed) {
     // The key's lifetime starts again. A hold counts it in minutes, and keeps its message.
     auto waited = std::max<wake_time>(now - caller.since, 0);
@@ -148,7 +148,7 @@ void reply_to_token(entity_turn& turn, call_number token, const std::string& res
 
 void report_dropped_tokens(entity_turn& turn, const std::string& turn_trace_suffix) {
   for (const auto token : turn.dropped_tokens()) {
-    const auto& caller = turn.header().calls.tokens.at(token);
+    const auto caller = turn.find_token(token).value_or(waiting_caller{});
     const auto mark =
         caller.kind == caller_kind::keyed
             ? work_mark::of(keyed_call{caller.receipt_id}, {})
@@ -182,10 +182,9 @@ std::vector<call_number> refuse_tokens_if_deleted(entity_turn& turn, wake_time n
       refuse_tokens(turn, deleted_receiver_error(), now, [](const waiting_caller& caller) {
         return caller.kind != caller_kind::promised;
       });
-  while (!turn.header().calls.tokens.empty()) {
-    const auto token = tokens.emplace_back(turn.header().calls.tokens.begin()->first);
-    auto message = reply_message(turn.edit_calls().remove_token(token),
-                                 encode_refusal(deleted_receiver_error()));
+  for (const auto& [token, promised] : turn.all_tokens()) {
+    tokens.push_back(token);
+    auto message = reply_message(turn.close_token(token), encode_refusal(deleted_receiver_error()));
     message.payload = as_withheld(std::move(message.payload));
     turn.effects().send(std::move(message));
   }
@@ -213,7 +212,7 @@ waiting_caller call_handling::take_caller() {
 void call_handling::respond(entity_turn& turn, const std::string& response) {
   if (is_open())
     turn.effects().send(reply_message(take_caller(), response));
-  else if (turn.header().calls.tokens.contains(promise_))
+  else if (turn.find_token(promise_))
     reply_to_token(turn, promise_, response, 0);
 }
 

@@ -1,7 +1,7 @@
 /// Decides what durable requests, their responses and reply tokens add to a turn.
 ///
-/// Invariant: a request is in exactly one place: its receiver's inbox, a token in that receiver's
-/// record, or its caller's inbox as a response. Each move is one commit.
+/// Invariant: a request is in exactly one place: its receiver's inbox, a token of that receiver, or
+/// its caller's inbox as a response. Each move is one commit.
 ///
 /// All calls need a running turn of a live entity. A `seed` is a random number. After an error,
 /// fail the turn.

@@ -224,6 +224,7 @@ void entity_turn::commit(turn_result& result) {
     if (work_)
       work_->absent_as.reset();
   }
+  place_tokens();
   result.effects = std::move(draft_.effects);
   if (items_ && result.effects)
     items_->compact(result.effects->change);

@@ -31,6 +31,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/token_items.hpp"
 #include "caf_gossip/entities/turn/item_table.hpp"
 #include "caf_gossip/entities/turn/turn_result.hpp"
 #include "caf_gossip/entities/turn/unfinished_work.hpp"
@@ -109,6 +110,15 @@ public:
   [[nodiscard]] expected<void> check_effect_bytes() const;
   /// Such a turn stores even a default state, so that the entity's deletion will add an event.
   [[nodiscard]] bool has_events() const;
+
+  /// These cover the reply tokens in the record and in items. The first returns nothing unless the
+  /// token is open. The last needs an open token, and may follow `prepare`.
+  [[nodiscard]] std::optional<detail::waiting_caller> find_token(detail::call_number token) const;
+  [[nodiscard]] detail::token_map all_tokens() const;
+  [[nodiscard]] bool has_all_tokens() const;
+  detail::waiting_caller close_token(detail::call_number token);
+  /// All hosts can read tokens in items. A turn without this call commits all tokens in the record.
+  void allow_token_items() { draft_.may_use_token_items = true; }
 
   /// Also after `prepare`. It needs a store with effects.
   [[nodiscard]] detail::unfinished_work& work();
@@ -215,6 +225,7 @@ private:
     bool has_new_topics = false;
     /// `record` lacks them.
     bool has_new_calls = false;
+    bool may_use_token_items = false;
     bool has_state = false;
     bool is_read_only = false;
     bool has_durable_message = false;
@@ -237,6 +248,11 @@ private:
   [[nodiscard]] bool keeps_state() const;
   /// Has the turn only moved a periodic reminder of a large stored record to its next time?
   [[nodiscard]] bool may_defer_record() const;
+  [[nodiscard]] const detail::item_map& loaded_items() const;
+  /// Returns whether the item has changed, and with it `record_header::items_version`.
+  bool change_item(const std::string& name, std::optional<std::string> value);
+  void change_token_items(detail::item_changes changes);
+  void place_tokens();
   /// Adds the receipts of the outputs, and the record that effects need.
   void complete_effects(turn_result& result);
   void add_late_receipts(turn_result& result);

@@ -98,33 +98,81 @@ expected<void> entity_turn::check_effect_bytes() const {
                               + std::to_string(detail::turn_effects::bytes_max) + " bytes");
 }
 
+std::optional<detail::waiting_caller> entity_turn::find_token(detail::call_number token) const {
+  return detail::find_token(header_.calls, loaded_items(), token);
+}
+
+detail::token_map entity_turn::all_tokens() const {
+  return detail::all_tokens(header_.calls, loaded_items());
+}
+
+bool entity_turn::has_all_tokens() const {
+  return detail::has_all_tokens(header_.calls, loaded_items());
+}
+
+detail::waiting_caller entity_turn::close_token(detail::call_number token) {
+  change_token_items(detail::recall_token(header_.calls, loaded_items(), token));
+  return edit_calls().remove_token(token);
+}
+
+void entity_turn::place_tokens() {
+  const bool may_write = config_.has_effects() && (!keeps_state() || draft_.has_new_calls);
+  if (!may_write || !detail::may_move_tokens(header_.calls) || items() == nullptr)
+    return;
+  // A host that terminates may no longer know the other hosts.
+  const bool may_use_items =
+      draft_.may_use_token_items
+      && (draft_.end != turn_end::stopped || header_.calls.in_items.count > 0);
+  const auto record = decode_record(draft_.record ? *draft_.record : committed_.bytes);
+  change_token_items(detail::place_tokens(header_.calls, items_->all(), record ? record->state : "",
+                                          may_use_items));
+}
+
+void entity_turn::change_token_items(detail::item_changes changes) {
+  for (auto& [name, value] : changes)
+    draft_.has_new_calls |= change_item(name, std::move(value));
+}
+
 std::set<detail::call_number> entity_turn::dropped_tokens() const {
-  if (header_.calls.tokens.empty() || !is_live() || draft_.failure || !draft_.has_state
+  if (header_.calls.token_count() == 0 || !is_live() || draft_.failure || !draft_.has_state
       || draft_.record == committed_.bytes)
     return {};
-  detail::token_search after{header_.calls};
+  const auto previous = decode_record(committed_.bytes).value_or(entity_record{});
+  detail::token_search before{header_.calls};
+  auto after = before;
+  before.scan(previous);
+  if (items_)
+    for (const auto& [name, value] : items_->replaced())
+      if (value)
+        before.scan(*value);
+  auto dropped = before.found();
+  for (const auto& [token, caller] : header_.calls.tokens) // A token opens in the record.
+    if (!previous.calls.tokens.contains(token))
+      dropped.insert(token);
+  const auto has_losses = [&] {
+    std::erase_if(dropped, [&](detail::call_number token) {
+      const auto caller = after.found().contains(token) ? std::nullopt : find_token(token);
+      return !caller || caller->kind == detail::caller_kind::promised;
+    });
+    return !dropped.empty();
+  };
   after.scan(decode_record(*draft_.record).value_or(entity_record{}));
-  if (after.missing().empty())
-    return {};
-  if (draft_.effects) {
+  if (has_losses() && draft_.effects) {
     for (const auto& message : draft_.effects->change.sent) // A context comes back.
       after.scan(message.payload);
     for (const auto& [name, value] : draft_.effects->change.items)
       if (value)
         after.scan(*value);
   }
-  const auto previous = decode_record(committed_.bytes).value_or(entity_record{});
-  detail::token_search before{previous.calls};
-  before.scan(previous);
-  if (items_)
-    for (const auto& [name, value] : items_->replaced())
-      if (value)
-        before.scan(*value);
-  after.ignore(before.missing());
-  if (items_ && !after.missing().empty()) // Only a likely loss pays for a scan of all items.
-    for (const auto& [name, value] : items_->all())
+  if (has_losses()) // Only a likely loss pays for a scan of all items.
+    for (const auto& [name, value] : loaded_items())
       after.scan(value);
-  return after.missing();
+  return has_losses() ? dropped : std::set<detail::call_number>{};
+}
+
+const detail::item_map& entity_turn::loaded_items() const {
+  static const detail::item_map none;
+  return items_ ? items_->all() : none;
 }
 
 const detail::item_table* entity_turn::items() {
@@ -133,19 +181,27 @@ const detail::item_table* entity_turn::items() {
   return items_.get();
 }
 
-expected<void> entity_turn::set_item(const std::string& name, std::optional<std::string> value) {
+bool entity_turn::change_item(const std::string& name, std::optional<std::string> value) {
   assert(items_);
   if (const auto* present = items_->find(name); present != nullptr ? value == *present : !value)
-    return {};
+    return false;
   auto& change = effects().change;
   // A host of 0.4.0 deletes an entity without its items.
   change.clears_items |= header_.items_version == 0;
   const auto history = std::to_string(header_.items_version) + ' ' + std::to_string(name.size())
                        + ' ' + name + (value ? '=' + *value : "");
-  edit_header().items_version = hash_bytes(history.data(), history.size()) | 1U;
+  header_.items_version = hash_bytes(history.data(), history.size()) | 1U;
   change.items.insert_or_assign(name, value);
   items_->set(name, std::move(value));
-  if (items_->bytes() <= detail::item_table::bytes_max)
+  return true;
+}
+
+expected<void> entity_turn::set_item(const std::string& name, std::optional<std::string> value) {
+  const bool is_erasure = !value; // Reply tokens may have taken the items beyond their limit.
+  if (!change_item(name, std::move(value)))
+    return {};
+  draft_.has_new_header = true;
+  if (is_erasure || items_->bytes() <= detail::item_table::bytes_max)
     return {};
   return caf_gossip::fail(errc::limit_reached, "the maps of one entity are limited to "
                                                    + std::to_string(detail::item_table::bytes_max)

@@ -71,7 +71,8 @@ BOOST_AUTO_TEST_CASE(the_formats_are_stable) {
                     + number + one + "\10" + zeros + "\1" + number + entity + number + one + "c"
                     + one + "i" + one + "p" + number);
   BOOST_CHECK(open_calls::decode(calls.encode()) == calls);
-  BOOST_TEST(!decode_record(encode_record({.reminders = {{"caf.calls", no_wake, 0, "\2"}}}, "")));
+  BOOST_TEST(!decode_record(encode_record(
+      {.reminders = {{"caf.calls", no_wake, 0, "\3" + calls.encode().substr(1)}}}, "")));
 }
 
 BOOST_AUTO_TEST_CASE(a_wide_fan_out_keeps_the_record_small_and_leaves_no_trace) {
