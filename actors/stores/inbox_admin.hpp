@@ -130,6 +130,8 @@ public:
   /// Returns up to `limit` entity types that have messages.
   virtual expected<std::vector<std::string>> list_types(const std::set<std::string>& excluded,
                                                         std::size_t limit) = 0;
+  /// Returns all types that a host has registered, sorted, and without their former names.
+  virtual expected<std::vector<std::string>> list_entity_types() = 0;
 
   virtual expected<inbox_rows> read(const inbox_range& range) = 0;
 

@@ -18,11 +18,10 @@ class renamed_callers {
 public:
   /// Blocks on the store. After an error, do not commit the groups.
   [[nodiscard]] expected<void> redirect(conditional_store& store, std::span<commit_group> groups);
-
-private:
   [[nodiscard]] expected<std::string> present_name(conditional_store& store,
                                                    const std::string& type);
 
+private:
   std::mutex mutex_;
   /// At most one entry for each entity type of the database.
   std::map<std::string, std::string> names_;

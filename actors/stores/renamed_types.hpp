@@ -14,4 +14,9 @@ inline constexpr std::string_view renamed_prefix = "renamed to ";
   return "caf.original\t" + type;
 }
 
+/// Is this row of the table about an entity type with its present name?
+[[nodiscard]] inline bool names_entity_type(std::string_view type, std::string_view key_type) {
+  return type.find('\t') == std::string_view::npos && !key_type.starts_with(renamed_prefix);
+}
+
 } // namespace caf_gossip::detail

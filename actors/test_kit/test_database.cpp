@@ -126,6 +126,9 @@ public:
                                                 std::size_t limit) override {
     return is_down() ? outage() : store_->inboxes()->list_types(excluded, limit);
   }
+  expected<std::vector<std::string>> list_entity_types() override {
+    return is_down() ? outage() : store_->inboxes()->list_entity_types();
+  }
   expected<inbox_rows> read(const inbox_range& range) override {
     return is_down() ? outage() : store_->inboxes()->read(range);
   }

@@ -38,6 +38,9 @@ struct observed_inboxes final : detail::inbox_admin {
                                                 std::size_t limit) override {
     return real->list_types(excluded, limit);
   }
+  expected<std::vector<std::string>> list_entity_types() override {
+    return real->list_entity_types();
+  }
   expected<detail::inbox_rows> read(const detail::inbox_range& range) override {
     return real->read(range);
   }

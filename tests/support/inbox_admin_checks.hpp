@@ -47,6 +47,14 @@ inline void check_inbox_pages(detail::inbox_admin& inboxes, const std::string& t
   BOOST_TEST(inboxes.read({type}).value().rows.at(0).age_ms.has_value());
 }
 
+inline void check_entity_types(conditional_store& store, detail::inbox_admin& inboxes) {
+  BOOST_TEST(test::value_or_throw(inboxes.list_entity_types()).empty());
+  for (const std::string type : {"b", "a", "caf.original\tb"})
+    BOOST_REQUIRE(store.record_key_type(type, "int"));
+  BOOST_REQUIRE(store.record_key_type("former", "renamed to b"));
+  BOOST_CHECK((inboxes.list_entity_types().value() == std::vector<std::string>{"a", "b"}));
+}
+
 /// The database must have no messages.
 inline void check_inbox_admin(const conformance::group_probe& probe) {
   using action = detail::inbox_edit::action;
@@ -96,6 +104,7 @@ inline void check_inbox_admin(const conformance::group_probe& probe) {
   BOOST_CHECK(inboxes->list_types({}, 1).value() == std::vector{probe.type});
   BOOST_CHECK(inboxes->list_types({probe.type}, 9).value() == std::vector{senders.type});
   BOOST_CHECK(inboxes->list_types({senders.type}, 9).value() == std::vector{probe.type});
+  check_entity_types(*probe.store, *inboxes);
 }
 
 } // namespace caf_gossip::test

@@ -230,8 +230,9 @@ private:
       op.request.store_of = type;
       return hosts_of(type).and_then([](const actor_listing& gates) -> expected<listed_actor_ptr> {
         constexpr auto needed = capability::inbox_commands;
-        if (auto gate = first_with(gates, needed))
-          return gate;
+        for (const auto preferred : {capability::token_items, needed})
+          if (auto gate = first_with(gates, preferred))
+            return gate;
         return fail(errc::wrong_protocol, "all its hosts run caf_gossip "
                                               + last_release_without(needed)
                                               + " or earlier; upgrade one, such as "

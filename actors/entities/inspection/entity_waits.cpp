@@ -5,7 +5,7 @@
 
 namespace caf_gossip::detail {
 
-entity_waits describe_waits(const open_calls& calls,
+entity_waits describe_waits(const open_calls& calls, const token_map& tokens,
                             const std::function<std::string(const row_id&)>& print_id) {
   const auto name_of = [&](const row_id& peer) {
     if (!is_call_queue(peer.key))
@@ -13,10 +13,10 @@ entity_waits describe_waits(const open_calls& calls,
     const auto queue = name_queue(peer.type, peer.key);
     return queue.kind + " " + queue.name;
   };
-  entity_waits waits{calls.request_count, calls.tokens.size()};
+  entity_waits waits{calls.request_count, tokens.size()};
   for (const auto& request : calls.requests)
     waits.requests.push_back({name_of(request.receiver), request.since, request.label});
-  for (const auto& [token, caller] : calls.tokens) {
+  for (const auto& [token, caller] : tokens) {
     if (waits.callers.size() == open_calls::described_max)
       break;
     waits.callers.push_back({caller.kind == caller_kind::ordinary ? "ordinary request"

@@ -9,8 +9,9 @@
 
 namespace caf_gossip::detail {
 
-/// Lists up to `open_calls::described_max` of each.
+/// Lists up to `open_calls::described_max` of each. `tokens` includes those in items.
 [[nodiscard]] entity_waits
-describe_waits(const open_calls& calls, const std::function<std::string(const row_id&)>& print_id);
+describe_waits(const open_calls& calls, const token_map& tokens,
+               const std::function<std::string(const row_id&)>& print_id);
 
 } // namespace caf_gossip::detail

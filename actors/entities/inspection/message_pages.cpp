@@ -9,11 +9,13 @@
 
 #include "actors/entities/id_text.hpp"
 #include "actors/entities/inspection/entity_waits.hpp"
+#include "actors/entities/inspection/open_contexts.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/serialization/stored_value.hpp"
 #include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/renamed_types.hpp"
+#include "actors/stores/stored_tokens.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
@@ -28,8 +30,12 @@ namespace caf_gossip::detail {
 namespace {
 
 // A cursor is "POSITION.KEY" among the messages, and "r" or "r.KEY" among the reminders. The key
-// is in hexadecimal.
+// is in hexadecimal. "o" replaces "r" once an entity has had an open request. Only then does the
+// search for contexts follow, with "c" and a `context_cursor`.
 constexpr std::string_view reminder_cursor = "r";
+constexpr std::string_view open_request_cursor = "o";
+constexpr std::string_view context_cursor_prefix = "c";
+constexpr const char* later_record_label = "(in a record of a later release)";
 
 std::string message_cursor(const inbox_position& after) {
   return std::to_string(after.position) + '.' + key_to_hex(after.key);
@@ -132,9 +138,12 @@ expected<void> message_pages::execute() {
       });
   if (!key)
     return tl::unexpected<error>{key.error()};
-  if (request_.operation == inbox_operation::count_types
-      && query_.cursor.starts_with(reminder_cursor))
-    return count_reminders(*key);
+  if (const auto& cursor = query_.cursor; request_.operation == inbox_operation::count_types) {
+    if (cursor.starts_with(reminder_cursor) || cursor.starts_with(open_request_cursor))
+      return count_reminders(*key);
+    if (cursor.starts_with(context_cursor_prefix))
+      return count_contexts();
+  }
   if (request_.operation == inbox_operation::describe_waits && *key)
     return list_waits(**key);
   auto rows = select(*key);
@@ -258,8 +267,10 @@ expected<void> message_pages::list_waits(const std::string& key) {
     return format_entity_id(key_type_of(peer.type).value_or(""), peer.key);
   };
   return store_.load_rows(query_.type, std::span{&key, 1}).and_then([&](const auto& rows) {
-    return decode_record(rows.front().state).map([&](const entity_record& record) {
-      response_.waits = describe_waits(record.calls, print_id);
+    return decode_record(rows.front().state).and_then([&](const entity_record& record) {
+      return load_tokens(store_, {query_.type, key}, record.calls).map([&](const auto& tokens) {
+        response_.waits = describe_waits(record.calls, tokens, print_id);
+      });
     });
   });
 }
@@ -284,22 +295,48 @@ expected<void> message_pages::count_reminders(const std::optional<std::string>& 
   const auto after = key_in_cursor(std::string_view{query_.cursor}.substr(reminder_cursor.size()));
   if (!after && query_.cursor != reminder_cursor)
     return invalid_message_cursor();
+  bool has_open_requests = query_.cursor.starts_with(open_request_cursor);
   const auto keys = key ? std::vector{*key} : store_.list_keys(query_.type, after, states_per_page);
-  if (!keys || keys->empty())
+  if (!keys || keys->empty()) {
+    if (has_open_requests)
+      response_.changes.next = std::string{context_cursor_prefix} + context_cursor{}.encode();
     return keys.map([](const auto&) {});
-  if (!key)
-    response_.changes.next = std::string{reminder_cursor} + '.' + key_to_hex(keys->back());
-  return store_.load_rows(query_.type, *keys).map([this](const std::vector<stored_state>& rows) {
+  }
+  return store_.load_rows(query_.type, *keys).map([&](const std::vector<stored_state>& rows) {
     for (const auto& row : rows) {
       const auto record = decode_record(row.state);
+      has_open_requests |= !record || record->calls.request_count > 0;
       if (!record) {
-        ++count_of("(in a record of a later release)").reminders;
+        ++count_of(later_record_label).reminders;
         continue;
       }
       for (const auto& reminder : record->reminders)
         ++count_of(message_type_text(reminder_type_names(reminder.message))).reminders;
     }
+    if (!key)
+      response_.changes.next =
+          std::string{has_open_requests ? open_request_cursor : reminder_cursor} + '.'
+          + key_to_hex(keys->back());
   });
+}
+
+// A context counts as the response that it will come back with, whose other values are unknown yet.
+expected<void> message_pages::count_contexts() {
+  const auto cursor =
+      context_cursor::decode(std::string_view{query_.cursor}.substr(context_cursor_prefix.size()));
+  if (!cursor || query_.id)
+    return invalid_message_cursor();
+  return open_contexts{store_, *inboxes_, query_.type}
+      .read(*cursor)
+      .map_error(as_store_error)
+      .map([this](const context_page& page) {
+        for (const auto& context : page.contexts)
+          ++count_of(message_type_text(reminder_type_names(context)) + ",(response)").waiting;
+        if (page.unreadable_records > 0)
+          count_of(later_record_label).waiting += page.unreadable_records;
+        if (page.next)
+          response_.changes.next = std::string{context_cursor_prefix} + page.next->encode();
+      });
 }
 
 // -- changes --------------------------------------------------------------------------------------

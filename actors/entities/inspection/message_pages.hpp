@@ -63,6 +63,7 @@ private:
   [[nodiscard]] expected<void> list_waits(const std::string& key);
   void count_messages(const std::vector<inbox_row>& rows);
   [[nodiscard]] expected<void> count_reminders(const std::optional<std::string>& key);
+  [[nodiscard]] expected<void> count_contexts();
   [[nodiscard]] message_type_count& count_of(const std::string& message_type);
   [[nodiscard]] expected<void> change(std::vector<inbox_row> rows, inbox_edit::action action);
   [[nodiscard]] expected<void> park_for_deleted_senders(std::vector<inbox_edit>& edits);

@@ -109,7 +109,8 @@ public:
   /// not built in), wrong_protocol (all hosts of the type run 0.5.0 or earlier). After an error a
   /// change may have happened.
   [[nodiscard]] expected<message_page> list_messages(const message_query& query) const;
-  /// Counts all stored messages and reminders. It reads only `type`, `id`, `cursor` and `timeout`.
+  /// Counts all stored messages and reminders, and without `id` the contexts of the type's open
+  /// requests. It reads only `type`, `id`, `cursor` and `timeout`.
   [[nodiscard]] expected<message_type_page> list_message_types(const message_query& query) const;
   /// Gives the messages new attempts, without a delay.
   [[nodiscard]] expected<message_changes> retry_messages(const message_query& query);

@@ -21,6 +21,7 @@
 #include "actors/stores/postgres/inbox_statements.hpp"
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
+#include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/group_support.hpp"
@@ -51,6 +52,10 @@ WITH RECURSIVE types(type, bound, is_found) AS (
 SELECT pg_is_in_recovery(), found.type FROM (SELECT) AS always
 LEFT JOIN (SELECT type FROM types WHERE is_found LIMIT $2::bigint) found ON true
 ORDER BY found.type)"};
+
+constexpr sql_template key_types_sql{R"(
+SELECT pg_is_in_recovery(), found.type, found.key_type FROM (SELECT) AS always
+LEFT JOIN caf_gossip_key_types found ON true ORDER BY found.type)"};
 
 // Returns the selected rows, and the last row that may be examined.
 // Each branch is one range of the index.
@@ -193,6 +198,16 @@ public:
             types.emplace_back(rows.bytes(row, 1));
           return types;
         });
+  }
+
+  expected<std::vector<std::string>> list_entity_types() override {
+    return query<std::vector<std::string>>(key_types_sql, {}, [](const row_set& rows) {
+      std::vector<std::string> types;
+      for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 1); ++row)
+        if (detail::names_entity_type(rows.bytes(row, 1), rows.bytes(row, 2)))
+          types.emplace_back(rows.bytes(row, 1));
+      return types;
+    });
   }
 
   expected<detail::inbox_rows> read(const detail::inbox_range& range) override {

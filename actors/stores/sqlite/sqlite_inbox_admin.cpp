@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/stores/inbox_admin.hpp"
+#include "actors/stores/renamed_types.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/session.hpp"
 #include "caf_gossip/entities/event_format.hpp"
@@ -81,6 +82,17 @@ public:
           types.push_back(type);
       }
       return {};
+    });
+  }
+
+  expected<std::vector<std::string>> list_entity_types() override {
+    return query<std::vector<std::string>>([&](auto& types) {
+      return database_.scan("SELECT type, key_type FROM caf_gossip_key_types ORDER BY type", {},
+                            [&](row&& found) {
+                              if (detail::names_entity_type(found[0].bytes, found[1].bytes))
+                                types.push_back(std::move(found[0].bytes));
+                              return true;
+                            });
     });
   }
 
