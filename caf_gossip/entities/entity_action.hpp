@@ -98,6 +98,9 @@ struct wake {
   /// Reminders that have failed, and wait for their retry.
   std::vector<detail::reminder_id> postponed{};
   activation_index index = 0;
+  /// The responses that were stored before this time are handled. An entity with open requests
+  /// fires no later reminder.
+  wake_time handled_until = 0;
 };
 
 /// Run one turn with `entity_turn::consume`, unless the activation terminates first.
@@ -113,6 +116,9 @@ struct deliver_durable {
   /// Call `wakeup_started` as soon as the activation has a worker.
   bool reports_start = false;
   activation_index index = 0;
+  /// It may run before the requests in the mailbox. Otherwise call `durable_queued` if there are
+  /// any.
+  bool may_overtake = false;
 };
 
 /// A keyed request has a receipt. No retry can change this response.

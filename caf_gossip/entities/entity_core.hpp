@@ -195,6 +195,10 @@ public:
   /// See `entity_action::deliver_durable::is_suspect`.
   void durable_awaits(const std::string& key, time_point now);
   void durable_continues(const std::string& key, time_point now);
+  /// See `entity_action::deliver_durable::may_overtake`. It causes no action.
+  void durable_queued(const std::string& key, time_point now) {
+    host_.inboxes().inboxes().queued(key, now);
+  }
   /// An operator has changed the entity's messages in the store.
   void reread_inbox(const std::string& key, time_point now);
   /// No durable message of the entity starts before `until`, or before `reread_inbox` with its key.

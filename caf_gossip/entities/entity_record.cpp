@@ -204,8 +204,11 @@ wake_times wake_times_of(std::string_view bytes) {
     const auto name = reader.text();
     const auto due = reader.number<wake_time>();
     const auto period = reader.number<std::int64_t>();
-    if (reader.text().starts_with(unfinished_prefix) && name.empty())
+    const auto message = reader.text();
+    if (message.starts_with(unfinished_prefix) && name.empty())
       times.is_remembered = true;
+    else if (due == no_wake && name == open_calls_name)
+      times.has_open_requests = detail::has_open_requests(message);
     else
       times.reminder = std::min(times.reminder, due);
     times.plausible_from = std::max(times.plausible_from, detail::plausible_from(due, period));

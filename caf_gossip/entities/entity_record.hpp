@@ -93,6 +93,8 @@ struct wake_times {
   wake_time adoption_mark = no_wake;
   /// Before this time a periodic reminder is due too, because the clock has been set back.
   wake_time plausible_from = 0;
+  /// Of `request_durable`. Their responses precede the reminders.
+  bool has_open_requests = false;
 
   [[nodiscard]] bool on_adoption() const { return adoption_mark != no_wake; }
   /// The value of `store_write::wake_at`.

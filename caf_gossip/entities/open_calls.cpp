@@ -181,4 +181,10 @@ std::optional<open_calls> open_calls::decode(std::string_view bytes) {
   return reader.is_complete() ? std::optional{std::move(calls)} : std::nullopt;
 }
 
+bool has_open_requests(std::string_view bytes) {
+  byte_reader reader{bytes};
+  (void)reader.take(1 + 2 * sizeof(call_number)); // the format, and the range of the numbers
+  return reader.number<std::uint64_t>() > 0;
+}
+
 } // namespace caf_gossip::detail

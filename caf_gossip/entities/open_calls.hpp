@@ -123,4 +123,7 @@ struct open_calls {
   friend bool operator==(const open_calls&, const open_calls&) = default;
 };
 
+/// Reads only the start of what `open_calls::encode` has returned.
+[[nodiscard]] bool has_open_requests(std::string_view bytes);
+
 } // namespace caf_gossip::detail

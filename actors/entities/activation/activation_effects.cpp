@@ -61,6 +61,8 @@ void entity_activation::handle_durable(entity_body& body, caf::mailbox_element& 
            == caf::invoke_message_result::consumed;
   };
   const auto& delivery = signal.content().get_as<durable_signal>(0);
+  if (delivery.has_run)
+    *delivery.has_run = true;
   durable_attempt::run(*this, body.as_actor(),
                        {delivery.message, delivery.is_retry, delivery.is_suspect},
                        std::cref(handle));

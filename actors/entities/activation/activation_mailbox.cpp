@@ -1,4 +1,5 @@
 // Which messages an `entity_activation` takes and runs, and how long they take.
+#include <memory>
 #include <mutex>
 #include <string>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
@@ -78,6 +80,28 @@ caf::invoke_message_result entity_activation::take_measured_turn(entity_body& bo
   sample.unread = mailbox_.load().messages;
   monitor.end_turn(probe_, sample, region_->now());
   return result;
+}
+
+void entity_activation::let_overtake(durable_signal& signal) {
+  signal.has_run = std::make_shared<bool>(false);
+  const std::lock_guard guard{mutex_};
+  overtaking_ = caf::make_message(signal);
+  has_overtaking_ = true;
+}
+
+/// An urgent message would not do: CAF 0.17 runs three other messages before it sees the next one.
+void entity_activation::run_overtaking(entity_body& body, caf::mailbox_element& consumed) {
+  auto& self = body.as_actor();
+  while (has_overtaking_ && self.alive() && !actor_control::is_awaiting(self)) {
+    std::unique_lock guard{mutex_};
+    has_overtaking_ = false;
+    const auto signal =
+        compat::make_element(nullptr, caf::make_message_id(), std::exchange(overtaking_, {}));
+    guard.unlock();
+    self.current_mailbox_element(signal.get());
+    (void)renew_and_admit(body, *signal);
+    self.current_mailbox_element(&consumed);
+  }
 }
 
 void entity_activation::note_skipped(entity_envelope& message) {

@@ -75,7 +75,9 @@ void entity_activation::wake(const caf::strong_actor_ptr& actor, entity_action::
                              compat::execution_unit* ctx) {
   await_worker(ctx);
   compat::enqueue(actor, nullptr, caf::make_message_id(),
-                  caf::make_message(wakeup_signal{action.now, std::move(action.postponed)}), ctx);
+                  caf::make_message(
+                      wakeup_signal{action.now, std::move(action.postponed), action.handled_until}),
+                  ctx);
 }
 
 void entity_activation::await_worker(compat::execution_unit* ctx) {
@@ -99,7 +101,7 @@ void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signa
     return call.result != caf::invoke_message_result::skipped;
   };
   const auto& wakeup = signal.content().get_as<wakeup_signal>(0);
-  const auto next = machine_.wake(wakeup.now, wakeup.postponed, facts,
+  const auto next = machine_.wake(wakeup.now, wakeup.postponed, wakeup.handled_until, facts,
                                   actor_adapter{self, *region_}, std::cref(handle));
   if (next == step::skipped)
     call.result = caf::invoke_message_result::skipped;

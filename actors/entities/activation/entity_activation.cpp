@@ -177,10 +177,19 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   note_worker(self.context());
   if (!renewal_.is_enabled())
     return admit(body, element);
+  const auto result = renew_and_admit(body, element);
+  if (has_overtaking_ && result != caf::invoke_message_result::skipped)
+    run_overtaking(body, element);
+  return result;
+}
+
+caf::invoke_message_result entity_activation::renew_and_admit(entity_body& body,
+                                                              caf::mailbox_element& element) {
   if (const auto outcome = renew(body, element))
     return *outcome;
   const auto result = admit(body, element);
-  renewal_.end_input(self, result == caf::invoke_message_result::skipped ? nullptr : &element);
+  renewal_.end_input(body.as_actor(),
+                     result == caf::invoke_message_result::skipped ? nullptr : &element);
   return result;
 }
 
@@ -249,6 +258,10 @@ std::optional<caf::invoke_message_result> entity_activation::renew(entity_body& 
                                                                    caf::mailbox_element& element) {
   using enum actor_renewal::verdict;
   const auto kind = input_kind_of(element, entity_envelope::in(element));
+  if (kind == detail::input_kind::durable)
+    if (const auto& has_run = element.content().get_as<durable_signal>(0).has_run;
+        has_run && *has_run)
+      return caf::invoke_message_result::consumed;
   const auto verdict = renewal_.check(body, element, kind, open_requests_);
   if (verdict == restart)
     stop(body, true);

@@ -124,6 +124,10 @@ public:
                  compat::execution_unit* ctx);
   void wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
             compat::execution_unit* ctx);
+  [[nodiscard]] bool has_unread_requests() const { return mailbox_.load().messages > 0; }
+  /// A copy of the signal runs after the present turn. Send the signal all the same, because the
+  /// actor may be idle by now, skip the copy, or restart.
+  void let_overtake(durable_signal& signal);
   /// The core wants `wakeup_started` for the signal that follows.
   void await_worker(compat::execution_unit* ctx);
   /// See `entity_action::abandon`. Copies of its unread messages migrate, and the actor terminates
@@ -200,6 +204,8 @@ private:
   [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
   [[nodiscard]] classified_input classify(caf::scheduled_actor& self,
                                           caf::mailbox_element& element) const;
+  /// For a type with effects.
+  caf::invoke_message_result renew_and_admit(entity_body& body, caf::mailbox_element& element);
   caf::invoke_message_result admit(entity_body& body, caf::mailbox_element& element);
   /// Passivates an activation that has put that off for a response.
   void resume_passivation(entity_body& body, bool has_skipped);
@@ -238,6 +244,8 @@ private:
   /// Calls `take_turn`, and accounts for the message and the time.
   caf::invoke_message_result take_measured_turn(entity_body& body, caf::mailbox_element& element,
                                                 classified_input& input);
+  /// After a consumed message: runs the signals of `let_overtake`.
+  void run_overtaking(entity_body& body, caf::mailbox_element& consumed);
   /// The message stays in the mailbox.
   void note_skipped(entity_envelope& message);
   /// Fails a request that nobody waits for. Returns false for any other message.
@@ -291,6 +299,7 @@ private:
   /// The entity was deleted or has never run, so no message to it is missed.
   std::atomic<bool> is_absent_ = false;
   std::atomic<bool> awaits_worker_ = false;
+  std::atomic<bool> has_overtaking_ = false;
   mailbox_meter mailbox_;
   entity_monitor::probe probe_{key_};
 
@@ -320,6 +329,8 @@ private:
   /// The messages of the region in the actor's mailbox, and those that go back to the core.
   detail::unread_list enqueued_;
   unread_messages unread_;
+  /// From `let_overtake`; valid while `has_overtaking_` is set.
+  caf::message overtaking_;
 };
 
 } // namespace caf_gossip

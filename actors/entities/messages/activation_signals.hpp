@@ -20,6 +20,7 @@ class activation_machine;
 struct wakeup_signal {
   wake_time now = 0;
   std::vector<detail::reminder_id> postponed{};
+  wake_time handled_until = 0;
 };
 
 struct passivation_signal {
@@ -34,6 +35,8 @@ struct durable_signal {
   std::function<void(detail::activation_machine&)> update{};
   /// Without a message: the suspect may take its next turn.
   bool is_suspect = false;
+  /// Set if a copy of this signal may overtake the mailbox. Only the first of the two runs.
+  std::shared_ptr<bool> has_run{};
 };
 
 struct suspend_signal {};

@@ -59,10 +59,14 @@ void shard_region::run(entity_action::deliver_durable& action, const action_cont
   const auto& entity = start(action.index, context.unit);
   if (action.reports_start && entity.actor)
     entity.activation->await_worker(context.unit);
-  signal_activation(
-      entity.actor,
-      durable_signal{std::move(action.message), action.is_retry, nullptr, action.is_suspect},
-      context.unit);
+  durable_signal signal{std::move(action.message), action.is_retry, nullptr, action.is_suspect};
+  if (entity.actor && signal.message && entity.activation->has_unread_requests()) {
+    if (action.may_overtake)
+      entity.activation->let_overtake(signal);
+    else
+      decide([&](entity_core& core, time_point at) { core.durable_queued(action.key, at); });
+  }
+  signal_activation(entity.actor, std::move(signal), context.unit);
 }
 
 void shard_region::run(entity_action::suspend& action, const action_context& context) {

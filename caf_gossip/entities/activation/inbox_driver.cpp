@@ -181,7 +181,8 @@ time_point inbox_driver::query_due(store_lane lane) const {
   const bool has_lookups =
       lane == store_lane::receipt ? receipts_.has_lookups() : inboxes_.has_lookups();
   if (!has_lookups && lane == store_lane::lookup)
-    return std::max(state.backoff.paused_until(), calls_.query_due());
+    return std::max(state.backoff.paused_until(),
+                    std::min(calls_.query_due(), responses_.next_read()));
   return has_lookups ? state.backoff.paused_until() : never;
 }
 
@@ -217,6 +218,7 @@ effect_query inbox_driver::take_query(store_lane lane, time_point now) {
     receipts_.fill(query);
   } else if (lane == store_lane::lookup) {
     inboxes_.fill(query, now);
+    responses_.fill(query, now);
     calls_.fill(query, now);
   } else {
     scanner_.fill(query, now);
@@ -246,6 +248,7 @@ std::set<shard_id> inbox_driver::queried(store_lane lane, expected<effect_rows>&
   if (lane == store_lane::lookup) {
     calls_.finish(rows, now);
     inboxes_.finish(rows, now);
+    hinted(responses_.finish(rows, now), now);
     return {};
   }
   for (const auto& key : scanner_.finish(rows, now))

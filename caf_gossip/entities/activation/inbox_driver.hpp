@@ -1,5 +1,5 @@
-/// Connects the receipts, the inboxes, the call queues, their scanner and the backlog guard to the
-/// store's query lanes, and delivers durable messages to activations.
+/// Connects the receipts, the inboxes, the call queues, their scanner, the response probe and the
+/// backlog guard to the store's query lanes, and delivers durable messages to activations.
 #pragma once
 
 #include <array>
@@ -22,6 +22,7 @@
 #include "caf_gossip/entities/effects/inbox_scanner.hpp"
 #include "caf_gossip/entities/effects/inbox_table.hpp"
 #include "caf_gossip/entities/effects/receipt_table.hpp"
+#include "caf_gossip/entities/effects/response_probe.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/host_wakeups.hpp"
@@ -41,6 +42,7 @@ public:
 
   [[nodiscard]] receipt_table& receipts() { return receipts_; }
   [[nodiscard]] inbox_table& inboxes() { return inboxes_; }
+  [[nodiscard]] response_probe& responses() { return responses_; }
   [[nodiscard]] call_table& calls() { return calls_; }
   [[nodiscard]] const call_table& calls() const { return calls_; }
   [[nodiscard]] expected<void> admit_durable(const std::string& sender,
@@ -74,6 +76,7 @@ public:
   void adopt(shard_id shard, time_point now) { scanner_.adopt(shard, now); }
   void drain(shard_id shard) {
     scanner_.release(shard);
+    responses_.release(shard);
     calls_.drain(shard);
   }
   void release(shard_id shard, time_point now) {
@@ -121,6 +124,7 @@ private:
   wakeup_window window_;
   receipt_table receipts_{config_};
   inbox_table inboxes_;
+  response_probe responses_{config_, inboxes_};
   call_table calls_{config_, actions_, inboxes_.evidence(), inboxes_.report(), random_};
   inbox_scanner scanner_{config_};
   backlog_guard backlog_{config_.inbox_max};

@@ -23,8 +23,8 @@ shard_host::shard_host(const entity_config& config, shard_placement& placement,
       random_(seed),
       table_(config, placement, storage, actions, random_),
       buffer_(config, placement, storage, actions, table_, gate),
-      wakeups_(config, placement, storage, actions, table_, host),
       inboxes_(config, placement, storage, actions, table_, random_, host),
+      wakeups_(config, placement, storage, actions, table_, inboxes_.responses(), host),
       loans_(config, placement, storage, actions, table_, wakeups_, inboxes_.inboxes()) {
   table_.set_filter(wakeups_);
 }

@@ -142,8 +142,8 @@ private:
   random_source random_;
   activation_table table_;
   message_buffer buffer_;
-  wakeup_driver wakeups_;
   inbox_driver inboxes_;
+  wakeup_driver wakeups_;
   loan_table loans_;
   work_tally work_;
   time_point next_expiry_ = never;

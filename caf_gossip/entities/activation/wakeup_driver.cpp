@@ -30,12 +30,14 @@ constexpr std::chrono::seconds clock_check_interval{10};
 
 wakeup_driver::wakeup_driver(const entity_config& config, shard_placement& placement,
                              storage_queue& storage, entity_actions& actions,
-                             activation_table& table, const std::shared_ptr<host_wakeups>& host)
+                             activation_table& table, response_probe& responses,
+                             const std::shared_ptr<host_wakeups>& host)
     : config_(config),
       placement_(placement),
       storage_(storage),
       actions_(actions),
       table_(table),
+      responses_(responses),
       poller_(config, actions),
       window_(host),
       guard_(config, placement, storage, actions, {host, &host->lock},
@@ -83,6 +85,7 @@ void wakeup_driver::expect_reminder(const std::string& key, wake_time due) {
 // -- wakeups --------------------------------------------------------------------------------------
 
 void wakeup_driver::proceed(time_point now) {
+  resume_probed(now);
   if (std::exchange(has_confirmations_, false) && !guard_.empty()) {
     for (auto& key : guard_.take_marked(now))
       marked_for_wakeup_.push_back(std::move(key));
@@ -187,6 +190,9 @@ void wakeup_driver::wake(shard_id shard, activation_ref target, time_point now) 
       target->suspension == suspension_state::suspended && guard_.is_suspect(target->key);
   if (target->wants_wake)
     return postpone(wakeup_schedule::retry_min);
+  const auto handled_until = probe_responses(shard, *target, now);
+  if (!handled_until)
+    return postpone(wakeup_schedule::retry_min);
   switch (guard_.admit(shard, target->key, wakeups_.has_due_reminder(id, wall(now)), now)) {
     case verdict::marking:
       return postpone(wakeup_schedule::retry_min);
@@ -202,8 +208,31 @@ void wakeup_driver::wake(shard_id shard, activation_ref target, time_point now) 
   }
   table_.touch(target, now);
   window_.sent(target->index, now);
-  actions_.emplace_back(
-      entity_action::wake{target->key, wall(now), wakeups_.woken(id, wall(now)), target->index});
+  actions_.emplace_back(entity_action::wake{target->key, wall(now), wakeups_.woken(id, wall(now)),
+                                            target->index, *handled_until});
+}
+
+/// Precedes the guard, whose mark would blame the reminder for the crash of a response.
+std::optional<wake_time> wakeup_driver::probe_responses(shard_id shard, activation& target,
+                                                        time_point now) {
+  // No response runs before a suspected factory has had its wakeup.
+  if (!config_.has_effects() || !wakeups_.awaits_responses({shard, target.key}, wall(now))
+      || guard_.access_to(target.key) != crash_guard::access::deliver)
+    return wakeups_.handled_until({shard, target.key});
+  target.wants_wake = responses_.start(target.key, wall(now), now);
+  return std::nullopt;
+}
+
+void wakeup_driver::resume_probed(time_point now) {
+  for (const auto& [key, handled_until] : responses_.take_results()) {
+    const wakeup_schedule::entity id{shard_of(key, config_.shards), key};
+    wakeups_.responses_handled(id, handled_until);
+    if (table_.contains(key))
+      queue_wakeup(*table_.find(key));
+    if (!table_.contains(key) || !table_.find(key)->wants_wake)
+      wakeups_.retry_by(id, wall(now));
+    may_wake_more_ = true;
+  }
 }
 
 bool wakeup_driver::awaits_wakeup(const activation& target) const {

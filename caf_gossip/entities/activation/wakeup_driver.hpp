@@ -1,5 +1,6 @@
 /// Activates entities without a message: for reminders, and because they are remembered or
-/// subscribed. The schedule proposes a wakeup; the window, the table and the crash guard admit it.
+/// subscribed. The schedule proposes a wakeup; the window, the table, the response probe and the
+/// crash guard admit it.
 #pragma once
 
 #include <cstddef>
@@ -19,6 +20,7 @@
 #include "caf_gossip/entities/activation/wakeup_schedule.hpp"
 #include "caf_gossip/entities/activation/wakeup_window.hpp"
 #include "caf_gossip/entities/census.hpp"
+#include "caf_gossip/entities/effects/response_probe.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
@@ -33,7 +35,7 @@ public:
 
   /// All references must outlive this object.
   wakeup_driver(const entity_config& config, shard_placement& placement, storage_queue& storage,
-                entity_actions& actions, activation_table& table,
+                entity_actions& actions, activation_table& table, response_probe& responses,
                 const std::shared_ptr<host_wakeups>& host);
 
   /// `offset` is the time of day minus the monotonic time.
@@ -101,6 +103,10 @@ private:
   bool try_wake(shard_id shard, const std::string& key, time_point now);
   void wake_queued(std::deque<std::string>& keys, time_point now);
   void wake(shard_id shard, activation_ref target, time_point now);
+  /// Returns `entity_action::wake::handled_until`, or nothing while the wakeup has to wait.
+  [[nodiscard]] std::optional<wake_time> probe_responses(shard_id shard, activation& target,
+                                                         time_point now);
+  void resume_probed(time_point now);
   /// For `crash_guard`.
   void rewrite_record(const std::string& key, std::string record, time_point now);
   /// Forgets a distant reminder of an entity that is only in the store.
@@ -113,6 +119,7 @@ private:
   storage_queue& storage_;
   entity_actions& actions_;
   activation_table& table_;
+  response_probe& responses_;
   wakeup_schedule wakeups_;
   wakeup_poller poller_;
   wakeup_window window_;

@@ -60,7 +60,7 @@ void wakeup_schedule::prefetch(entity id, wake_time stored, wake_time horizon) {
 void wakeup_schedule::clock_set_back(wake_time now) {
   for (auto target = entries_.begin(); target != entries_.end(); ++target) {
     auto& known = target->second;
-    known.not_before = known.held_until = 0;
+    known.not_before = known.held_until = known.handled_until = 0;
     known.failed.clear();
     known.is_ahead = now < known.times.plausible_from;
     known.needs_activation |= known.is_prefetched; // Its period is unknown.
@@ -162,6 +162,11 @@ std::vector<detail::reminder_id> wakeup_schedule::woken(entity id, wake_time now
   return postponed;
 }
 
+void wakeup_schedule::responses_handled(entity id, wake_time until) {
+  if (const auto target = entries_.find(id); target != entries_.end())
+    target->second.handled_until = until;
+}
+
 void wakeup_schedule::finished(entity id, const wakeup_outcome& outcome, wake_time now) {
   const auto target = entries_.find(id);
   if (target == entries_.end() || (!outcome.fired && outcome.has_more()))
@@ -173,7 +178,9 @@ void wakeup_schedule::finished(entity id, const wakeup_outcome& outcome, wake_ti
       reminder = failed.insert(reminder, {*outcome.fired});
     reminder->not_before = now + wakeup_backoff(reminder->failures++);
   }
-  auto retry = no_wake;
+  if (outcome.awaits_responses) // The earliest reminder may be another one, which keeps failing.
+    target->second.handled_until = 0;
+  auto retry = outcome.awaits_responses ? now + 1 : no_wake;
   for (const auto& reminder : failed)
     if (reminder.not_before > outcome.woken_at)
       retry = std::min(retry, reminder.not_before);
@@ -186,6 +193,20 @@ bool wakeup_schedule::has_due_reminder(entity id, wake_time now) const {
   const auto target = entries_.find(id);
   return target != entries_.end()
          && (target->second.times.reminder <= now || target->second.is_ahead);
+}
+
+bool wakeup_schedule::awaits_responses(entity id, wake_time now) const {
+  const auto target = entries_.find(id);
+  if (target == entries_.end())
+    return false;
+  const auto& known = target->second;
+  return known.times.has_open_requests && known.times.reminder <= now
+         && known.handled_until < known.times.reminder;
+}
+
+wake_time wakeup_schedule::handled_until(entity id) const {
+  const auto target = entries_.find(id);
+  return target == entries_.end() ? 0 : target->second.handled_until;
 }
 
 bool wakeup_schedule::needs_activation(entity id) const {

@@ -69,10 +69,16 @@ public:
   void force(entity id);
   /// The entity gets a wakeup. Returns the reminders that wait for their retry.
   [[nodiscard]] std::vector<detail::reminder_id> woken(entity id, wake_time now);
+  /// The entity has handled the responses that were stored before `until`.
+  void responses_handled(entity id, wake_time until);
   /// After `record`, if the wakeup's turn has changed the record.
   void finished(entity id, const wakeup_outcome& outcome, wake_time now);
 
   [[nodiscard]] bool has_due_reminder(entity id, wake_time now) const;
+  /// The entity has a due reminder, and may have a response that has to precede it.
+  [[nodiscard]] bool awaits_responses(entity id, wake_time now) const;
+  /// From `responses_handled`; otherwise 0.
+  [[nodiscard]] wake_time handled_until(entity id) const;
   [[nodiscard]] bool needs_activation(entity id) const;
   /// The value of `store_write::wake_at` that the entry was made from; `no_wake` without an entry.
   [[nodiscard]] wake_time stored(entity id) const;
@@ -99,6 +105,7 @@ private:
     wake_time not_before = 0;
     /// Unlike `not_before`, it outlasts a change of the record.
     wake_time held_until = 0;
+    wake_time handled_until = 0;
     queue::iterator position{};
     std::uint16_t attempts = 0;
     bool is_queued = false;

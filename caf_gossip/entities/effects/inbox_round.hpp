@@ -68,6 +68,7 @@ public:
   void close(time_point now);
 
   [[nodiscard]] std::shared_ptr<const inbox_message> first() const { return page_.front(); }
+  [[nodiscard]] std::int64_t last_position() const { return page_.back()->id.position; }
   [[nodiscard]] std::size_t size() const { return page_.size(); }
   [[nodiscard]] std::size_t handled() const { return handled_; }
   [[nodiscard]] std::size_t uncommitted() const { return uncommitted_; }

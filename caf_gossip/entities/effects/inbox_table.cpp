@@ -302,7 +302,12 @@ void inbox_table::begin_round(entry target, inbox_page page, time_point now) {
     state.senders.pause_browsing(now + browsing_pause_factor * (now - sent_at_));
   if (state.sizer.is_exhausted())
     state.held_until = std::max<time_point>(state.held_until, now + blocked_retry);
-  const auto limit = state.guarded > 0 ? inbox_round::guarded_page : page_sizer::messages_max;
+  auto limit = state.guarded > 0 ? inbox_round::guarded_page : page_sizer::messages_max;
+  // The rest of a page that has passed the mailbox. Newer messages pass it with a full page.
+  if (const auto rest = std::ranges::count_if(page.messages, [&](const auto& message) {
+        return state.pass.may_overtake(message.id.position, now);
+      }))
+    limit = std::min(limit, static_cast<std::size_t>(rest));
   round.page.load(std::move(page), state.isolated > 0 ? 1 : limit, state.suspected_since, now);
   round.aside_at = now + config_.wait;
   if (round.page.level() != suspicion::none) {
@@ -363,6 +368,7 @@ void inbox_table::close_round(entry target, time_point now) {
   set_usage(*state.round, {});
   context_.report.suspects -= state.round->page.level() == suspicion::none ? 0U : 1U;
   state.round.reset();
+  state.pass.cancel();
   state.current = stage::idle;
 }
 
@@ -446,6 +452,8 @@ std::optional<entity_action::deliver_durable> inbox_table::begin(const std::stri
     const auto message = round.page.first();
     action = {key, std::exchange(round.is_delivered, true) ? nullptr : message,
               message->attempts > 0, is_suspect};
+    action->may_overtake =
+        !is_suspect && target->second.pass.may_overtake(message->id.position, now);
   }
   account(target);
   return action;
@@ -469,6 +477,11 @@ void inbox_table::unblock(const std::string& key) {
     make_ready(target);
 }
 
+void inbox_table::queued(const std::string& key, time_point now) {
+  if (const auto target = find(key, stage::running); target != inboxes_.end())
+    target->second.pass.begin(target->second.round->page.last_position(), now);
+}
+
 void inbox_table::handled(const std::string& key, const std::optional<error>& failure,
                           delay_reason reason, time_point now) {
   const auto target = find(key);
@@ -477,6 +490,8 @@ void inbox_table::handled(const std::string& key, const std::optional<error>& fa
   auto& round = *target->second.round;
   assert(round.is_delivered || failure);
   round.is_delivered = round.is_marked = false;
+  if (const auto waited = target->second.pass.end(slice, now); round.aside_at != never)
+    round.aside_at += waited;
   if (failure)
     round.page.fail(reason, failure->text, now);
   else
@@ -504,6 +519,7 @@ void inbox_table::deactivated(const std::string& key, time_point now) {
     return;
   const auto target = find(key);
   target->second.round->is_delivered = false;
+  target->second.pass.cancel();
   // A failed turn restarts the entity. A slow round was probably evicted, and must not evict
   // another.
   if (target->second.current == stage::running && target->second.round->aside_at != never)
@@ -558,6 +574,18 @@ bool inbox_table::has_suspect(const std::string& key) const {
          && target->second.current <= stage::running;
 }
 
+bool inbox_table::is_failing(const std::string& key, const row_id& sender) const {
+  const auto target = inboxes_.find({shard_of(key, config_.shards), key});
+  const auto* first = target != inboxes_.end() ? target->second.senders.find(sender) : nullptr;
+  if (first == nullptr)
+    return false;
+  if (first->reason == delay_reason::behind_poison) // Otherwise the next read ends the delay.
+    return config_.blocks_behind_poison || first->mark == message_mark::parked;
+  // The first crashes are probably those of other messages, and cause only a short delay.
+  return first->reason != delay_reason::host_crashed || first->mark != message_mark::suspected
+         || message_history::of({.evidence = first->evidence}).recovery_delay() > duration{};
+}
+
 // -- time -----------------------------------------------------------------------------------------
 
 time_point inbox_table::next_deadline() const {
@@ -588,7 +616,9 @@ void inbox_table::on_timer(entry target, time_point now) {
     round.aside_at = now + config_.wait; // Further rounds would wait for the same store or workers.
   } else if (now >= round.aside_at) {
     round.aside_at = never;
-    if (round.is_delivered || (round.page.handled() > 0 && state.current == stage::ready))
+    // The time in the mailbox says nothing about the handler.
+    if (round.is_delivered ? !state.pass.is_waiting()
+                           : round.page.handled() > 0 && state.current == stage::ready)
       state.sizer.on_slow_round(round.page.handled());
     round.page.trim(1);
   }

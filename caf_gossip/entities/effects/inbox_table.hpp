@@ -36,6 +36,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/effect_query.hpp"
 #include "caf_gossip/entities/effects/inbox_round.hpp"
+#include "caf_gossip/entities/effects/mailbox_pass.hpp"
 #include "caf_gossip/entities/effects/page_sizer.hpp"
 #include "caf_gossip/entities/effects/read_pace.hpp"
 #include "caf_gossip/entities/effects/suspect_turns.hpp"
@@ -125,6 +126,8 @@ public:
   /// `is_activating`: the entity only waits for its place or its state.
   void block(const std::string& key, bool is_activating, time_point now);
   void unblock(const std::string& key);
+  /// The delivered message waits behind requests.
+  void queued(const std::string& key, time_point now);
   /// The attempt is over. `reason` classifies a failure.
   void handled(const std::string& key, const std::optional<error>& failure, delay_reason reason,
                time_point now);
@@ -142,6 +145,10 @@ public:
   [[nodiscard]] bool has_work(const std::string& key) const;
   /// A suspect of the entity runs, or waits for its turn.
   [[nodiscard]] bool has_suspect(const std::string& key) const;
+  /// The sender's messages to the entity wait behind a message that has failed or is parked.
+  [[nodiscard]] bool is_failing(const std::string& key, const row_id& sender) const;
+  /// What the store can examine in one query.
+  [[nodiscard]] std::size_t rows_per_query() const { return pace_.rows(); }
   [[nodiscard]] bool is_backlogged() const { return queued_.size() >= limits_.backlog; }
   [[nodiscard]] std::size_t size() const { return inboxes_.size(); }
   [[nodiscard]] delivery_report& report() { return context_.report; }
@@ -199,6 +206,8 @@ private:
 
     sender_rotation senders;
     page_sizer sizer;
+    /// It outlasts a round that is set aside, whose page is then read again.
+    mailbox_pass pass{};
     stage current = stage::idle;
     /// Valid while it is queued.
     key_list::iterator place{};

@@ -58,10 +58,13 @@ void sender_rotation::recheck(time_point now) {
 }
 
 const sender_rotation::delayed_message* sender_rotation::find(const inbox_message& message) const {
-  const auto sender = lagging_.find(message.sender);
-  if (sender == lagging_.end() || !sender->second.first || sender->second.first->id != message.id)
-    return nullptr;
-  return &*sender->second.first;
+  const auto* first = find(message.sender);
+  return first != nullptr && first->id == message.id ? first : nullptr;
+}
+
+const sender_rotation::delayed_message* sender_rotation::find(const row_id& sender) const {
+  const auto found = lagging_.find(sender);
+  return found != lagging_.end() && found->second.first ? &*found->second.first : nullptr;
 }
 
 // -- reads ----------------------------------------------------------------------------------------

@@ -91,6 +91,8 @@ public:
 
   /// Returns nullptr unless this very message is delayed.
   [[nodiscard]] const delayed_message* find(const inbox_message& message) const;
+  /// Returns nullptr unless the sender's first message is delayed.
+  [[nodiscard]] const delayed_message* find(const row_id& sender) const;
   [[nodiscard]] std::size_t delayed() const {
     return retries_.waiting.size() + retries_.lap.size();
   }

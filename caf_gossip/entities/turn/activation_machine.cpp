@@ -217,11 +217,10 @@ void activation_machine::end_call(const call_ref& call) {
   call->settle(turn_, false);
 }
 
-activation_machine::wakeup_step activation_machine::wake(wake_time woken_at,
-                                                         const std::vector<reminder_id>& postponed,
-                                                         const actor_facts& facts,
-                                                         const actor_port& actor,
-                                                         const reminder_handler& fire) {
+activation_machine::wakeup_step
+activation_machine::wake(wake_time woken_at, const std::vector<reminder_id>& postponed,
+                         wake_time handled_until, const actor_facts& facts, const actor_port& actor,
+                         const reminder_handler& fire) {
   if (woken_at == no_wake)
     reactivation_.expire();
   if (facts.is_restoring)
@@ -233,8 +232,14 @@ activation_machine::wakeup_step activation_machine::wake(wake_time woken_at,
   reactivation_.cancel();
   // The signal may have waited in the mailbox.
   wakeup_outcome outcome{woken_at, postponed, std::max(woken_at, actor.time_of_day())};
+  if (config_.has_effects() && turn_.header().calls.request_count > 0)
+    for (const auto& reminder : turn_.header().reminders)
+      if (reminder.due > handled_until && reminder.due <= outcome.now) {
+        outcome.postponed.push_back({reminder.name, reminder.due});
+        outcome.awaits_responses = true;
+      }
   if (const auto* due =
-          has(draining) ? nullptr : due_reminder(turn_.header(), outcome.now, postponed)) {
+          has(draining) ? nullptr : due_reminder(turn_.header(), outcome.now, outcome.postponed)) {
     outcome.fired = {due->name, due->due};
     if (!fire(reminder_entry{*due}, outcome.now))
       return wakeup_step::skipped;

@@ -160,8 +160,8 @@ public:
   void end_call(const call_ref& call);
   /// One turn fires one reminder. The core repeats the wakeup while the record stays due.
   [[nodiscard]] wakeup_step wake(wake_time woken_at, const std::vector<reminder_id>& postponed,
-                                 const actor_facts& facts, const actor_port& actor,
-                                 const reminder_handler& fire);
+                                 wake_time handled_until, const actor_facts& facts,
+                                 const actor_port& actor, const reminder_handler& fire);
   void begin_reminder(const reminder_entry& fired, wake_time now);
   /// No handler has taken the reminder, so it stays due.
   void keep_reminder(const reminder_entry& fired);

@@ -71,6 +71,8 @@ struct wakeup_outcome {
   wake_time next = no_wake;
   /// Of a record that a later result will have.
   std::optional<wake_times> deferred{};
+  /// A due reminder is `postponed`, because it is later than `entity_action::wake::handled_until`.
+  bool awaits_responses = false;
 
   [[nodiscard]] bool has_more() const { return next <= now; }
 };

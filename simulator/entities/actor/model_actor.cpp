@@ -67,7 +67,10 @@ void model_actor::execute(const entity_action::deliver_durable& action) {
   const auto kind = !action.message     ? input_kind::permit
                     : action.is_suspect ? input_kind::suspect
                                         : input_kind::durable;
-  self_->mailbox.push({{kind}, action});
+  const bool is_busy = action.message && self_->mailbox.requests() > 0;
+  if (is_busy && !action.may_overtake)
+    core_.durable_queued(action.key, self_->now());
+  self_->mailbox.push({{.kind = kind, .is_urgent = is_busy && action.may_overtake}, action});
 }
 
 void model_actor::execute(const entity_action::wake& action) {
@@ -307,7 +310,8 @@ model_actor::handling model_actor::on_wakeup(const entity_action::wake& action,
           *self_, {model_message::source::reminder, fired.message, self_->open({}), {}, fired.due});
     return !facts.is_awaiting;
   };
-  const auto next = machine_.wake(action.now, action.postponed, facts, *self_, fire);
+  const auto next =
+      machine_.wake(action.now, action.postponed, action.handled_until, facts, *self_, fire);
   if (next == step::deferred)
     self_->after(detail::deferred_wakeup::delay_max, [self = self_.get()] {
       self->post({{input_kind::wakeup}, entity_action::wake{self->id.key, no_wake}});

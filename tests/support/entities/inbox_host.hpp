@@ -113,6 +113,34 @@ struct inbox_host {
     return table->report().delayed.at(static_cast<std::size_t>(reason));
   }
 
+  inbox_page read(const inbox_query& query) {
+    const auto& messages = stored[query.receiver.key];
+    inbox_page page{.has_details = has_details};
+    auto next = messages.upper_bound(query.after.history == history ? query.after.position : 0);
+    if (query.from_position)
+      next = messages.lower_bound(*query.from_position);
+    auto left = *query.limits;
+    for (std::size_t rows = 0;
+         next != messages.end() && left.messages > 0 && (rows < query.rows_max || !has_details);
+         ++next, ++rows, ++examined) {
+      const auto& message = next->second;
+      if ((message.mark == message_mark::parked && !query.with_parked)
+          || std::ranges::binary_search(query.skipped_senders, message.sender))
+        continue;
+      if (message.payload.size() > left.bytes) {
+        page.next_bytes = message.payload.size();
+        break;
+      }
+      left = {left.messages - 1, left.bytes - message.payload.size()};
+      page.messages.push_back(message);
+    }
+    page.has_more = next != messages.end();
+    const auto end = page.has_more ? next->first : position + 1;
+    if (has_details)
+      page.next = {std::min(end, unsettled.value_or(end)) - 1, history};
+    return page;
+  }
+
   entity_config settings;
   detail::delivery_limits limits;
   entity_actions actions;
@@ -151,32 +179,6 @@ private:
       found->second.evidence = change.failure->evidence;
       found->second.last_error = change.failure->text;
     }
-  }
-
-  inbox_page read(const inbox_query& query) {
-    const auto& messages = stored[query.receiver.key];
-    inbox_page page{.has_details = has_details};
-    auto next = messages.upper_bound(query.after.history == history ? query.after.position : 0);
-    auto left = *query.limits;
-    for (std::size_t rows = 0;
-         next != messages.end() && left.messages > 0 && (rows < query.rows_max || !has_details);
-         ++next, ++rows, ++examined) {
-      const auto& message = next->second;
-      if ((message.mark == message_mark::parked && !query.with_parked)
-          || std::ranges::binary_search(query.skipped_senders, message.sender))
-        continue;
-      if (message.payload.size() > left.bytes) {
-        page.next_bytes = message.payload.size();
-        break;
-      }
-      left = {left.messages - 1, left.bytes - message.payload.size()};
-      page.messages.push_back(message);
-    }
-    page.has_more = next != messages.end();
-    const auto end = page.has_more ? next->first : position + 1;
-    if (has_details)
-      page.next = {std::min(end, unsettled.value_or(end)) - 1, history};
-    return page;
   }
 
   std::optional<detail::inbox_table::ready_inbox> next() {
