@@ -26,6 +26,8 @@ FAULTS = [
           "has made a call before its commit"),
     Fault("a committed call only in memory", "void nested_call::store(",
           "return;", "has lost a committed call"),
+    Fault("a reminder that ignores the inbox", " wakeup_driver::probe_responses(",
+          "return no_wake;", "has a deadline that overtakes the stored response"),
     Fault("a stuck key", "void work_table::decide_keyed(",
           "if (!changes) work.mark = mark_status::reported; changes = true;", "has a key that no retry can finish"),
     Fault("a timeout passed on as a refusal", "bool work_table::withholds_unknown(",
@@ -48,7 +50,8 @@ FAULTS = [
 
 def planted_source():
     """The callers are compiled again too, because the library may have inlined these functions."""
-    patterns = ["turn/*.cpp", "services/call_queue.cpp", "activation/loan_table.cpp", "activation/shard_host.cpp"]
+    patterns = ["turn/*.cpp", "services/call_queue.cpp", "activation/loan_table.cpp", "activation/shard_host.cpp",
+                "activation/wakeup_driver.cpp"]
     text = "".join(source.read_text() for pattern in patterns for source in sorted(ENTITIES.glob(pattern)))
     for number, fault in enumerate(FAULTS, 1):
         if text.count(fault.function) != 1:

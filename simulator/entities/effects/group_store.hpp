@@ -34,6 +34,7 @@ public:
   [[nodiscard]] expected<detail::effect_rows> look_up(const detail::effect_query& query);
   /// The group takes its positions in the inboxes now, if it commits until `until`.
   void begin_commit(const commit_group& group, time_point until);
+  [[nodiscard]] wake_time time_of_day() const { return clock_(); }
   void preload(const row_id& sender, const outbox_message& message) {
     inboxes.insert(sender, 1, message, clock_());
   }

@@ -70,6 +70,8 @@ void inbox_model::mark(const mark_change& change) {
     if (!change.failure->text.empty())
       message.last_error = change.failure->text;
   }
+  if (on_marked)
+    on_marked(change.receiver, message);
   if (change.mark == message_mark::parked)
     on_parked(message);
 }

@@ -49,6 +49,8 @@ public:
   /// As in PostgreSQL, cursors stay behind until one of them has held back a read.
   bool settles_lazily = false;
   std::function<void(const inbox_message&)> on_parked;
+  /// Optional.
+  std::function<void(const row_id& receiver, const inbox_message&)> on_marked;
 
 private:
   /// By position.

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::size_t approval_index = trip_steps.size() - 1;
 constexpr wake_time approval_timeout_ms = 400;
+constexpr std::uint64_t deadline_ms_max = 300;
 
 void set_job_reminder(model_context& self, const saga_job& job, std::string_view step,
                       wake_time delay) {
@@ -29,6 +30,9 @@ public:
     self_.state +=
         job_.entry("start") + job_.entry("token " + std::to_string(self_.defer(promise)));
     request("", 0);
+    set_job_reminder(
+        self_, job_, "deadline",
+        static_cast<wake_time>(self_.environment.world.random().below(deadline_ms_max)));
   }
 
   void on_response(const std::string& step, bool has_succeeded) {
@@ -134,6 +138,8 @@ expected<std::string> saga_program::respond(model_context& self, const saga_job&
     trip_turn{self, job}.on_response(step, message.response.has_value());
   } else if (step == "approval") {
     trip_turn{self, job}.on_approval();
+  } else if (step == "deadline") {
+    deadlines_.on_deadline(self, job, message.due);
   } else if (step == "expired") {
     trip_turn{self, job}.on_timeout();
   } else if (step != "submit") {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "simulator/entities/effects/durable_hosts.hpp"
+#include "simulator/entities/sagas/deadline_check.hpp"
 #include "simulator/entities/sagas/model_provider.hpp"
 #include "simulator/entities/sagas/saga_history.hpp"
 
@@ -21,6 +22,8 @@ public:
   saga_program(simulator& world, durable_hosts& hosts, saga_history& history,
                model_provider& provider)
       : world_(world), hosts_(hosts), history_(history), provider_(provider) {}
+
+  [[nodiscard]] deadline_check& deadlines() { return deadlines_; }
 
   void run_factory(model_context& self) override;
   void handle(model_context& self, const model_message& message) override;
@@ -44,6 +47,7 @@ private:
   durable_hosts& hosts_;
   saga_history& history_;
   model_provider& provider_;
+  deadline_check deadlines_{history_, hosts_.store};
 };
 
 } // namespace caf_gossip::test

@@ -57,6 +57,7 @@ public:
     }
     world_.run_for(2 * model_provider::timeout); // for the provider's last late call
     auto totals = history_.check(uninitialized);
+    totals.delayed_deadlines = program_.deadlines().check();
     totals.provider_attempts = provider_.attempts;
     totals.stored_attempts = stored_attempts_;
     return totals;

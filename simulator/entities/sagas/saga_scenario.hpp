@@ -17,6 +17,8 @@ struct saga_totals {
   std::uint64_t orders = 0;
   /// Of interrupted work.
   std::uint64_t reports = 0;
+  /// How often a due deadline has waited for a stored response.
+  std::uint64_t delayed_deadlines = 0;
   std::uint64_t provider_attempts = 0;
   /// Attempts of keyed calls that have outlived their continuations.
   std::uint64_t stored_attempts = 0;
