@@ -2,7 +2,6 @@
 #include "caf_gossip/entities/turn/work_table.hpp"
 
 #include <cstddef>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -11,7 +10,7 @@
 
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
-#include "tests/support/entities/scripted_activation.hpp"
+#include "tests/support/entities/working_entity.hpp"
 
 namespace caf_gossip::test {
 
@@ -19,109 +18,7 @@ namespace {
 
 using detail::call_end;
 using detail::input_kind;
-using detail::result_kind;
-using outcome = detail::response_outcome;
-using script = std::function<void()>;
-
-/// Each turn returns what it commits, and then what the record keeps.
-struct working_entity : scripted_activation {
-  std::string turn(const script& handler, const detail::activation_input& input = {}) {
-    run(input, handler);
-    return summary();
-  }
-  std::string keyed(const script& handler) {
-    key = std::make_shared<detail::keyed_call>(sent_key);
-    return turn([&] {
-      work = machine.begin_keyed(key, "", [this] { return typed_bytes{{}, state}; });
-      handler();
-    });
-  }
-  std::string durable(const script& handler) {
-    return turn(
-        [&] {
-          work = machine.begin_durable({message});
-          handler();
-        },
-        {input_kind::durable});
-  }
-  std::string continuation(detail::request_number number, outcome received, const script& handler) {
-    return turn(
-        [&] {
-          if (!machine.begin_continuation(number, {{}, received}, *this))
-            return;
-          continuations.erase(number);
-          handler();
-        },
-        {.kind = input_kind::response, .request = number});
-  }
-  std::string continuation(const script& handler, outcome received = outcome::value) {
-    return continuation(requests, received, handler);
-  }
-
-  std::string summary() const {
-    std::string text = result.failure ? " failed" : "";
-    if (result.effects) {
-      const auto& effects = result.effects->change;
-      text += effects.consumed.empty() ? "" : " consumed";
-      text += effects.added_receipts.empty() ? "" : " receipt";
-      text += effects.sent.empty() ? "" : " sent";
-      for (const auto& report : result.effects->interrupted)
-        text += report.work.receiver ? " queued" : " report";
-    }
-    for (const auto& mark : detail::decode_work_marks(machine.turn().header().unfinished))
-      text += mark.receiver ? " +call" : " +mark";
-    return text.erase(0, 1);
-  }
-
-  [[nodiscard]] std::string trace_suffix() const override { return trace; }
-
-  std::string trace;
-  detail::keyed_call sent_key{"key", 1, 1000};
-  detail::work_ref work;
-  std::shared_ptr<const detail::keyed_call> key;
-  detail::call_ref held;
-  detail::stored_call stored{"account", "2", "derived", 5, "values"};
-  std::string derived;
-
-  const script nothing = [] {};
-  const script change = [this] { state += '.'; };
-  const script request = [this] { ask(); };
-  const script read_key = [this] { BOOST_CHECK(machine.read_idempotency_key({})); };
-  const script call = [this] {
-    derived = machine.derive_key({}, "2").value().value_or("");
-    held = machine.hold_call(ask(), stored);
-  };
-  const script send = [this] { held = machine.hold_call(0, stored); };
-  const script respond = [this] { machine.take_result(work, {}); };
-  const script refuse = [this] { machine.take_result(work, {result_kind::refusal, "", "back"}); };
-  const script pass_on = [this] {
-    machine.take_result(work, {.kind = result_kind::refusal, .reply = "back", .is_unknown = true});
-  };
-  const script aborts = [this] { abort(); };
-  const script throws = [this] {
-    abort();
-    end = turn_end::thrown;
-  };
-  const script quit = [this] {
-    end = turn_end::quit;
-    continuations.clear();
-  };
-};
-
-script operator&(const script& first, const script& second) {
-  return [=] {
-    first();
-    second();
-  };
-}
-
-/// Its first turn is over, so a failed turn does not terminate it.
-struct serving_entity : working_entity {
-  serving_entity() {
-    settings.restart_on_exception = false;
-    turn(nothing);
-  }
-};
+using script = turn_script;
 
 } // namespace
 
