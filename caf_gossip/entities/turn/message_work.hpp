@@ -17,6 +17,7 @@
 #include "caf_gossip/entities/turn/call_numbers.hpp"
 #include "caf_gossip/entities/turn/durable_calls.hpp"
 #include "caf_gossip/entities/turn/nested_call.hpp"
+#include "caf_gossip/entities/turn/work_verdict.hpp"
 
 namespace caf_gossip::detail {
 
@@ -26,10 +27,6 @@ struct durable_delivery {
   bool is_suspect = false;
 };
 
-/// `call` stands for any other turn, from its first keyed call.
-enum class work_origin : std::uint8_t { durable, keyed, reminder, call };
-enum class work_status : std::uint8_t { tentative, committed, ended };
-enum class promise_status : std::uint8_t { absent, open, fulfilled, refused, dropped };
 enum class mark_status : std::uint8_t { absent, set, reported };
 
 struct message_work {
@@ -74,9 +71,7 @@ struct message_work {
   bool has_keyed_calls = false;
   bool has_plain_requests = false;
   bool has_stable_keys = true;
-  bool has_unknown_outcome = false;
-  /// See `nested_call::has_failed_in_doubt`. It counts as an exception of this work's handler.
-  bool has_failed_call = false;
+  call_doubt doubt = call_doubt::none;
   /// Why an operator has to check it. The next turn that finds it committed reports that.
   std::string problem;
   /// Of its first turn.

@@ -26,21 +26,11 @@ work_mark mark_of_work(const message_work& work) {
   return mark;
 }
 
-std::string passed_on_text(const handler_result& result) {
-  return "its handler has passed on an unknown outcome (" + result.text + ")";
-}
-
 /// A chosen or derived key is looked up from its first attempt, so its lookup proves nothing.
 bool has_earlier_run(const message_work& work) {
   if (work.delivery.message)
     return work.delivery.message->attempts > 0 || work.delivery.is_suspect;
   return work.key && work.key->needs_lookup && work.key->id.starts_with(generated_key_prefix);
-}
-
-/// A rollback leaves no receipt, so the same call of an earlier run can still commit.
-bool is_failure_in_doubt(const message_work& work, const call_ref& call) {
-  return call && call->may_still_succeed() && work.status == work_status::tentative
-         && work.is_repeatable() && has_earlier_run(work);
 }
 
 } // namespace
@@ -66,8 +56,55 @@ bool work_table::has_crashed() const {
   return draft_.exit_reason && !draft_.exit_reason->empty();
 }
 
-bool work_table::has_new_result(const message_work& work) const {
-  return work.result_turn == turn_.number() && work.promise != promise_status::dropped;
+work_facts work_table::facts_of(const message_work& work, work_moment moment) const {
+  return {.moment = moment,
+          .origin = work.origin,
+          .status = work.status,
+          .promise = work.promise,
+          .doubt = work.doubt,
+          .is_durable_request = work.delivery.message && is_request(work.delivery.message->payload),
+          .is_repeatable = work.is_repeatable(),
+          .has_run_before = has_earlier_run(work),
+          .has_open_requests = !work.requests.empty(),
+          .has_plain_requests = work.has_plain_requests,
+          .has_effects = work.effects > 0,
+          .role = work.first_turn == turn_.number() ? turn_role::handler
+                  : runs(work)                      ? turn_role::continuation
+                                                    : turn_role::other_work,
+          .failure = turn_.failure() == nullptr ? turn_failure::none
+                     : draft_.repeats           ? turn_failure::repeated
+                     : draft_.has_thrown        ? turn_failure::thrown
+                                                : turn_failure::aborted,
+          .fate = has_crashed()        ? actor_fate::crashes
+                  : draft_.exit_reason ? actor_fate::terminates
+                                       : actor_fate::stays,
+          .response = draft_.response,
+          .may_call_still_succeed = draft_.continued && draft_.continued->may_still_succeed(),
+          .closes_promise = work.result_turn == turn_.number(),
+          .lingers = draft_.lingers,
+          .has_barrier = draft_.has_barrier,
+          .ends_attempt = draft_.ends_attempt};
+}
+
+std::string work_table::text_of(work_problem problem, const std::string& cause) const {
+  switch (problem) {
+    case work_problem::none:
+      break;
+    case work_problem::passed_on_doubt:
+      return "its handler has passed on an unknown outcome (" + cause + ")";
+    case work_problem::refused_in_doubt:
+      return "it was refused, although a request of its handler may have taken effect";
+    case work_problem::failed_after_call:
+      return "a continuation has failed after a call had left: " + failure_text();
+    case work_problem::failed_after_commit:
+      return "a later turn has failed: " + failure_text();
+    case work_problem::cut_off:
+      return turn_.is_deleting() ? "the entity was deleted"
+                                 : "its activation has terminated before a response";
+    case work_problem::lost_response:
+      return cause;
+  }
+  return {};
 }
 
 std::string work_table::failure_text() const {
@@ -149,13 +186,16 @@ bool work_table::begin_continuation(request_number request, const response_facts
   draft_.continued = call;
   draft_.has_siblings = !work.requests.empty();
   work.last_turn = turn_.number();
-  work.has_unknown_outcome |= response.outcome == response_outcome::unknown;
+  if (call && call->has_failed_in_doubt())
+    work.doubt = call_doubt::failed_call;
+  else if (response.outcome == response_outcome::unknown)
+    work.doubt = std::max(work.doubt, call_doubt::unknown_outcome);
   if (response.outcome == response_outcome::refused && work.effects > 0
-      && !is_failure_in_doubt(work, call))
+      && judge(facts_of(work, work_moment::response)).step != work_step::repeat)
     --work.effects;
-  work.has_failed_call |= call && call->has_failed_in_doubt();
   if (response.excuse)
-    work.delay = work.has_failed_call ? delay_reason::handler_failed : *response.excuse;
+    work.delay =
+        work.doubt == call_doubt::failed_call ? delay_reason::handler_failed : *response.excuse;
   if (work.key && work.key->expires_at <= actor.time_of_day()) {
     work.has_stable_keys = false;
     work.numbers.reset();
@@ -200,59 +240,29 @@ void work_table::take_result(const work_ref& work, const handler_result& result)
   work->result_turn = turn_.number();
   if (work != draft_.work)
     touched_.push_back(work);
-  if (work->origin == work_origin::keyed)
-    take_keyed_result(*work, result);
-  else
-    take_durable_result(*work, result);
-}
-
-bool work_table::passes_on_doubt(const message_work& work, const handler_result& result) const {
-  if (result.is_unknown)
-    return work.has_unknown_outcome || result.is_external;
-  // The same request of an earlier run may have been delivered. A plain request waits for no
-  // commit, so that also holds for work that has committed since.
-  return result.is_not_run && (work.status == work_status::tentative || work.has_plain_requests)
-         && work.is_repeatable() && runs(work)
-         && draft_.response.excuse == delay_reason::no_response;
-}
-
-/// The receipt would keep the unknown outcome for all repetitions.
-void work_table::take_keyed_result(message_work& work, const handler_result& result) {
-  if (!passes_on_doubt(work, result) || !work.is_repeatable())
-    return;
-  work.problem = passed_on_text(result);
-  if (work.status == work_status::tentative && runs(work)) {
+  auto facts = facts_of(*work, work_moment::result);
+  facts.result = &result;
+  const auto [step, problem] = judge(facts);
+  if (problem != work_problem::none)
+    work->problem = text_of(problem, result.text);
+  if (step == work_step::repeat && work->origin == work_origin::keyed) {
     draft_.repeats = turn_.failure() == nullptr;
-    turn_.fail({errc::entity_failed, work.problem});
+    turn_.fail({errc::entity_failed, work->problem});
+  } else if (step == work_step::repeat) {
+    retry_durable(work->problem, work->doubt == call_doubt::failed_call
+                                     ? delay_reason::handler_failed
+                                     : delay_reason::no_response);
+  } else if (step == work_step::proceed && work->origin == work_origin::durable) {
+    if (problem == work_problem::passed_on_doubt && !result.reply.empty())
+      work->problem += ", so it was returned to its sender";
+    take_durable_result(*work, result);
   }
-}
-
-bool work_table::withholds_unknown(message_work& work, const handler_result& result) {
-  const bool is_durable_request = is_request(work.delivery.message->payload);
-  const bool is_passed_on =
-      passes_on_doubt(work, result) || (work.has_failed_call && result.is_error())
-      || (result.is_unknown && is_durable_request && work.first_turn != turn_.number());
-  if (!is_passed_on) {
-    if (result.is_error() && work.is_repeatable() && runs(work)
-        && draft_.response.outcome == response_outcome::unknown)
-      work.problem = "it was refused, although a request of its handler may have taken effect";
-    return false;
-  }
-  const bool withholds = is_durable_request || work.is_repeatable();
-  const bool is_returned = !withholds && !result.reply.empty();
-  work.problem = passed_on_text(result) + (is_returned ? ", so it was returned to its sender" : "");
-  if (work.is_repeatable() && work.status == work_status::tentative)
-    retry_durable(work.problem,
-                  work.has_failed_call ? delay_reason::handler_failed : delay_reason::no_response);
-  return withholds;
 }
 
 void work_table::take_durable_result(message_work& work, const handler_result& result) {
   const auto& message = *work.delivery.message;
   const bool is_tentative = work.status == work_status::tentative;
   const bool has_reply = !result.reply.empty();
-  if (withholds_unknown(work, result))
-    return;
   if (is_tentative && result.kind == result_kind::unhandled && is_event(message.payload))
     return retry_durable("no handler matches the event or a request of its handler; add one, or "
                          "call `follow` with skip_unhandled",
@@ -376,8 +386,8 @@ void work_table::close_cancelled(const work_ref& work, const actor_port& actor) 
 void work_table::prepare(const turn_facts& facts, const actor_port& actor) {
   static_cast<turn_facts&>(draft_) = facts;
   draft_.exit_reason = actor.exit_reason();
-  // The continuation may have refused or compensated, so it must not commit.
-  if (draft_.work && is_failure_in_doubt(*draft_.work, draft_.continued) && !has_crashed())
+  if (draft_.continued && draft_.work && !has_crashed()
+      && judge(facts_of(*draft_.work, work_moment::response)).step == work_step::repeat)
     turn_.fail({errc::entity_failed, "the receiver of a keyed call has thrown or aborted, but the "
                                      "same call of an earlier run may still take effect"});
   if (draft_.work)
@@ -405,19 +415,15 @@ void work_table::prepare(const turn_facts& facts, const actor_port& actor) {
     draft_.now = actor.time_of_day();
 }
 
-/// The first turn of the message that changes something consumes it; otherwise the last one does.
 void work_table::conclude_attempt(const actor_port& actor) {
   auto& work = *unconsumed_;
-  const bool has_reply =
-      has_new_result(work)
-      && (work.promise == promise_status::refused || is_request(work.delivery.message->payload));
-  // Another turn ends the attempt only by a reply, or if it has cancelled the last request.
-  if (!runs(work) && !has_reply && (!work.requests.empty() || draft_.exit_reason))
+  auto facts = facts_of(work, work_moment::preparation);
+  facts.changes = !turn_.changes_nothing();
+  const auto step = judge(facts).step;
+  if (step == work_step::proceed)
     return;
-  if (has_crashed() && work.promise != promise_status::refused)
+  if (step == work_step::repeat)
     retry_durable("the entity has terminated: " + *draft_.exit_reason, std::nullopt);
-  if (!work.requests.empty() && !draft_.has_barrier && turn_.changes_nothing())
-    return;
   turn_.consume(work.delivery.message->id, work.delay);
   work.reply->conclude(turn_, work.reply->is_open() ? actor.time_of_day() : 0);
   draft_.ends_attempt = true;
@@ -443,13 +449,9 @@ void work_table::finish() {
   if (draft_.repeats)
     turn_.spare_open_requests();
   for (const auto& work : touched_) {
-    const bool is_tentative = work->status == work_status::tentative;
-    if (is_tentative && work->origin == work_origin::durable)
-      decide_durable(*work);
-    else if (is_tentative && work->origin == work_origin::keyed)
-      decide_keyed(*work, changes_baseline && runs(*work));
-    else if (is_tentative)
-      decide_other(*work, changes && runs(*work));
+    if (work->status == work_status::tentative)
+      follow_tentative(
+          *work, runs(*work) && (work->origin == work_origin::keyed ? changes_baseline : changes));
     if (work->status == work_status::committed)
       follow_committed(*work);
     // Its new calls are among these. Committed work has no calls left.
@@ -470,79 +472,45 @@ void work_table::finish() {
   draft_ = {};
 }
 
-void work_table::decide_durable(message_work& work) {
-  if (draft_.ends_attempt && turn_.failure() == nullptr) {
-    work.status = work_status::committed;
-    unconsumed_.reset();
-  } else if (draft_.ends_attempt || draft_.exit_reason) {
-    give_up(work);
+void work_table::follow_tentative(message_work& work, bool changes) {
+  auto facts = facts_of(work, work_moment::conclusion);
+  facts.changes = changes;
+  const auto [step, problem] = judge(facts);
+  if (problem != work_problem::none)
+    turn_.work().report(mark_of_work(work), text_of(problem));
+  switch (step) {
+    case work_step::proceed:
+    case work_step::withhold:
+      if (work.key && facts.role == turn_role::handler)
+        turn_.defer_receipt(work.key);
+      return;
+    case work_step::commit:
+      return commit(work, changes);
+    case work_step::repeat:
+      return give_up(work);
+    case work_step::end:
+      if (!work.key)
+        return end(work);
+      turn_.commit_receipt(work.key, draft_.now + late_receipt_lifetime);
+      return give_up(work);
   }
 }
 
-void work_table::decide_keyed(message_work& work, bool changes) {
-  const bool is_first_turn = work.first_turn == turn_.number();
-  const bool has_failed = turn_.failure() != nullptr;
-  const bool is_cut_off = !is_first_turn && draft_.exit_reason && !changes && !has_new_result(work);
-  if (has_failed || is_cut_off) {
-    // A repetition would abort again, or get the same refusal.
-    const bool is_final =
-        !is_first_turn && runs(work) && !draft_.repeats
-        && ((draft_.response.outcome == response_outcome::refused && !draft_.response.excuse)
-            || (has_failed && !draft_.has_thrown));
-    if (is_final) {
-      turn_.commit_receipt(work.key, draft_.now + late_receipt_lifetime);
-      report_partial(work);
-    }
-    return give_up(work);
-  }
-  if (work.promise == promise_status::open && !work.requests.empty() && work.is_repeatable()
-      && !changes && !draft_.has_barrier && !draft_.exit_reason) {
-    if (is_first_turn)
-      turn_.defer_receipt(work.key);
+void work_table::commit(message_work& work, bool changes) {
+  work.status = work_status::committed;
+  if (work.origin == work_origin::durable)
+    unconsumed_.reset();
+  if (!work.key)
     return;
-  }
   // No change depends on that call, so its failure is final for the requester.
   if (!changes)
     std::erase(work.calls, draft_.delegated);
-  if (is_first_turn)
+  if (work.first_turn == turn_.number())
     turn_.add_receipt(work.key);
   else
     turn_.commit_receipt(work.key, draft_.now + late_receipt_lifetime);
-  work.status = work_status::committed;
   if (work.is_open())
     work.key = std::make_shared<keyed_call>(*work.key);
-}
-
-void work_table::decide_other(message_work& work, bool changes) {
-  const bool has_failed = runs(work) && (turn_.failure() != nullptr || (has_crashed() && !changes));
-  if (has_failed)
-    report_partial(work);
-  if (changes && !has_failed)
-    work.status = work_status::committed;
-  else if (has_failed || draft_.exit_reason || !work.is_open())
-    end(work);
-}
-
-void work_table::report_partial(message_work& work) {
-  if (work.effects > 0)
-    turn_.work().report(mark_of_work(work),
-                        "a continuation has failed after a call had left: " + failure_text());
-}
-
-void work_table::find_problem(message_work& work) const {
-  const bool is_continued = runs(work) && work.first_turn != turn_.number();
-  const bool is_promise_lost =
-      runs(work) ? work.promise == promise_status::open && !draft_.lingers
-                 : work.promise == promise_status::open
-                       || (work.result_turn == turn_.number() && !has_new_result(work));
-  const auto loss = work.reply ? work.reply->take_loss() : std::nullopt;
-  if (turn_.failure() != nullptr || (is_continued && has_crashed() && !has_new_result(work)))
-    work.problem = "a later turn has failed: " + failure_text();
-  else if (draft_.exit_reason && (!work.requests.empty() || is_promise_lost))
-    work.problem = turn_.is_deleting() ? "the entity was deleted"
-                                       : "its activation has terminated before a response";
-  else if (loss)
-    work.problem = loss->text;
 }
 
 void work_table::follow_committed(message_work& work) {
@@ -552,7 +520,12 @@ void work_table::follow_committed(message_work& work) {
   else if (runs(work))
     close_requests(work, draft_.last_request);
   work.calls.clear();
-  find_problem(work);
+  const auto loss = work.reply ? work.reply->take_loss() : std::nullopt;
+  auto facts = facts_of(work, work_moment::conclusion);
+  facts.loses_response = loss.has_value();
+  const auto [step, problem] = judge(facts);
+  if (problem != work_problem::none)
+    work.problem = text_of(problem, loss ? loss->text : "");
   if (!work.problem.empty()) {
     if (work.mark == mark_status::set)
       turn_.work().interrupt(work.id, work.problem);
@@ -560,7 +533,7 @@ void work_table::follow_committed(message_work& work) {
       turn_.work().report(mark_of_work(work), work.problem);
     work.mark = mark_status::reported;
   }
-  if (!work.is_open() || draft_.exit_reason) {
+  if (step == work_step::end) {
     if (work.mark == mark_status::set)
       turn_.work().end(work.id);
     return end(work);

@@ -1,5 +1,5 @@
-/// Follows the work of one activation across its turns, and decides when it commits, whether it
-/// runs again, and what is reported. Docs: internals/protocol/exactly-once.md.
+/// Follows the work of one activation across its turns. It collects the facts for `judge`, and
+/// applies its verdicts. Docs: internals/protocol/exactly-once.md.
 ///
 /// Invariants:
 /// * Work commits with its first change: that turn consumes its message or stores its receipt.
@@ -120,25 +120,19 @@ private:
   void give_up(message_work& work);
   [[nodiscard]] bool runs(const message_work& work) const;
   [[nodiscard]] bool has_crashed() const;
-  [[nodiscard]] bool has_new_result(const message_work& work) const;
+  [[nodiscard]] work_facts facts_of(const message_work& work, work_moment moment) const;
+  /// `cause` is the text of the result or of the lost response, if any.
+  [[nodiscard]] std::string text_of(work_problem problem, const std::string& cause = {}) const;
 
-  [[nodiscard]] bool passes_on_doubt(const message_work& work, const handler_result& result) const;
-  void take_keyed_result(message_work& work, const handler_result& result);
   void take_durable_result(message_work& work, const handler_result& result);
-  /// Returns whether the sender must not get the error.
-  [[nodiscard]] bool withholds_unknown(message_work& work, const handler_result& result);
 
   void add_requests(const work_ref& work, const actor_port& actor);
   void close_requests(message_work& work, request_number after = 0);
   void close_cancelled(const work_ref& work, const actor_port& actor);
   void conclude_attempt(const actor_port& actor);
 
-  void decide_durable(message_work& work);
-  void decide_keyed(message_work& work, bool changes);
-  void decide_other(message_work& work, bool changes);
-  /// A continuation of tentative work has failed, and the work does not run again.
-  void report_partial(message_work& work);
-  void find_problem(message_work& work) const;
+  void follow_tentative(message_work& work, bool changes);
+  void commit(message_work& work, bool changes);
   void follow_committed(message_work& work);
   [[nodiscard]] std::string failure_text() const;
 
