@@ -87,6 +87,7 @@ nav:
       - reference/messages.md
       - reference/entities.md
       - reference/exactly-once.md
+      - reference/continuations.md
       - reference/errors.md
       - reference/events.md
       - reference/limits.md

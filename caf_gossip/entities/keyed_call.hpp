@@ -34,6 +34,8 @@ struct keyed_call {
   bool has_hash_table = false;
   /// The receipt is written as by 0.5.0, with this hash of the bytes, for a member that runs it.
   std::optional<std::uint64_t> legacy_hash{};
+  /// Its owner remembers an earlier request with this key.
+  bool is_repeated = false;
 };
 
 /// Without a response the receipt says that the handler has returned a promise.

@@ -26,11 +26,17 @@ work_mark mark_of_work(const message_work& work) {
   return mark;
 }
 
-/// A chosen or derived key is looked up from its first attempt, so its lookup proves nothing.
-bool has_earlier_run(const message_work& work) {
-  if (work.delivery.message)
-    return work.delivery.message->attempts > 0 || work.delivery.is_suspect;
-  return work.key && work.key->needs_lookup && work.key->id.starts_with(generated_key_prefix);
+/// A run at another host, or one that has ended with its activation, leaves no trace.
+earlier_run history_of(const message_work& work) {
+  if (const auto& message = work.delivery.message)
+    return message->attempts > 0 || work.delivery.is_suspect ? earlier_run::likely
+                                                             : earlier_run::possible;
+  if (!work.key || !work.key->needs_lookup)
+    return earlier_run::none;
+  // A chosen or derived key is looked up from its first attempt, so its lookup proves nothing.
+  return work.key->is_repeated || work.key->id.starts_with(generated_key_prefix)
+             ? earlier_run::likely
+             : earlier_run::possible;
 }
 
 } // namespace
@@ -62,9 +68,9 @@ work_facts work_table::facts_of(const message_work& work, work_moment moment) co
           .status = work.status,
           .promise = work.promise,
           .doubt = work.doubt,
+          .history = history_of(work),
           .is_durable_request = work.delivery.message && is_request(work.delivery.message->payload),
           .is_repeatable = work.is_repeatable(),
-          .has_run_before = has_earlier_run(work),
           .has_open_requests = !work.requests.empty(),
           .has_plain_requests = work.has_plain_requests,
           .has_effects = work.effects > 0,
@@ -90,6 +96,10 @@ std::string work_table::text_of(work_problem problem, const std::string& cause) 
   switch (problem) {
     case work_problem::none:
       break;
+    case work_problem::call_may_succeed:
+      return "the receiver of its keyed call has thrown or aborted, but the same call of an "
+             "earlier "
+             "run may still take effect; use request_durable, or let the receiver return an error";
     case work_problem::passed_on_doubt:
       return "its handler has passed on an unknown outcome (" + cause + ")";
     case work_problem::refused_in_doubt:
@@ -190,8 +200,10 @@ bool work_table::begin_continuation(request_number request, const response_facts
     work.doubt = call_doubt::failed_call;
   else if (response.outcome == response_outcome::unknown)
     work.doubt = std::max(work.doubt, call_doubt::unknown_outcome);
-  if (response.outcome == response_outcome::refused && work.effects > 0
-      && judge(facts_of(work, work_moment::response)).step != work_step::repeat)
+  if (const auto problem = judge(facts_of(work, work_moment::response)).problem;
+      problem != work_problem::none)
+    work.problem = text_of(problem);
+  else if (response.outcome == response_outcome::refused && work.effects > 0)
     --work.effects;
   if (response.excuse)
     work.delay =
@@ -388,8 +400,7 @@ void work_table::prepare(const turn_facts& facts, const actor_port& actor) {
   draft_.exit_reason = actor.exit_reason();
   if (draft_.continued && draft_.work && !has_crashed()
       && judge(facts_of(*draft_.work, work_moment::response)).step == work_step::repeat)
-    turn_.fail({errc::entity_failed, "the receiver of a keyed call has thrown or aborted, but the "
-                                     "same call of an earlier run may still take effect"});
+    turn_.fail({errc::entity_failed, text_of(work_problem::call_may_succeed)});
   if (draft_.work)
     add_requests(draft_.work, actor);
   if (draft_.work && draft_.work->first_turn == turn_.number())

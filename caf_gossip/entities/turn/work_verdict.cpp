@@ -21,10 +21,14 @@ bool delivers_result(const work_facts& facts) {
 }
 
 /// The continuation may refuse or compensate, and the call of an earlier run may then take effect.
+/// Programs refuse by throwing, so a run that may be the first has to commit.
 work_verdict judge_response(const work_facts& facts) {
+  if (!facts.may_call_still_succeed || facts.history == earlier_run::none)
+    return {};
   const bool can_repeat = is_tentative_work(facts) && facts.is_repeatable;
-  return {facts.may_call_still_succeed && facts.has_run_before && can_repeat ? work_step::repeat
-                                                                             : work_step::proceed};
+  return {can_repeat && facts.history == earlier_run::likely ? work_step::repeat
+                                                             : work_step::proceed,
+          work_problem::call_may_succeed};
 }
 
 // -- results --------------------------------------------------------------------------------------

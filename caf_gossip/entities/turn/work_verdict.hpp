@@ -1,5 +1,5 @@
 /// Decides whether work of several turns commits, runs again, or is reported. `work_table` collects
-/// the facts, and applies the verdict. Docs: internals/protocol/exactly-once.md.
+/// the facts, and applies the verdict. Docs: reference/continuations.md.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,8 @@ enum class work_status : std::uint8_t { tentative, committed, ended };
 enum class promise_status : std::uint8_t { absent, open, fulfilled, refused, dropped };
 /// The worst response so far. `failed_call`: see `nested_call::has_failed_in_doubt`.
 enum class call_doubt : std::uint8_t { none, unknown_outcome, failed_call };
+/// Has the handler run before, for the same message or key?
+enum class earlier_run : std::uint8_t { none, possible, likely };
 
 /// When the verdict is due, in the order of a turn.
 enum class work_moment : std::uint8_t {
@@ -44,9 +46,9 @@ struct work_facts {
   work_status status = work_status::tentative;
   promise_status promise = promise_status::absent;
   call_doubt doubt = call_doubt::none;
+  earlier_run history = earlier_run::none;
   bool is_durable_request = false;
   bool is_repeatable = false;
-  bool has_run_before = false;
   bool has_open_requests = false;
   bool has_plain_requests = false;
   /// A request or call of an earlier turn has left, and was not refused.
@@ -89,6 +91,7 @@ enum class work_step : std::uint8_t {
 /// Why an operator has to check the work, unless it runs again.
 enum class work_problem : std::uint8_t {
   none,
+  call_may_succeed,
   passed_on_doubt,
   refused_in_doubt,
   failed_after_call,

@@ -193,6 +193,7 @@ void saga_program::continue_order(model_context& self, saga_job& job, std::size_
   // The library cannot rewrite the error of a plain request, so the program only passes it on.
   const bool is_refused = !response.value && !has_unknown_outcome(response)
                           && (response.was_delivered || job.callee != job_callee::provider);
+  job.has_failed_call |= is_refused && response.value.error().code == errc::entity_failed;
   if (response.value && index + 1 < order_steps.size()) {
     call_step(self, job, index + 1, promise);
   } else if (response.value) {

@@ -229,7 +229,7 @@ BOOST_AUTO_TEST_CASE(a_repeated_handler_does_not_commit_on_the_rollback_of_its_c
     return continuation(reaction, outcome::refused);
   };
   durable(call);
-  BOOST_TEST(after(call_end::rolled_back, refuse) == "consumed sent");
+  BOOST_TEST(after(call_end::rolled_back, refuse) == "consumed sent report");
   message->attempts = 1;
   for (const auto& reaction : {refuse, change & respond, call}) {
     durable(call);

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <iterator>
 #include <map>
+#include <memory>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -20,8 +21,9 @@ namespace caf_gossip::test {
 
 namespace {
 
-constexpr std::array origin_names{"message",   "message-retry",   "request",  "chosen-key",
-                                  "generated", "generated-retry", "reminder", "other"};
+constexpr std::array origin_names{"message",         "message-retry", "request",
+                                  "chosen-key",      "chosen-retry",  "generated",
+                                  "generated-retry", "reminder",      "other"};
 constexpr std::array handler_names{"ask",       "key,ask",     "change,key,ask", "call",
                                    "call,call", "change,call", "call,respond"};
 constexpr std::array response_names{"value", "refusal", "exception", "timeout", "shed"};
@@ -48,6 +50,7 @@ struct named_work : serving_entity {
     sent_key.id =
         origin.starts_with("chosen") ? detail::chosen_key_prefix : detail::generated_key_prefix;
     sent_key.needs_lookup = origin != "generated";
+    sent_key.is_repeated = origin == "chosen-retry";
     return keyed(steps);
   }
 
@@ -87,6 +90,8 @@ struct named_work : serving_entity {
         {"ask", request},
         {"key", with_promise(read_key)},
         {"call", call},
+        {"block", [this] { block("derived"); }},
+        {"block-with-key", [this] { block("key"); }},
         {"idle", nothing},
         {"change", change},
         {"respond", with_promise([this] { machine.take_result(work, {.reply = value_reply()}); })},
@@ -112,6 +117,12 @@ struct named_work : serving_entity {
                                .reply = "back",
                                .is_unknown = is_unknown,
                                .is_not_run = !is_unknown && received.excuse});
+  }
+
+  void block(const char* call_key) {
+    const auto blocking = std::make_shared<detail::blocking_call>("origin", call_key);
+    BOOST_TEST(machine.note_blocking_call(blocking));
+    blocking->end(detail::call_end::responded);
   }
 
   void exit_with_error() {
@@ -178,6 +189,45 @@ std::string source_text(const std::string& path) {
   return {std::istreambuf_iterator<char>{file}, {}};
 }
 
+// -- the manual -----------------------------------------------------------------------------------
+
+using table_cells = std::vector<std::string>;
+
+void check_documented(const std::string& label, const table_cells& cells) {
+  static const auto page = source_text("/docs/reference/continuations.md");
+  auto row = "\n| " + label + " |";
+  for (const auto& cell : cells)
+    row.append(" ").append(cell).append(" |");
+  BOOST_TEST(page.find(row + '\n') != std::string::npos, "the page lacks the row " + row);
+}
+
+bool has_word(const std::string& summary, const char* word) {
+  return summary.find(word) != std::string::npos;
+}
+
+/// For work that has ended after turns with this summary.
+std::string fate_of(const std::string& origin, const std::string& summary) {
+  if (has_word(summary, "report"))
+    return has_word(summary, "sent") ? "refused and reported" : "reported";
+  if (has_word(summary, "sent"))
+    return "refused";
+  const bool is_consumed = has_word(summary, "consumed") || has_word(summary, "receipt");
+  return is_consumed || origin == "reminder" || origin == "other" ? "lost" : "repeated";
+}
+
+std::string fate_after_crash(const std::string& origin, const std::string& handler) {
+  const auto summary = named_work{}.start(origin, handler);
+  // The next activation reports each mark.
+  return has_word(summary, "+mark") ? "reported" : fate_of(origin, summary);
+}
+
+std::string fate_after(const std::string& origin, const std::string& handler,
+                       const std::string& response, const std::string& continuation) {
+  named_work entity;
+  const auto first = entity.start(origin, handler);
+  return fate_of(origin, first + entity.resume(response, continuation));
+}
+
 } // namespace
 
 BOOST_AUTO_TEST_SUITE(work_verdict)
@@ -196,6 +246,73 @@ BOOST_AUTO_TEST_CASE(all_verdicts_are_the_recorded_ones) {
     std::getline(recorded, recorded_row);
     BOOST_TEST(row == recorded_row);
   }
+}
+
+BOOST_AUTO_TEST_CASE(the_manual_has_the_verdicts_on_crashes_and_exceptions) {
+  const auto check = [](const char* label, const char* origin, const std::string& handler) {
+    const auto after_change = fate_after_crash(origin, "change," + handler);
+    BOOST_TEST(fate_after(origin, "change," + handler, "value", "throw") == after_change);
+    check_documented(label, {fate_after_crash(origin, handler),
+                             fate_after(origin, handler, "value", "throw"), after_change});
+  };
+  for (const auto* handler : {"ask", "call"}) {
+    for (const auto* origin : {"message", "request"})
+      check("a durable message or request", origin, handler);
+    check("a reminder that fires once", "reminder", handler);
+  }
+  for (const auto* origin : {"chosen-key", "generated"}) {
+    for (const auto* handler : {"key,ask", "call"})
+      check("a keyed request, if the work is repeatable", origin, handler);
+    check("any other keyed request", origin, "ask");
+  }
+  check("any other message, if the work makes a keyed call", "other", "call");
+  check("any other message", "other", "ask");
+}
+
+BOOST_AUTO_TEST_CASE(the_manual_has_the_verdicts_on_timeouts) {
+  const auto check = [](const char* label, const char* handler, const char* continuation) {
+    check_documented(label, {fate_after("message", handler, "timeout", continuation),
+                             fate_after("request", handler, "timeout", continuation)});
+  };
+  check("is repeatable, and has not committed", "key,ask", "forward");
+  check("is repeatable, and has committed", "change,key,ask", "forward");
+  check("is not repeatable", "ask", "forward");
+  check("is repeatable, but replaces the timeout by its own error", "key,ask", "refuse");
+}
+
+BOOST_AUTO_TEST_CASE(the_manual_has_the_verdicts_on_a_receivers_exception) {
+  const auto check = [](const char* label, const std::string& origin, const char* handler) {
+    named_work entity;
+    entity.start(origin, handler);
+    const auto summary = entity.resume("exception", "change,respond");
+    const bool is_unknown = entity.received.outcome == named_work::outcome::unknown;
+    const std::string change = has_word(summary, "failed") ? "is rolled back" : "commits";
+    check_documented(label, {is_unknown ? "an unknown outcome" : "`entity_failed`",
+                             change + (has_word(summary, "report") ? ", and is reported" : "")});
+  };
+  for (const auto* origin : origin_names)
+    check("anything, and has committed before the call", origin, "change,call");
+  check("a durable request", "request", "call");
+  check("a durable message that has failed before", "message-retry", "call");
+  check("any other durable message", "message", "call");
+  check("the first attempt of a generated key", "generated", "call");
+  for (const auto* origin : {"generated-retry", "chosen-retry"})
+    check("a retry of a generated key, or a chosen key that its host remembers", origin, "call");
+  check("any other chosen key", "chosen-key", "call");
+}
+
+BOOST_AUTO_TEST_CASE(the_manual_has_the_verdicts_on_blocking_calls) {
+  const auto check = [](const char* label, const char* origin, const char* handler) {
+    check_documented(label, {fate_of(origin, named_work{}.start(origin, handler))});
+  };
+  for (const auto* origin : {"message", "request"}) {
+    check("a durable message or request", origin, "block,throw");
+    check("a durable message or request, if the call has a chosen key and the work has not read "
+          "`idempotency_key`",
+          origin, "block-with-key,throw");
+  }
+  for (const auto* origin : {"chosen-key", "generated", "reminder", "other"})
+    check("anything else", origin, "block,throw");
 }
 
 BOOST_AUTO_TEST_SUITE_END()
