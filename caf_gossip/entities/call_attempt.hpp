@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 
 namespace caf_gossip::detail {
@@ -22,12 +23,26 @@ struct attempt_outcome {
     committed,
     /// For these, `content` is the text of the error. The last parks the call.
     failure,
+    /// The provider asks the whole queue to wait for `pause`.
+    throttled,
     lost_host,
     poison,
   };
 
   kind result = kind::failure;
   std::string content{};
+  duration pause{};
+};
+
+/// What operators see of a call's schedule.
+struct planned_attempt {
+  /// Of the queue.
+  std::string key;
+  /// 0 stands for the waiting call of the queue that is due first.
+  std::int64_t position = 0;
+  bool is_running = false;
+  /// The attempt begins no sooner. At 0 it waits only for its turn.
+  std::int64_t due_in_ms = 0;
 };
 
 } // namespace caf_gossip::detail

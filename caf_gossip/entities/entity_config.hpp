@@ -28,6 +28,10 @@ struct call_settings {
   bool is_blocking = false;
   /// Of one queue in memory. Further calls wait in the store.
   std::size_t calls_max = 500'000;
+  /// 0 is no limit.
+  double calls_per_second = 0;
+  /// A migration waits so long for the attempts of a service, so that quick calls need no lease.
+  duration handoff_grace = std::chrono::milliseconds{500};
 };
 
 } // namespace detail

@@ -67,6 +67,7 @@ void entity_core::take_over(entity_core& sender, time_point now) {
 
 bool entity_core::keep_view(duration wall_offset, time_point now) {
   host_.wakeups().set_clock(wall_offset, now);
+  host_.inboxes().calls().set_clock(wall_offset);
   host_.inboxes().crash_evidence().set_time(now);
   return now < next_poll_;
 }
@@ -360,7 +361,8 @@ error entity_core::stopped_error() const {
 
 bool entity_core::is_empty() const {
   return placement_.is_empty() && host_.buffer().buffered() == 0
-         && !host_.inboxes().is_writing_marks() && (router_.is_empty() || !placement_.has_hosts());
+         && !host_.inboxes().is_writing_marks() && !host_.inboxes().calls().holds_leases()
+         && (router_.is_empty() || !placement_.has_hosts());
 }
 
 bool entity_core::needs_successor() const {

@@ -212,6 +212,10 @@ public:
   [[nodiscard]] std::vector<detail::call_report> calls() const {
     return host_.inboxes().calls().reports();
   }
+  [[nodiscard]] std::vector<detail::planned_attempt>
+  planned_attempts(std::span<const std::int64_t> positions, time_point now) const {
+    return host_.inboxes().calls().plans(positions, now);
+  }
   /// Sends each part of the notice to the owner of its entity.
   void notify_owners(detail::entity_notice notice, time_point now);
   void receive(const member_ref& from, const detail::entity_notice& notice, time_point now);

@@ -54,7 +54,6 @@ using counter = caf::typed_actor<caf_gossip::compat::signature<int, int>>;
 
 void serve(caf_gossip::cluster& node) {
   using namespace caf_gossip;
-  (void)service<counter>(node, "a", entities_handle<std::string, counter>{});
   (void)service<counter>(
       node, "a", [](caf::actor_system&) { return entities_handle<std::string, counter>{}; });
   (void)service<counter>(node, "a", [](std::string_view, int&&) { return expected<int>{}; });
@@ -82,6 +81,8 @@ caf::result<void> reply_in_all_forms(caf::scheduled_actor* self) {
 }
 
 void host(caf_gossip::cluster& node) {
+  const caf_gossip::entities_handle<std::string, counter> provider;
+  (void)caf_gossip::service<counter>(node, "a", provider); // warning: spawns an actor
   (void)node.entities<std::string>("a", make_typed);
   (void)node.entities<int>("a", make<cache>);
   (void)node.entities<int>("a", make<handmade>);
@@ -153,12 +154,15 @@ void serve(caf_gossip::cluster& node) {
   using key = const std::string&;
   const auto promising = [](key) { return caf::result<int>{1}; };
   const auto hiding = [](key) { return std::variant<int, caf_gossip::refused>{}; };
+  const auto pausing = [](key) { return tl::expected<int, caf_gossip::retry_after>{}; };
+  const auto spawning = [](caf::actor_system&) { return counter{}; };
+  (void)service(node, "a", pausing);             // error: or a service_result
   (void)service(node, "a", [](key, auto) {});    // error: a service needs an actor handle
   (void)service(node, "a", [](int) {});          // error: is the idempotency key
   (void)service(node, "a", promising);           // error: or a service_result
   (void)service(node, "a", hiding);              // error: or a service_result
   (void)service<counter>(node, "a", [](key) {}); // error: or the service_handle
-  (void)service<counter>(node, "a", counter{});  // error: the actor of a service
+  (void)service<counter>(node, "a", spawning);   // error: the actor of a service
   (void)caf_gossip::service_result<int>{};       // error: needs a value
 }
 

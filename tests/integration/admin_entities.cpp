@@ -722,6 +722,30 @@ BOOST_AUTO_TEST_CASE(have_their_open_calls_managed_through_gossipd) {
   BOOST_TEST(second.get().value() == 6);
 }
 
+BOOST_AUTO_TEST_CASE(show_the_next_attempts_of_their_open_calls) {
+  std::promise<void> release;
+  const auto charge = [released = release.get_future().share()](const std::string&,
+                                                                int cents) -> service_result<int> {
+    if (cents == 0)
+      released.wait();
+    return retry_after{210min, "HTTP 429"};
+  };
+  const auto orders =
+      host_paying_orders(*this, service(node.facade(), "card", charge, {store, 2, 1h}).value());
+  operator_console console{node, true};
+  const auto shows = [&](const char* command, const char* text) {
+    return eventually([&] { return mentions(console.run(command, -1), text); });
+  };
+  compat::tell(orders, 17, 0);
+  BOOST_TEST(shows("-j calls list card", "\"running\": true"));
+  BOOST_TEST(shows("calls list card", "running"));
+  BOOST_TEST(shows("-j calls", "\"next_attempt_ms\": null"));
+  compat::tell(orders, 18, 5);
+  for (const auto* command : {"calls", "calls list card", "calls show card 2"})
+    BOOST_TEST(shows(command, "in 3h"), command);
+  release.set_value();
+}
+
 BOOST_AUTO_TEST_CASE(have_their_feed_managed_through_gossipd) {
   followed_tills shop{node, "till", store};
   shop.add(7, 3);

@@ -33,10 +33,11 @@ void show_calls(const node& at) {
     queue["oldest"] =
         queue.at("oldest_position").is_null() ? "" : text_of(queue["oldest_position"]);
     queue["age"] = queue.at("open") == 0 ? "" : age_text(queue.at("oldest_seconds"));
+    queue["next_attempt"] = next_attempt_text(queue);
   }
   std::cout << table(response["calls"],
                      {"kind", "name", "from", "host", "open", "running", "failing", "overdue",
-                      "parked", "oldest", "age", "last_error"});
+                      "parked", "oldest", "age", "next_attempt", "last_error"});
   warn_of_missing_hosts(response);
 }
 

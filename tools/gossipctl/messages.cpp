@@ -75,7 +75,9 @@ json readable_message(json message) {
   const auto age = message.at("age_ms");
   message["age"] = age.is_number() ? age_text(age.get<std::int64_t>() / 1000) : "unknown";
   message["sender"] = text_of(message.at("sender_type")) + " " + text_of(message.at("sender_id"));
-  for (const auto* field : {"age_ms", "sender_type", "sender_id"})
+  message["next_attempt"] =
+      message.value("running", json{}) == true ? "running" : next_attempt_text(message);
+  for (const auto* field : {"age_ms", "sender_type", "sender_id", "running", "next_attempt_ms"})
     message.erase(field);
   return message;
 }
@@ -93,8 +95,8 @@ std::string message_table(json messages, bool has_calls = false) {
     message["last_error"] = shortened_error(message.at("last_error"));
   }
   if (has_calls)
-    return table(messages, {"position", "state", "sender", "age", "attempts", "idempotency_key",
-                            "last_error", "content"});
+    return table(messages, {"position", "state", "sender", "age", "attempts", "next_attempt",
+                            "idempotency_key", "last_error", "content"});
   return table(messages, {"id", "position", "state", "sender", "message_type", "age", "attempts",
                           "last_error", "content"});
 }
@@ -204,6 +206,13 @@ std::string age_text(std::int64_t seconds) {
   return std::to_string(seconds) + "s";
 }
 
+std::string next_attempt_text(const json& row) {
+  const auto wait = row.value("next_attempt_ms", json{});
+  if (!wait.is_number())
+    return "";
+  return wait == 0 ? "due" : "in " + age_text((wait.get<std::int64_t>() + 999) / 1000);
+}
+
 std::string backlog_table(json backlogs) {
   for (auto& backlog : backlogs) {
     backlog["oldest"] = backlog.at("waiting") == 0 ? "" : age_text(backlog.at("oldest_seconds"));
@@ -250,8 +259,9 @@ void show_message(const node& at, const message_arguments& arguments) {
   const auto context = std::move(message["context"]);
   message.erase("content");
   message.erase("context");
-  if (message.value("idempotency_key", "").empty())
-    message.erase("idempotency_key");
+  for (const auto* field : {"idempotency_key", "next_attempt"})
+    if (message.value(field, "").empty())
+      message.erase(field);
   if (!content.is_null())
     message.erase("content_problem");
   std::cout << fields(message) << "\ncontent\n" << content.dump(2) << '\n';

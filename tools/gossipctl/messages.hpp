@@ -30,6 +30,8 @@ struct message_arguments {
                                            const std::string& path,
                                            const http_parameters& parameters);
 [[nodiscard]] std::string age_text(std::int64_t seconds);
+/// Of a call or a queue. Empty without a `next_attempt_ms`.
+[[nodiscard]] std::string next_attempt_text(const nlohmann::json& row);
 
 /// These throw what `node::ask` throws, and `usage_error`.
 void show_backlogs(const node& at);

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/entities/admin/report_json.hpp"
+#include "actors/entities/id_text.hpp"
 #include "actors/entities/region/call_status.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 
@@ -30,6 +31,7 @@ void add_to_queue_row(json& row, const node_id& host, const detail::queue_status
          {"host", calls.open > 0 ? host : ""},
          {"oldest_position", calls.oldest_position > 0 ? json(calls.oldest_position) : json{}},
          {"oldest_seconds", queue.oldest_seconds},
+         {"next_attempt_ms", json{}},
          {"last_error", calls.oldest_error}});
   for (const auto& [name, count] : {std::pair{"open", calls.open},
                                     {"running", std::min(calls.running, calls.open)},
@@ -59,6 +61,27 @@ json calls_json(const survey<calls_response>& hosts, const std::vector<entity_st
   for (auto& [name, row] : rows)
     queues.push_back(std::move(row));
   return {{"calls", std::move(queues)}, {"missing", missing_json(hosts.missing)}};
+}
+
+void add_next_attempts_to_queues(json& calls, const attempts_response& owner) {
+  for (const auto& [type, plan] : owner.attempts)
+    for (auto& row : calls.at("calls"))
+      if (row.at("type") == type && row.at("id") == format_entity_id({}, plan.key))
+        row["next_attempt_ms"] = plan.due_in_ms;
+}
+
+void add_next_attempts_to_calls(json& messages, const survey<attempts_response>& hosts) {
+  std::map<std::int64_t, detail::planned_attempt> plans;
+  for (const auto& [host, response] : hosts.responses)
+    for (const auto& [type, plan] : response.attempts)
+      if (plan.is_running || !plans.contains(plan.position)) // Two hosts know a leased call.
+        plans[plan.position] = plan;
+  for (auto& message : messages)
+    if (const auto found = plans.find(message.at("position").get<std::int64_t>());
+        found != plans.end())
+      message.update(
+          {{"running", found->second.is_running},
+           {"next_attempt_ms", found->second.is_running ? json{} : json(found->second.due_in_ms)}});
 }
 
 json waits_json(const expected<detail::entity_waits>& waits) {

@@ -88,8 +88,16 @@ http_response show_entity(entity_route_context& at, const admin_request& request
 
 http_response open_calls(entity_route_context& at, const admin_request&) {
   const auto hosts = survey_hosts(at.sys, calls_request{});
-  return hosts ? json_answer(calls_json(*hosts, detail::published_unhosted_types(at.node)))
-               : error_response(hosts.error());
+  if (!hosts)
+    return error_response(hosts.error());
+  auto calls = calls_json(*hosts, detail::published_unhosted_types(at.node));
+  const auto has_calls = [](const detail::queue_status& queue) { return queue.calls.open > 0; };
+  for (const auto& [host, response] : hosts->responses)
+    if (std::ranges::any_of(response.queues, has_calls))
+      add_next_attempts_to_queues(
+          calls,
+          request_on_host(at.sys, host, attempts_request{"", {0}}).value_or(attempts_response{}));
+  return json_answer(calls);
 }
 
 http_response start_purge(entity_route_context& at, const admin_request& request) {

@@ -11,9 +11,14 @@
 
 #include <nlohmann/json.hpp>
 
+#include "actors/entities/admin/call_json.hpp"
 #include "actors/entities/admin/delivery_summary.hpp"
+#include "actors/entities/id_text.hpp"
+#include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
+#include "caf_gossip/transaction_support.hpp"
 
 namespace caf_gossip::message_routes {
 
@@ -104,6 +109,8 @@ json message_json(const listed_message& message) {
           {"returned", message.is_returned},
           {"age_ms", message.age_ms ? json(*message.age_ms) : json{}},
           {"attempts", message.attempts},
+          {"running", json{}},
+          {"next_attempt_ms", json{}},
           {"last_error", message.last_error},
           {"bytes", message.bytes},
           {"content", content.is_discarded() ? json{} : std::move(content)},
@@ -152,8 +159,16 @@ http_response list(cluster& node, const admin_request& request) {
   if (!page)
     return error_response(page.error());
   json messages = json::array();
-  for (const auto& message : page->messages)
+  attempts_request calls{request.name, {}};
+  const auto queue_prefix = format_entity_id({}, detail::call_queue_key());
+  for (const auto& message : page->messages) {
     messages.push_back(message_json(message));
+    if (message.id.starts_with(queue_prefix) && !message.is_parked)
+      calls.positions.push_back(message.position);
+  }
+  if (!calls.positions.empty())
+    if (const auto hosts = survey_hosts(detail::system_access::of(node), calls))
+      add_next_attempts_to_calls(messages, *hosts);
   return page_response("messages", std::move(messages), page->next);
 }
 

@@ -91,6 +91,19 @@ expected<calls_response> execute_on_host(const entity_types& types, const calls_
   return response;
 }
 
+expected<attempts_response> execute_on_host(const entity_types& types,
+                                            const attempts_request& request,
+                                            compat::execution_unit*) {
+  attempts_response response;
+  for (const auto& known : types.all())
+    if (const auto& type = known.region->name(); request.type.empty() || request.type == type)
+      known.region->decide([&](const entity_core& core, time_point now) {
+        for (auto& plan : core.planned_attempts(request.positions, now))
+          response.attempts.push_back({type, std::move(plan)});
+      });
+  return response;
+}
+
 expected<stats_response> execute_on_host(const entity_types& types, const stats_request&,
                                          compat::execution_unit*) {
   return types.stats().respond();

@@ -27,6 +27,9 @@ execute_on_host(const entity_types& types, const inbox_notice& notice, compat::e
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
                                                      const pause_request& request,
                                                      compat::execution_unit* ctx);
+[[nodiscard]] expected<attempts_response> execute_on_host(const entity_types& types,
+                                                          const attempts_request& request,
+                                                          compat::execution_unit* ctx);
 [[nodiscard]] expected<calls_response> execute_on_host(const entity_types& types,
                                                        const calls_request& request,
                                                        compat::execution_unit* ctx);

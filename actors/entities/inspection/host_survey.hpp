@@ -50,6 +50,7 @@ constexpr capability needed_for(const resume_request&) { return capability::none
 constexpr capability needed_for(const pause_request&) { return capability::none; }
 constexpr capability needed_for(const share_request&) { return capability::compact_messages; }
 constexpr capability needed_for(const calls_request&) { return capability::inbox_commands; }
+constexpr capability needed_for(const attempts_request&) { return capability::next_attempts; }
 // clang-format on
 
 /// The hosts that a survey asks, and those that it cannot ask.

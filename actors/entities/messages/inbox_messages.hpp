@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "caf_gossip/dead_letters.hpp"
+#include "caf_gossip/entities/call_attempt.hpp"
 #include "caf_gossip/entities/services/call_report.hpp"
 #include "caf_gossip/fields.hpp"
 
@@ -24,6 +25,12 @@ struct queue_status {
   call_report calls{};
   std::uint64_t parked = 0;
   std::int64_t oldest_seconds = 0;
+};
+
+struct next_attempt {
+  /// Of its inbox.
+  std::string type;
+  planned_attempt plan{};
 };
 
 struct entity_wait {
@@ -45,6 +52,8 @@ struct entity_waits {
 CAF_GOSSIP_FIELDS(call_report, key, open, failing, running, overdue, oldest_position,
                   oldest_sent_at, oldest_error, completed, failed_attempts, overflows)
 CAF_GOSSIP_FIELDS(queue_status, type, id, kind, name, calls, parked, oldest_seconds)
+CAF_GOSSIP_FIELDS(planned_attempt, key, position, is_running, due_in_ms)
+CAF_GOSSIP_FIELDS(next_attempt, type, plan)
 CAF_GOSSIP_FIELDS(entity_wait, peer, since, message_type)
 CAF_GOSSIP_FIELDS(entity_waits, request_count, caller_count, requests, callers)
 
@@ -54,6 +63,18 @@ struct calls_request {};
 
 struct calls_response {
   std::vector<detail::queue_status> queues;
+};
+
+/// Needs `capability::next_attempts`.
+struct attempts_request {
+  /// Empty = all types.
+  std::string type;
+  /// As in `planned_attempt`.
+  std::vector<std::int64_t> positions;
+};
+
+struct attempts_response {
+  std::vector<detail::next_attempt> attempts;
 };
 
 /// The values travel.
@@ -114,6 +135,8 @@ CAF_GOSSIP_FIELDS(inbox_request, operation, query, key_type, store_of)
 CAF_GOSSIP_FIELDS(inbox_response, messages, types, changes, waits)
 CAF_GOSSIP_FIELDS(calls_request)
 CAF_GOSSIP_FIELDS(calls_response, queues)
+CAF_GOSSIP_FIELDS(attempts_request, type, positions)
+CAF_GOSSIP_FIELDS(attempts_response, attempts)
 CAF_GOSSIP_FIELDS(inbox_notice, type, keys, hold, calls)
 
 } // namespace caf_gossip

@@ -17,6 +17,7 @@
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/feed_event.hpp"
 #include "caf_gossip/refused.hpp"
+#include "caf_gossip/retry_after.hpp"
 
 namespace caf_gossip {
 
@@ -77,6 +78,8 @@ CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::calls_response))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::traced_header))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::detail::feed_request))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::detail::feed_response))
+CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::attempts_request))
+CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::attempts_response))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_actors)
 

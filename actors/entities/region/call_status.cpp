@@ -56,7 +56,8 @@ std::optional<finding> queue_finding(const queue_status& queue) {
     found.advice = "fix the cause, or refuse the calls; they are retried without a limit";
   } else if (age >= delivery_monitor::old_message && calls.open > calls.running - calls.overdue) {
     found.what += " wait for a free slot" + oldest;
-    found.advice = "find out why the calls are slow, or raise the concurrency of a service";
+    found.advice =
+        "find out why the calls are slow, or raise a service's `concurrency` or `calls_per_second`";
   } else if (calls.overdue > 0) {
     found.what += " have timed out";
     found.advice = "give the function a timeout of its own, or restart the host";

@@ -15,6 +15,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/services/retry_after_error.hpp"
 #include "actors/entities/services/service_provider.hpp"
 #include "actors/entities/spans/entity_span.hpp"
 #include "actors/entities/spans/traced_envelope.hpp"
@@ -76,14 +77,14 @@ struct running_attempt {
   /// Only for a service, because the retrier records the other calls.
   std::shared_ptr<attempt_span> span{};
 
-  void finish(outcome_kind result, std::string content = {},
-              errc code = errc::entity_failed) const {
+  void finish(outcome_kind result, std::string content = {}, errc code = errc::entity_failed,
+              duration pause = {}) const {
+    const bool has_failed = result == outcome_kind::failure || result == outcome_kind::throttled;
     if (span)
-      span->finish(result == outcome_kind::failure ? std::optional{error{code, content}}
-                                                   : std::nullopt);
+      span->finish(has_failed ? std::optional{error{code, content}} : std::nullopt);
     if (const auto owner = region.lock())
       owner->drive(nullptr, [&](entity_core& core, time_point now) {
-        core.finish_call(call, {result, std::move(content)}, now);
+        core.finish_call(call, {result, std::move(content), pause}, now);
       });
   }
   void respond(std::string response) const {
@@ -100,6 +101,10 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
   const auto region = attempt.region.lock();
   if (!region)
     return;
+  if (const auto pause = retry_after_in(response))
+    return attempt.finish(outcome_kind::throttled,
+                          pause->text.empty() ? "the provider asks for a pause" : pause->text,
+                          errc::limit_reached, clamp_limit(pause->delay));
   const auto failure =
       response.match_elements<caf::error>() ? response.get_as<caf::error>(0) : caf::error{};
   if (failure == caf::sec::unexpected_message)
@@ -112,6 +117,9 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
     return attempt.finish(outcome_kind::failure, from_caf(failure).text, from_caf(failure).code);
   if (auto encoded = encode_outcome(region->system(), response))
     attempt.respond(std::move(*encoded));
+  else if (encoded.error().code == errc::limit_reached) // Each repetition would end the same way.
+    attempt.respond(detail::encode_refusal(
+        {errc::limit_reached, "the call has taken effect, but " + encoded.error().text}));
   else
     attempt.report_defect(*region, encoded.error().text);
 }

@@ -27,6 +27,8 @@ namespace caf_gossip {
 namespace {
 
 constexpr std::size_t service_concurrency_max = 1024;
+constexpr double service_rate_min = 0.0001;
+constexpr double service_rate_max = 1'000'000;
 constexpr const char* service_misuse =
     "a service takes no ordinary or durable messages; call it with request_durable from an entity";
 
@@ -99,6 +101,11 @@ expected<void> check_service(const detail::service_code& code, const service_opt
                 "`concurrency` must be 1 to " + std::to_string(service_concurrency_max));
   if (options.timeout.count() <= 0 || options.retry_max.count() <= 0)
     return fail(errc::invalid_argument, "`timeout` and `retry_max` must be 1ms or more");
+  const auto rate = options.calls_per_second;
+  if (const bool is_in_range = rate >= service_rate_min && rate <= service_rate_max;
+      rate != 0 && !is_in_range)
+    return fail(errc::invalid_argument,
+                "`calls_per_second` must be 0.0001 to 1000000, or 0 for no limit");
   return {};
 }
 
@@ -155,6 +162,7 @@ expected<void> check_replacement(shard_region& region, const actor_interface& in
   if (settings.is_blocking
       || interface != region.type().interface || settings.concurrency != first.concurrency
       || settings.timeout != first.timeout || settings.retry_max != first.retry_max
+      || settings.calls_per_second != first.calls_per_second
       || store_traits::of(&store).conditional != region.store().traits().conditional)
     return fail(errc::invalid_argument,
                 "replace its terminated actor with an actor or a function that spawns actors, and "
@@ -191,8 +199,11 @@ expected<caf::strong_actor_ptr> detail::add_service(caf::actor_system& sys, cons
   if (const auto valid = check_service(code, options); !valid)
     return fail(valid.error().code, "service " + in_quotes(name) + ": " + valid.error().text);
   auto* const function = std::get_if<service_function>(&code);
-  const call_settings settings{options.concurrency, clamp_limit(options.timeout),
-                               clamp_limit(options.retry_max), function != nullptr};
+  const call_settings settings{.concurrency = options.concurrency,
+                               .timeout = clamp_limit(options.timeout),
+                               .retry_max = clamp_limit(options.retry_max),
+                               .is_blocking = function != nullptr,
+                               .calls_per_second = options.calls_per_second};
   const auto type = std::string{service_type_prefix} + name;
   if (const auto region = find_stopped_service(sys, type)) {
     if (const auto valid = check_replacement(*region, interface, settings, *options.store); !valid)

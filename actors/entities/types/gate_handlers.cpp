@@ -105,6 +105,7 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
         return to_result(detail::execute_share_request(gate->system(), x));
       },
       [=](const calls_request& x) { return execute_at_gate<calls_response>(gate, x); },
+      [=](const attempts_request& x) { return execute_at_gate<attempts_response>(gate, x); },
       [=](const inbox_notice& x) { return execute_at_gate<inbox_response>(gate, x); },
       [=](const inbox_request& x) { return delegate_inspection(gate, x.store_of, x); },
       [=](const detail::feed_request& x) { return delegate_inspection(gate, x.store_of, x); },

@@ -21,6 +21,7 @@
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/refused.hpp"
+#include "caf_gossip/retry_after.hpp"
 #include "caf_gossip/transaction_support.hpp"
 
 namespace caf_gossip {
@@ -32,15 +33,18 @@ struct service_options {
   std::size_t concurrency = 8;
   /// An attempt without a response is retried after this time. Its late response still counts.
   std::chrono::milliseconds timeout{std::chrono::seconds{30}};
-  /// The pause between the attempts of one call doubles from 1 s up to this.
+  /// The pause between the attempts of one call grows from 1 s up to this, less some jitter.
   std::chrono::milliseconds retry_max{std::chrono::minutes{5}};
+  /// Attempts that begin in a second, in the whole cluster; 0.0001 to 1 000 000, or 0 for no limit.
+  double calls_per_second = 0;
 };
 
 /// The typed handle of a service. `Values` do not include the idempotency key.
 template <class Result, class... Values>
 using service_handle = detail::call_handle<Result, Values...>;
 
-/// What the function of a service returns: a `Result`, a final `refused`, or an error to retry.
+/// What the function of a service returns: a `Result`, a final `refused`, an error to retry, or
+/// `retry_after`.
 template <class Result = void>
 class service_result {
 public:
@@ -51,6 +55,7 @@ public:
   service_result(Value value)
       : message_(caf::make_message(static_cast<Result>(std::move(value)))) {}
   service_result(refused refusal) : message_(caf::make_message(std::move(refusal))) {}
+  service_result(const retry_after& pause) : service_result(to_caf(pause)) {}
   service_result(const caf::error& failure) : message_(caf::make_message(failure)) {}
   service_result(const tl::unexpected<error>& failure) : service_result(to_caf(failure.value())) {}
 
@@ -83,13 +88,16 @@ struct service_response<service_result<Result>> {
   static caf::message of(const auto& call) { return call().message(); }
 };
 
+template <class Outcome>
+concept service_verdict = std::same_as<Outcome, refused> || std::same_as<Outcome, retry_after>;
+
 template <class... Outcomes>
 struct service_response<std::variant<Outcomes...>> : transaction_result<std::variant<Outcomes...>> {
-  static constexpr bool hides_refusal = (std::is_same_v<Outcomes, refused> || ...);
+  static constexpr bool hides_refusal = (service_verdict<Outcomes> || ...);
 };
 
-template <class Result>
-struct service_response<tl::expected<Result, refused>> {
+template <class Result, service_verdict Verdict>
+struct service_response<tl::expected<Result, Verdict>> {
   static constexpr bool hides_refusal = true;
 };
 
@@ -108,8 +116,9 @@ requires std::is_convertible_v<const std::string&, Key>
   if constexpr (is_instance_of<Result, caf::result> || requires {
                   requires response::hides_refusal;
                 }) {
-    static_assert(std::is_void_v<Result>, "a service's function returns void, a value, an "
-                                          "`expected`, or a service_result if it can refuse");
+    static_assert(std::is_void_v<Result>,
+                  "a service's function returns void, a value, an "
+                  "`expected`, or a service_result if it can refuse or pause");
     return {};
   } else {
     using own_handle = service_handle<typename response::value, std::remove_cvref_t<Values>...>;
@@ -132,6 +141,11 @@ requires std::is_convertible_v<const std::string&, Key>
   }
 }
 
+template <class Provider>
+concept provider_handle = requires {
+  typename Provider::signatures;
+};
+
 template <class Handle, class Provider>
 service_code erase_service(const Provider& provider);
 
@@ -146,7 +160,7 @@ service_code erase_service_function(const std::function<Actor(caf::actor_system&
 
 template <class Handle, class Provider>
 service_code erase_service(const Provider& provider) {
-  if constexpr (requires { typename Provider::signatures; }) {
+  if constexpr (provider_handle<Provider>) {
     if constexpr (!std::is_same_v<Handle, caf::actor> && !std::is_same_v<Provider, caf::actor>)
       static_assert(
           caf::detail::tl_subset_of<typename entities_handle<std::string, Handle>::signatures,
@@ -163,6 +177,14 @@ service_code erase_service(const Provider& provider) {
   }
 }
 
+template <class Handle, class Provider>
+expected<Handle> host_service(const cluster& node, const std::string& name,
+                              const Provider& provider, const service_options& options) {
+  auto& sys = system_access::of(node);
+  return add_service(sys, name, interface_of<Handle>(sys), erase_service<Handle>(provider), options)
+      .map([](const auto& handle) { return caf::actor_cast<Handle>(handle); });
+}
+
 } // namespace detail
 
 /// Returns the handle of a service that other members host, or that this node hosts later. It is
@@ -177,23 +199,28 @@ template <class Handle = caf::actor>
 
 /// Hosts a service, and returns its handle. One of its hosts at a time makes all calls.
 ///
-/// `provider` is an actor or a function, and gets an idempotency key and the values of a call. A
-/// function may block, and runs on up to `concurrency` threads at once. Only `refused` refuses a
-/// call: errors, exceptions and timeouts are retried without a limit, with the same key.
+/// `provider` is a function that gets an idempotency key and the values of a call. It may block,
+/// and runs on up to `concurrency` threads at once. Only `refused` refuses a call: errors,
+/// exceptions, timeouts and `retry_after` are retried without a limit, with the same key.
 ///
-/// CAF terminates an actor that throws. So instead of one actor, pass a function that takes a
-/// `caf::actor_system&`, and spawns and returns the actor for one attempt. It must not block.
-/// If a single actor terminates, another host takes over until this call gives it a replacement.
+/// Or `provider` takes a `caf::actor_system&`, and spawns and returns the actor for one attempt,
+/// without blocking. That actor gets the key and the values.
 ///
 /// Errors: those above, and already_started.
 template <class Handle = caf::actor, class Provider>
 [[nodiscard]] expected<Handle> service(const cluster& node, const std::string& name,
                                        const Provider& provider,
                                        const service_options& options = {}) {
-  auto& sys = detail::system_access::of(node);
-  return detail::add_service(sys, name, interface_of<Handle>(sys),
-                             detail::erase_service<Handle>(provider), options)
-      .map([](const auto& handle) { return caf::actor_cast<Handle>(handle); });
+  return detail::host_service<Handle>(node, name, provider, options);
+}
+
+/// One actor gets all calls. CAF terminates it if it throws; another host then takes over, until
+/// `service` gives this host a replacement.
+template <class Handle = caf::actor, detail::provider_handle Provider>
+[[nodiscard, deprecated("pass a function that spawns an actor for each attempt")]] expected<Handle>
+service(const cluster& node, const std::string& name, const Provider& provider,
+        const service_options& options = {}) {
+  return detail::host_service<Handle>(node, name, provider, options);
 }
 
 } // namespace caf_gossip

@@ -114,6 +114,7 @@ struct remove_map_state;
 struct remove_state;
 struct remove_voter;
 struct replay_events;
+struct retry_after;
 struct returned_message;
 struct security_warning;
 struct seen_changed;
@@ -290,5 +291,6 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_deleted))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::event_page))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::watch_failed))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::collected_responses))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::retry_after))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)

@@ -33,6 +33,8 @@ enum class capability : std::uint8_t {
   trace_contexts = 4,
   /// Reads reply tokens in items, and lists the contexts of open requests.
   token_items = 5,
+  /// Reports when the open calls have their next attempts.
+  next_attempts = 5,
 };
 
 /// By revision: the last release that has no later one. No release has revision 2.

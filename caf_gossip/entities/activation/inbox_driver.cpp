@@ -187,11 +187,11 @@ time_point inbox_driver::query_due(store_lane lane) const {
 }
 
 time_point inbox_driver::next_work() const {
-  return config_.has_effects()
-             ? std::min({query_due(store_lane::receipt), query_due(store_lane::lookup),
-                         inboxes_.next_deadline(), calls_.next_deadline(), window_.next_poll(),
-                         window_.next_deadline()})
-             : never;
+  return config_.has_effects() ? std::min(
+             {query_due(store_lane::receipt), query_due(store_lane::lookup),
+              inboxes_.next_deadline(), calls_.next_deadline(), window_.next_poll(),
+              window_.next_deadline(), calls_.holds_leases() ? table_.hurry_time() : never})
+                               : never;
 }
 
 time_point inbox_driver::next_deadline() const {
@@ -201,6 +201,8 @@ time_point inbox_driver::next_deadline() const {
 void inbox_driver::dispatch(time_point now) {
   if (!config_.has_effects())
     return;
+  if (now >= table_.hurry_time())
+    calls_.give_up_leases();
   calls_.dispatch(now);
   if (auto callers = calls_.take_receivers(); !callers.empty())
     note_sent(std::move(callers));

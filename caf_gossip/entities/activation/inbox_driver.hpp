@@ -74,10 +74,10 @@ public:
   void hinted(const std::vector<std::string>& keys, time_point now);
   void rescan(time_point now) { scanner_.expect_messages(now); }
   void adopt(shard_id shard, time_point now) { scanner_.adopt(shard, now); }
-  void drain(shard_id shard) {
+  void drain(shard_id shard, time_point now) {
     scanner_.release(shard);
     responses_.release(shard);
-    calls_.drain(shard);
+    calls_.drain(shard, now);
   }
   void release(shard_id shard, time_point now) {
     inboxes_.release(shard, now);

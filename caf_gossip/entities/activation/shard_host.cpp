@@ -337,7 +337,7 @@ bool shard_host::update_shard(shard_id shard, time_point now) {
     storage_.flush(shard, now);
   draining_since = std::min(draining_since, now);
   wakeups_.drain(shard);
-  inboxes_.drain(shard);
+  inboxes_.drain(shard, now);
   expire_responses(shard, now);
   std::vector<activation_ref> loading;
   for (const auto& [key, target] : table_.activations(shard)) {
@@ -368,7 +368,7 @@ void shard_host::try_handoff(shard_id shard, time_point now) {
     return table_.abandon_if_late(shard, draining_since, now);
   if (gate_.holds(shard))
     return;
-  if (inboxes_.calls().delays_handoff(shard) && !placement_.is_revoked(shard)
+  if (inboxes_.calls().delays_handoff(shard, now - draining_since) && !placement_.is_revoked(shard)
       && now < std::min(table_.hurry_time(), draining_since + config_.handoff_timeout)) {
     next_expiry_ = std::min(next_expiry_, now);
     return;

@@ -16,6 +16,8 @@ namespace {
 
 /// How often a held call, or a call that may be poison, is judged again.
 constexpr std::chrono::seconds call_recheck{2};
+/// How often the row of a leased call is read, to learn that its attempt has ended.
+constexpr std::chrono::milliseconds lease_check_interval{500};
 /// No attempt begins while so many responses for each slot wait for the store.
 constexpr std::size_t responses_per_slot = 4;
 
@@ -54,11 +56,13 @@ call_queue::call_queue(queue_context& context, const std::string& key)
 
 void call_queue::note(time_point now) {
   is_running_ = true;
+  is_released_ = false;
   finder_.note(now);
 }
 
 void call_queue::reread() {
   is_running_ = true;
+  is_released_ = false;
   held_until_.clear();
   finder_.rewind();
 }
@@ -75,7 +79,10 @@ std::optional<std::int64_t> call_queue::hold(std::span<const std::int64_t> posit
       if (call->second.current != queued_call::stage::waiting)
         in_progress = position;
   }
-  return in_progress;
+  if (in_progress || knows_leases_ || !context_.config.service)
+    return in_progress;
+  note(now);
+  return 0;
 }
 
 bool call_queue::is_held(inbox_id call, time_point now) const {
@@ -83,16 +90,52 @@ bool call_queue::is_held(inbox_id call, time_point now) const {
   return held != held_until_.end() && now < held->second;
 }
 
+void call_queue::drain(time_point now) {
+  using stage = queued_call::stage;
+  if (!std::exchange(is_running_, false) || !context_.config.service)
+    return;
+  for (const auto& [id, call] : schedule_.calls())
+    if (call.current == stage::attempting || call.current == stage::finished)
+      store(id, false,
+            {stored_wait::kind::lease,
+             call.current == stage::finished
+                 ? now + settings_.timeout
+                 : std::min(schedule_.deadline_of(call), now + settings_.timeout)});
+}
+
+bool call_queue::delays_handoff(duration draining_for) const {
+  return is_busy() && (draining_for < settings_.handoff_grace || !has_details_);
+}
+
 void call_queue::release() {
-  is_running_ = is_searching_ = false;
+  is_running_ = is_searching_ = knows_leases_ = false;
+  is_released_ = true;
+  finder_ = {};
+  forget_calls_not_in_progress();
+  if (!context_.config.service)
+    give_up_leases();
+}
+
+void call_queue::forget_calls_not_in_progress() {
+  using stage = queued_call::stage;
+  for (auto next = schedule_.calls().begin(); next != schedule_.calls().end();)
+    if (const auto& [id, call] = *next++;
+        call.current == stage::waiting || call.current == stage::leased)
+      schedule_.erase(id);
+}
+
+void call_queue::give_up_leases() {
+  if (!is_released_)
+    return;
+  forget_calls_not_in_progress();
   while (!schedule_.calls().empty()) {
-    const auto& [id, call] = *schedule_.calls().begin();
-    if (call.current != queued_call::stage::waiting)
-      store(id, false);
+    const auto id = schedule_.calls().begin()->first;
+    if (context_.config.service) // The attempt counts, because it may have taken effect.
+      schedule_.fail(id, "its host has stopped during the attempt", false, {}, {});
+    store(id, false);
     schedule_.erase(id);
   }
   writer_.clear();
-  finder_ = {};
 }
 
 // -- outcomes -------------------------------------------------------------------------------------
@@ -102,6 +145,8 @@ void call_queue::finish(const entity_action::start_call& call, attempt_outcome o
   using kind = attempt_outcome::kind;
   const call_attempt attempt{call.request->id, call.attempt};
   schedule_.release(attempt);
+  if (outcome.result == kind::throttled)
+    return throttle(attempt, outcome, now);
   const auto* known = schedule_.find(attempt.call);
   if (known == nullptr || known->current == queued_call::stage::finished)
     return;
@@ -126,11 +171,24 @@ void call_queue::expire(time_point now) {
            "no response within the timeout of "
                + std::to_string(settings_.timeout / std::chrono::milliseconds{1}) + " ms",
            false, now);
+  if (is_released_)
+    forget_calls_not_in_progress();
+}
+
+void call_queue::throttle(const call_attempt& attempt, const attempt_outcome& outcome,
+                          time_point now) {
+  pacer_.throttled(outcome.pause, now);
+  if (!schedule_.is_current(attempt))
+    return;
+  ++report_.failed_attempts;
+  schedule_.fail(attempt.call, outcome.content, false, now, now); // The pause is its backoff.
+  store(attempt.call, false, {stored_wait::kind::pause, pacer_.paused_until()});
 }
 
 void call_queue::fail(inbox_id call, const std::string& text, bool is_crash, time_point now) {
   ++report_.failed_attempts;
-  schedule_.fail(call, text, is_crash, now);
+  const auto due = schedule_.end_of_backoff(call, context_.random.fraction(), now);
+  schedule_.fail(call, text, is_crash, due, now);
   store(call, false);
 }
 
@@ -155,7 +213,7 @@ void call_queue::committed(const write_result& result, time_point now) {
 
 // -- marks ----------------------------------------------------------------------------------------
 
-void call_queue::store(inbox_id call, bool is_attempt) {
+void call_queue::store(inbox_id call, bool is_attempt, stored_wait wait) {
   const auto& known = *schedule_.find(call);
   const auto added = is_attempt ? 1U : 0U;
   const message_history history{.recoveries = static_cast<std::uint8_t>(known.crashes + added),
@@ -163,8 +221,9 @@ void call_queue::store(inbox_id call, bool is_attempt) {
   auto mark = history.recoveries == 0 ? message_mark::none : message_mark::suspected;
   if (history.recoveries >= call_schedule::crashes_max)
     mark = message_mark::isolated;
-  context_.marks.add({inbox_, call, mark,
-                      message_failure{known.attempts + added, known.last_error, history.packed()}});
+  const auto attempts = known.attempts + (wait.reason == stored_wait::kind::lease ? 1U : added);
+  const auto evidence = history.packed() | wait.packed(context_.wall_offset);
+  context_.marks.add({inbox_, call, mark, message_failure{attempts, known.last_error, evidence}});
 }
 
 void call_queue::park(inbox_id call, const std::string& reason) {
@@ -191,10 +250,15 @@ time_point call_queue::search_due() const {
                                                                        : never;
 }
 
+time_point call_queue::lease_check_due() const {
+  return schedule_.leased().empty() ? never : leases_checked_at_ + lease_check_interval;
+}
+
 time_point call_queue::query_due() const {
   if (!writer_.in_doubt().empty())
     return {};
-  return std::min(search_due(), may_start() ? schedule_.next_start() : never);
+  const auto next_start = std::max(schedule_.next_start(), pacer_.next_start());
+  return std::min({search_due(), lease_check_due(), may_start() ? next_start : never});
 }
 
 bool call_queue::admit(const call_attempt& attempt, time_point now) {
@@ -218,14 +282,20 @@ bool call_queue::admit(const call_attempt& attempt, time_point now) {
 }
 
 void call_queue::add_reads(std::vector<inbox_query>& reads, time_point now) {
-  assert(starting_.empty() && verifying_.empty() && !is_searching_);
-  while (const auto attempt = may_start() ? schedule_.reserve(now) : std::nullopt)
+  assert(starting_.empty() && verifying_.empty() && checking_leases_.empty() && !is_searching_);
+  const auto allowed = may_start() ? pacer_.allowance(now) : 0;
+  while (const auto attempt = starting_.size() < allowed ? schedule_.reserve(now) : std::nullopt)
     if (admit(*attempt, now)) {
       store(attempt->call, true);
       reads.push_back(read_of_call(inbox_, starting_.emplace_back(*attempt).call));
     }
   for (const auto& [call, response] : writer_.in_doubt())
     reads.push_back(read_of_call(inbox_, verifying_.emplace_back(call)));
+  if (now >= lease_check_due()) {
+    leases_checked_at_ = now;
+    for (const auto call : schedule_.leased())
+      reads.push_back(read_of_call(inbox_, checking_leases_.emplace_back(call)));
+  }
   is_searching_ = now >= search_due();
   if (is_searching_)
     reads.push_back(finder_.begin_read(inbox_, now));
@@ -240,6 +310,9 @@ void call_queue::on_pages(std::span<inbox_page> pages, time_point now) {
       context_.receivers.push_back(std::move(gone->receiver));
       complete(call);
     }
+  for (const auto call : std::exchange(checking_leases_, {}))
+    if (!pages.empty())
+      check_lease(call, *page++, now);
   if (std::exchange(is_searching_, false) && !pages.empty())
     add_calls(*page, now);
   completed_since_search_.clear();
@@ -251,40 +324,73 @@ void call_queue::start(const call_attempt& attempt, inbox_page* page, time_point
   } else if (page != nullptr && !has_call(*page, attempt.call)) {
     schedule_.release(attempt);
     schedule_.erase(attempt.call);
-  } else if (page == nullptr || !is_running_ || is_held(attempt.call, now)) {
+  } else if (page == nullptr || !is_running_ || is_held(attempt.call, now)
+             || now < pacer_.paused_until()) {
     schedule_.release(attempt);
     schedule_.postpone(attempt.call, {});
     store(attempt.call, false);
   } else {
     schedule_.begin(attempt, now);
+    pacer_.started(now);
     context_.actions.emplace_back(entity_action::start_call{
         inbox_.key, std::make_shared<const inbox_message>(std::move(page->messages.front())),
         attempt.number});
   }
 }
 
+void call_queue::check_lease(inbox_id call, const inbox_page& page, time_point now) {
+  const auto* known = schedule_.find(call);
+  if (known == nullptr || known->current != queued_call::stage::leased)
+    return;
+  if (!has_call(page, call))
+    return schedule_.erase(call);
+  const auto& message = page.messages.front();
+  const auto wait = stored_wait::of(message.evidence, context_.wall_offset, now);
+  if (wait.reason == stored_wait::kind::lease && now < known->due)
+    return;
+  schedule_.erase(call);
+  add_call(message, false, now);
+}
+
+// A wait is bounded, because the clock of its writer may be ahead.
+void call_queue::add_call(const inbox_message& message, bool may_be_leased, time_point now) {
+  const auto crashes = crashes_of_call(message, has_details_);
+  const auto keyed = decode_stored_call(message.payload);
+  queued_call call{.sent_at = message.sent_at,
+                   .last_error =
+                       crashes > 0 ? "a host has crashed during the call" : message.last_error,
+                   .attempts = message.attempts,
+                   .crashes = crashes,
+                   .generation = finder_.generation(),
+                   .trace_suffix = trace_suffix_of(keyed ? keyed->trace : message.context)};
+  const auto wait = stored_wait::of(message.evidence, context_.wall_offset, now);
+  if (wait.reason == stored_wait::kind::pause) {
+    pacer_.pause(std::min<time_point>(wait.until, now + call_pacer::pause_max));
+  } else if (wait.reason == stored_wait::kind::lease && may_be_leased) {
+    call.current = queued_call::stage::leased;
+    call.attempts -= std::min(call.attempts, 1U); // The row counts the running attempt.
+    call.due = std::min(wait.until, now + settings_.timeout);
+  }
+  schedule_.add(message.id, std::move(call), now);
+}
+
 void call_queue::add_calls(const inbox_page& page, time_point now) {
+  has_details_ = page.has_details;
   for (const auto& message : page.messages) {
     if (completed_since_search_.contains(message.id))
       continue;
     const auto* known = schedule_.find(message.id);
     if (known == nullptr) {
-      const auto crashes = crashes_of_call(message, page.has_details);
-      const auto keyed = decode_stored_call(message.payload);
-      schedule_.add(
-          message.id,
-          {.sent_at = message.sent_at,
-           .last_error = crashes > 0 ? "a host has crashed during the call" : message.last_error,
-           .attempts = message.attempts,
-           .crashes = crashes,
-           .trace_suffix = trace_suffix_of(keyed ? keyed->trace : message.context)},
-          now);
+      add_call(message, true, now);
     } else if (page.has_details && message.attempts == 0 && known->attempts > 0) {
       schedule_.reset(message.id, now); // An operator's retry.
+      pacer_.resume();
     }
     schedule_.set_generation(message.id, finder_.generation());
   }
-  report_.overflows += schedule_.calls().size() >= settings_.calls_max ? 1U : 0U;
+  const bool is_full = schedule_.calls().size() >= settings_.calls_max;
+  report_.overflows += is_full ? 1U : 0U;
+  knows_leases_ |= is_full || !page.has_more || !page.has_details;
   if (!finder_.on_page(page, now))
     return;
   for (auto next = schedule_.calls().begin(); next != schedule_.calls().end();)
@@ -295,10 +401,12 @@ void call_queue::add_calls(const inbox_page& page, time_point now) {
 
 call_report call_queue::report() const {
   auto result = report_;
+  result.running = result.overdue = schedule_.overdue_slots();
+  if (is_released_) // The next owner counts the leased calls.
+    return result;
   result.open = schedule_.calls().size();
   result.failing = schedule_.failing();
-  result.running = schedule_.taken_slots();
-  result.overdue = schedule_.overdue_slots();
+  result.running = schedule_.taken_slots() + schedule_.leased().size();
   if (result.open > 0) {
     const auto& [id, oldest] = *schedule_.calls().begin();
     result.oldest_position = id.position;
@@ -306,6 +414,25 @@ call_report call_queue::report() const {
     result.oldest_error = oldest.last_error;
   }
   return result;
+}
+
+void call_queue::add_plans(std::span<const std::int64_t> positions,
+                           std::vector<planned_attempt>& plans, time_point now) const {
+  const auto add_waiting = [&](std::int64_t position, time_point due) {
+    const auto left = std::max({due, pacer_.next_start(), now}) - now;
+    plans.push_back(
+        {inbox_.key, position, false, std::chrono::ceil<std::chrono::milliseconds>(left).count()});
+  };
+  for (const auto position : positions) {
+    const auto call = schedule_.calls().lower_bound({position, 0});
+    const bool is_open = call != schedule_.calls().end() && call->first.position == position;
+    if (position == 0 && schedule_.next_due() != never)
+      add_waiting(0, schedule_.next_due());
+    else if (is_open && call->second.current == queued_call::stage::waiting)
+      add_waiting(position, call->second.due);
+    else if (is_open)
+      plans.push_back({inbox_.key, position, true});
+  }
 }
 
 } // namespace caf_gossip::detail

@@ -5,7 +5,9 @@
 /// this object loses nothing. Invariants:
 /// * An attempt begins only after one query has marked its call, and found it still open.
 /// * The mark of an attempt stays only if a host crashes.
-/// * No attempt begins for a held call, or outside a running shard.
+/// * No attempt begins for a held or leased call, during a pause, or outside a running shard.
+/// * After its release, a queue has only the calls that it has leased: their attempts run here, or
+///   their responses wait for the store.
 #pragma once
 
 #include <cstddef>
@@ -18,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/call_attempt.hpp"
 #include "caf_gossip/entities/effects/delivery_report.hpp"
@@ -26,9 +29,11 @@
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/services/call_finder.hpp"
+#include "caf_gossip/entities/services/call_pacer.hpp"
 #include "caf_gossip/entities/services/call_report.hpp"
 #include "caf_gossip/entities/services/call_schedule.hpp"
 #include "caf_gossip/entities/services/response_writer.hpp"
+#include "caf_gossip/entities/services/stored_wait.hpp"
 
 namespace caf_gossip::detail {
 
@@ -42,10 +47,13 @@ struct queue_context {
   inbox_evidence& evidence;
   /// Calls count as delivered and parked messages too.
   delivery_report& deliveries;
+  random_source& random;
   mark_queue marks{};
   /// Of committed responses.
   std::vector<row_id> receivers{};
   bool is_paused = false;
+  /// As in `entity_view`.
+  duration wall_offset{};
 };
 
 class call_queue {
@@ -59,12 +67,19 @@ public:
   void note(time_point now);
   /// The shard runs, and an operator has changed the inbox. It ends all holds.
   void reread();
-  /// No attempt of these calls begins before `until`. Returns the position of one in progress.
+  /// No attempt of these calls begins before `until`. Returns the position of one in progress,
+  /// or 0 while a service does not know its leases yet.
   [[nodiscard]] std::optional<std::int64_t> hold(std::span<const std::int64_t> positions,
                                                  time_point until, time_point now);
-  void drain() { is_running_ = false; }
-  /// Forgets all calls. Their attempts keep their slots.
+  /// Begins no further attempt. A service marks its calls in progress with a lease.
+  void drain(time_point now);
+  [[nodiscard]] bool delays_handoff(duration draining_for) const;
+  /// A service forgets the other calls, and a transaction all. Their attempts keep their slots.
   void release();
+  /// The shard is released, and calls are still in progress here.
+  [[nodiscard]] bool holds_leases() const { return is_released_ && !schedule_.calls().empty(); }
+  /// Lets the next owner repeat these calls.
+  void give_up_leases();
 
   // -- attempts -----------------------------------------------------------------------------------
 
@@ -88,20 +103,28 @@ public:
   /// Attempts run, or responses wait for their commit.
   [[nodiscard]] bool is_busy() const { return schedule_.taken_slots() + writer_.size() > 0; }
   [[nodiscard]] call_report report() const;
+  /// Omits the positions without an open call here.
+  void add_plans(std::span<const std::int64_t> positions, std::vector<planned_attempt>& plans,
+                 time_point now) const;
 
 private:
   [[nodiscard]] bool may_start() const;
   [[nodiscard]] time_point search_due() const;
+  [[nodiscard]] time_point lease_check_due() const;
   [[nodiscard]] bool is_held(inbox_id call, time_point now) const;
   /// Returns false if the call has given its slot back.
   [[nodiscard]] bool admit(const call_attempt& attempt, time_point now);
   /// `page` is null after a failure.
   void start(const call_attempt& attempt, inbox_page* page, time_point now);
   void add_calls(const inbox_page& page, time_point now);
+  void add_call(const inbox_message& message, bool may_be_leased, time_point now);
+  void check_lease(inbox_id call, const inbox_page& page, time_point now);
+  void forget_calls_not_in_progress();
+  void throttle(const call_attempt& attempt, const attempt_outcome& outcome, time_point now);
   void fail(inbox_id call, const std::string& text, bool is_crash, time_point now);
   void park(inbox_id call, const std::string& reason);
   /// `is_attempt`: stores the call as it would be after a crash.
-  void store(inbox_id call, bool is_attempt);
+  void store(inbox_id call, bool is_attempt, stored_wait wait = {});
   void complete(inbox_id call);
 
   queue_context& context_;
@@ -109,15 +132,23 @@ private:
   const call_settings settings_;
   call_finder finder_;
   call_schedule schedule_{settings_};
+  call_pacer pacer_{settings_.calls_per_second};
   response_writer writer_;
   /// By position.
   std::map<std::int64_t, time_point> held_until_;
   /// Only its counters are current.
   call_report report_;
   bool is_running_ = false;
+  bool is_released_ = false;
+  /// The store keeps a `stored_wait`.
+  bool has_details_ = false;
+  /// The search has reached the end of the queue, or `calls_max`.
+  bool knows_leases_ = false;
+  time_point leases_checked_at_{};
   // The reads in flight, in this order.
   std::vector<call_attempt> starting_;
   std::vector<inbox_id> verifying_;
+  std::vector<inbox_id> checking_leases_;
   bool is_searching_ = false;
   /// The page of the search may still have these calls.
   std::set<inbox_id> completed_since_search_;

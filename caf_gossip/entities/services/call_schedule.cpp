@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
+#include <cmath>
 
 #include "caf_gossip/entities/effects/message_history.hpp"
 
@@ -10,11 +11,17 @@ namespace caf_gossip::detail {
 
 namespace {
 
-/// The pause is up to a quarter shorter, so that retries share their queries. They need no jitter,
-/// because the slots limit a burst.
-time_point end_of_call_backoff(std::uint32_t failures, duration limit, time_point now) {
-  const auto pause = message_history::doubled(failures - 1, limit);
-  return now + pause - (now + pause).time_since_epoch() % (pause / 4);
+/// Jitter takes up to half of the pause, so that calls which have failed together return spread
+/// out. The pause grows by half, because doubling leaves a provider idle for as long as it was
+/// busy.
+time_point end_of_call_backoff(std::uint32_t failures, duration limit, double jitter,
+                               time_point now) {
+  using exact_duration = std::chrono::duration<double>;
+  constexpr std::chrono::milliseconds grid_max{100}; // Retries that are so close share a query.
+  const auto grown = message_history::retry_min * std::pow(1.5, std::min(failures - 1, 64U));
+  const auto pause = std::chrono::ceil<duration>(std::min<exact_duration>(grown, limit));
+  const auto end = now + std::chrono::ceil<duration>(pause * (1 - jitter / 2));
+  return end - end.time_since_epoch() % std::min<duration>(pause / 10, grid_max);
 }
 
 /// Spreads the calls that have been in two crashes together, so that few are in the third.
@@ -37,6 +44,7 @@ call_schedule::lane_index call_schedule::lane_of(const queued_call& call) {
 void call_schedule::unlink(inbox_id id, const queued_call& call) {
   failing_ -= call.attempts > 0 ? 1U : 0U;
   lanes_[lane_of(call)].waiting.erase({call.due, id});
+  leased_.erase(id);
   is_clearing_ &= lane_of(call) != isolated;
 }
 
@@ -44,6 +52,8 @@ void call_schedule::link(inbox_id id, const queued_call& call) {
   failing_ += call.attempts > 0 ? 1U : 0U;
   if (call.current == queued_call::stage::waiting && call.slots < slots_per_call)
     lanes_[lane_of(call)].waiting.emplace(call.due, id);
+  else if (call.current == queued_call::stage::leased)
+    leased_.insert(id);
 }
 
 template <class Change>
@@ -56,8 +66,10 @@ void call_schedule::change(inbox_id id, const Change& apply) {
 }
 
 void call_schedule::add(inbox_id id, queued_call call, time_point now) {
-  assert(!calls_.contains(id) && call.current == queued_call::stage::waiting);
-  call.due = now + pause_after_crashes(id, call);
+  const bool is_leased = call.current == queued_call::stage::leased;
+  assert(!calls_.contains(id) && (is_leased || call.current == queued_call::stage::waiting));
+  if (!is_leased)
+    call.due = now + pause_after_crashes(id, call);
   call.crashed_at = now;
   link(id, calls_.emplace_hint(calls_.end(), id, std::move(call))->second);
 }
@@ -93,14 +105,19 @@ void call_schedule::excuse_crash(inbox_id id) {
   });
 }
 
-void call_schedule::fail(inbox_id id, const std::string& text, bool is_crash, time_point now) {
+time_point call_schedule::end_of_backoff(inbox_id id, double jitter, time_point now) const {
+  return end_of_call_backoff(calls_.at(id).attempts + 1, settings_.retry_max, jitter, now);
+}
+
+void call_schedule::fail(inbox_id id, const std::string& text, bool is_crash, time_point due,
+                         time_point now) {
   change(id, [&](queued_call& call) {
     call.current = queued_call::stage::waiting;
     call.last_error = text.substr(0, message_failure::text_bytes_max);
     call.crashes = static_cast<std::uint8_t>(is_crash ? call.crashes + 1 : 0);
     call.crashed_at = now;
-    call.due = end_of_call_backoff(++call.attempts, settings_.retry_max, now)
-               + pause_after_crashes(id, call);
+    ++call.attempts;
+    call.due = due + pause_after_crashes(id, call);
   });
 }
 
@@ -122,10 +139,19 @@ bool call_schedule::is_current(const call_attempt& attempt) const {
 // -- slots ----------------------------------------------------------------------------------------
 
 time_point call_schedule::next_start() const {
-  if (slots_.size() >= settings_.concurrency || lanes_[isolated].slots > 0
+  if (slots_.size() + leased_.size() >= settings_.concurrency || lanes_[isolated].slots > 0
       || (is_clearing_ && slots_.size() > overdue_))
     return never;
+  return next_due();
+}
+
+time_point call_schedule::next_due() const {
   return std::min({lanes_[fresh].due(), lanes_[retries].due(), lanes_[isolated].due()});
+}
+
+time_point call_schedule::deadline_of(const queued_call& call) const {
+  const auto found = slots_.find(call.last_attempt);
+  return found == slots_.end() ? never : found->second.deadline;
 }
 
 call_schedule::lane_index call_schedule::choose_lane(time_point now) const {

@@ -2,6 +2,9 @@
 ///
 ///     waiting <-> attempting -> finished        waiting -> finished, by a late response
 ///
+/// A call is *leased* while the previous owner of the queue runs its attempt. It counts like a
+/// slot.
+///
 /// New calls and retries get half of the slots each while both wait, so calls that keep failing
 /// cannot starve the others.
 ///
@@ -28,7 +31,7 @@
 namespace caf_gossip::detail {
 
 struct queued_call {
-  enum class stage : std::uint8_t { waiting, attempting, finished };
+  enum class stage : std::uint8_t { waiting, attempting, finished, leased };
 
   /// As in `inbox_message`.
   std::int64_t sent_at = 0;
@@ -45,6 +48,7 @@ struct queued_call {
   stage current = stage::waiting;
   std::uint8_t slots = 0;
   std::uint64_t last_attempt = 0;
+  /// Of its next attempt, or the end of its lease.
   time_point due{};
   /// For the log.
   std::string trace_suffix{};
@@ -59,6 +63,7 @@ public:
 
   explicit call_schedule(const call_settings& settings) : settings_(settings) {}
 
+  /// The call is waiting or leased.
   void add(inbox_id id, queued_call call, time_point now);
   /// These three ignore an unknown call. The second ends a backoff, and forgets the failures.
   void erase(inbox_id id);
@@ -73,10 +78,12 @@ public:
   /// Returns an attempt that has just timed out. Its slot is then free or overdue.
   [[nodiscard]] std::optional<call_attempt> take_timeout(time_point now);
 
+  /// How long a call waits after the failure of its present attempt. `jitter` is in [0, 1).
+  [[nodiscard]] time_point end_of_backoff(inbox_id id, double jitter, time_point now) const;
   /// These three let a call wait again: unchanged, with one crash less, or after a failure.
   void postpone(inbox_id id, time_point until);
   void excuse_crash(inbox_id id);
-  void fail(inbox_id id, const std::string& text, bool is_crash, time_point now);
+  void fail(inbox_id id, const std::string& text, bool is_crash, time_point due, time_point now);
   void finish(inbox_id id);
 
   /// Returns nullptr for an unknown call.
@@ -84,6 +91,7 @@ public:
   /// Its call waits for the outcome of this attempt.
   [[nodiscard]] bool is_current(const call_attempt& attempt) const;
   [[nodiscard]] const std::map<inbox_id, queued_call>& calls() const { return calls_; }
+  [[nodiscard]] const std::set<inbox_id>& leased() const { return leased_; }
   [[nodiscard]] std::size_t taken_slots() const { return slots_.size(); }
   [[nodiscard]] std::size_t overdue_slots() const { return overdue_; }
   /// The calls that have had an attempt without a response.
@@ -91,6 +99,10 @@ public:
   /// When `reserve` and `take_timeout` will succeed.
   [[nodiscard]] time_point next_start() const;
   [[nodiscard]] time_point next_timeout() const;
+  /// Like `next_start`, if a slot were free.
+  [[nodiscard]] time_point next_due() const;
+  /// Of the present attempt of the call; `never` unless that has begun and still has its slot.
+  [[nodiscard]] time_point deadline_of(const queued_call& call) const;
 
 private:
   enum lane_index : std::uint8_t { fresh, retries, isolated };
@@ -123,6 +135,7 @@ private:
   const call_settings settings_;
   std::map<inbox_id, queued_call> calls_;
   std::array<lane, 3> lanes_;
+  std::set<inbox_id> leased_;
   /// By the number of the attempt.
   std::map<std::uint64_t, slot> slots_;
   std::set<std::pair<time_point, std::uint64_t>> deadlines_;

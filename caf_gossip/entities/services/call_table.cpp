@@ -14,10 +14,10 @@ void call_table::resume(const std::string& key) {
   queue(key).reread();
 }
 
-void call_table::drain(shard_id shard) {
+void call_table::drain(shard_id shard, time_point now) {
   for (auto& [key, calls] : queues_)
     if (shard_of(key, context_.config.shards) == shard)
-      calls.drain();
+      calls.drain(now);
 }
 
 void call_table::release(shard_id shard) {
@@ -26,11 +26,21 @@ void call_table::release(shard_id shard) {
       calls.release();
 }
 
-bool call_table::delays_handoff(shard_id shard) const {
+bool call_table::delays_handoff(shard_id shard, duration draining_for) const {
   return std::ranges::any_of(queues_, [&](const auto& entry) {
     return context_.config.service && shard_of(entry.first, context_.config.shards) == shard
-           && (entry.second.is_busy() || has_unwritten_marks());
+           && (entry.second.delays_handoff(draining_for) || has_unwritten_marks());
   });
+}
+
+bool call_table::holds_leases() const {
+  return std::ranges::any_of(queues_,
+                             [](const auto& entry) { return entry.second.holds_leases(); });
+}
+
+void call_table::give_up_leases() {
+  for (auto& [key, calls] : queues_)
+    calls.give_up_leases();
 }
 
 std::vector<call_report> call_table::reports() const {
@@ -38,6 +48,14 @@ std::vector<call_report> call_table::reports() const {
   result.reserve(queues_.size());
   for (const auto& [key, calls] : queues_)
     result.push_back(calls.report());
+  return result;
+}
+
+std::vector<planned_attempt> call_table::plans(std::span<const std::int64_t> positions,
+                                               time_point now) const {
+  std::vector<planned_attempt> result;
+  for (const auto& [key, calls] : queues_)
+    calls.add_plans(positions, result, now);
   return result;
 }
 
@@ -111,7 +129,7 @@ store_request call_table::take_request(store_lane lane, time_point now) {
   write_request commit;
   for (auto* calls : source.in_flight) {
     const auto& group = commit.groups.emplace_back(
-        calls->writer().take_group(calls->inbox(), context_.config.shards, random_.bits()));
+        calls->writer().take_group(calls->inbox(), context_.config.shards, context_.random.bits()));
     commit.effects += group.front().effect_count();
     for (const auto& response : group.front().sent)
       commit.bytes += response.payload.size();

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,7 +24,7 @@ public:
   /// All references must outlive this object.
   call_table(const entity_config& config, entity_actions& actions, inbox_evidence& evidence,
              delivery_report& deliveries, random_source& random)
-      : context_{config, actions, evidence, deliveries}, random_(random) {}
+      : context_{config, actions, evidence, deliveries, random} {}
   call_table(const call_table&) = delete;
   call_table& operator=(const call_table&) = delete;
 
@@ -33,10 +34,14 @@ public:
   /// Gives the parked calls new attempts.
   void resume(const std::string& key);
   void set_paused(bool is_paused) { context_.is_paused = is_paused; }
-  void drain(shard_id shard);
+  void set_clock(duration wall_offset) { context_.wall_offset = wall_offset; }
+  void drain(shard_id shard, time_point now);
   void release(shard_id shard);
-  /// A service must not exceed its concurrency, whereas a transaction may need the handoff.
-  [[nodiscard]] bool delays_handoff(shard_id shard) const;
+  /// The next owner of a service must find its leases, whereas a transaction may need the handoff.
+  [[nodiscard]] bool delays_handoff(shard_id shard, duration draining_for) const;
+  /// As in `call_queue`.
+  [[nodiscard]] bool holds_leases() const;
+  void give_up_leases();
 
   /// The reads follow those that the query has, and `finish` takes the last pages.
   [[nodiscard]] time_point query_due() const;
@@ -56,6 +61,8 @@ public:
   }
   [[nodiscard]] bool has_unwritten_marks() const { return !context_.marks.empty(); }
   [[nodiscard]] std::vector<call_report> reports() const;
+  [[nodiscard]] std::vector<planned_attempt> plans(std::span<const std::int64_t> positions,
+                                                   time_point now) const;
 
 private:
   struct writer_lane {
@@ -69,7 +76,6 @@ private:
   [[nodiscard]] time_point due(const writer_lane& source) const;
 
   queue_context context_;
-  random_source& random_;
   /// A queue is never erased.
   std::map<std::string, call_queue> queues_;
   /// With the number of their reads.

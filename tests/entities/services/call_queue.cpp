@@ -1,8 +1,11 @@
 // A `call_table` with a model of its store. Each step of 10 ms serves each lane once.
 #include <algorithm>
+#include <array>
 #include <chrono>
+#include <cmath>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -21,8 +24,8 @@ namespace {
 
 using outcome = detail::attempt_outcome::kind;
 
-/// The payload selects the provider: "ok", "fail", "hang", "crash", or "huge" for a response that
-/// the store refuses.
+/// The payload selects the provider: "ok", "fail", "hang", "crash", "quota", or "huge" for a
+/// response that the store refuses.
 struct queue_host {
   queue_host() {
     config.service = {2, 30s, 5min};
@@ -35,7 +38,7 @@ struct queue_host {
     actions.clear();
     hanging.clear();
     evidence = {};
-    table.emplace(config, actions, evidence, deliveries, random);
+    table = new_table();
     queue().note(now);
   }
   std::int64_t add(const std::string& payload, int count = 1) {
@@ -45,6 +48,32 @@ struct queue_host {
     }
     queue().note(now);
     return position;
+  }
+  /// The queue migrates. Returns the previous owner, whose actions also go to `actions`.
+  std::unique_ptr<detail::call_table> migrate() {
+    table->drain(shard, now);
+    for (const auto since = now; table->delays_handoff(shard, now - since);)
+      pass(10ms);
+    table->release(shard);
+    auto previous = std::exchange(table, new_table());
+    queue().note(now);
+    return previous;
+  }
+  /// Lets `previous` use the store for a moment.
+  void run_as(std::unique_ptr<detail::call_table>& previous, const std::function<void()>& input) {
+    table.swap(previous);
+    input();
+    pass(300ms);
+    table.swap(previous);
+  }
+  std::unique_ptr<detail::call_table> new_table() {
+    auto result =
+        std::make_unique<detail::call_table>(config, actions, evidence, deliveries, random);
+    result->set_clock(wall_offset);
+    return result;
+  }
+  detail::planned_attempt plan_of(std::int64_t call) {
+    return table->plans(std::vector{call}, now).at(0);
   }
   void respond(const entity_action::start_call& call) {
     queue().finish(call, {outcome::response, call.request->payload}, now);
@@ -78,6 +107,8 @@ struct queue_host {
       hanging.push_back(call);
     else if (request.payload == "fail")
       queue().finish(call, {outcome::failure, "down"}, now);
+    else if (const auto rejection = request.payload == "quota" ? quota() : std::nullopt)
+      queue().finish(call, *rejection, now);
     else
       respond(call);
     return true;
@@ -102,7 +133,7 @@ struct queue_host {
   }
 
   inbox_page read(const inbox_query& query) {
-    inbox_page page{.next = query.after, .has_details = true};
+    inbox_page page{.next = query.after, .has_details = has_details};
     auto next = stored.lower_bound(query.from_position.value_or(query.after.position + 1));
     for (auto left = query.rows_max; left > 0 && next != stored.end(); --left, ++next, ++examined) {
       page.next.position = std::min(next->first, settled);
@@ -141,7 +172,12 @@ struct queue_host {
   detail::inbox_evidence evidence;
   detail::delivery_report deliveries;
   random_source random{1};
-  std::optional<detail::call_table> table;
+  std::unique_ptr<detail::call_table> table;
+  const shard_id shard = shard_of(detail::call_queue_key(), config.shards);
+  duration wall_offset = std::chrono::years{57};
+  /// Returns the rejection of a call with the payload "quota".
+  std::function<std::optional<detail::attempt_outcome>()> quota;
+  bool has_details = true;
   time_point now{1h};
   std::map<std::int64_t, inbox_message> stored;
   std::int64_t position = 0;
@@ -156,6 +192,51 @@ struct queue_host {
   std::set<std::int64_t> responses;
 };
 
+/// A provider that admits 20 calls a second, and a service with the default options.
+struct quota_host : queue_host {
+  enum class meter : std::uint8_t { fixed_window, token_bucket };
+
+  /// Returns how long the calls take. `pause` is nothing for plain errors, and 0 for the exact
+  /// wait.
+  duration rush(meter kind, int calls, std::optional<duration> pause, double limit = 0) {
+    config.service = {.concurrency = 8, .retry_max = 5min, .calls_per_second = limit};
+    restart();
+    responses.clear();
+    attempts = rejections = 0;
+    now += 1min + random.below(1000) * 1ms;
+    quota = [=, this]() -> std::optional<detail::attempt_outcome> {
+      ++attempts;
+      const auto wait = kind == meter::fixed_window ? wait_for_window() : wait_for_token();
+      if (wait == 0s)
+        return std::nullopt;
+      ++rejections;
+      return {
+          {pause ? outcome::throttled : outcome::failure, "HTTP 429", pause > 0s ? *pause : wait}};
+    };
+    const auto start = now;
+    add("quota", calls);
+    while (!stored.empty() && now < start + 1h)
+      pass(1s);
+    BOOST_TEST(responses.size() == static_cast<std::size_t>(calls));
+    return now - start;
+  }
+  duration wait_for_window() {
+    const auto second = now.time_since_epoch() / 1s;
+    return ++by_second[second] <= 20 ? 0s : 1s - now.time_since_epoch() % 1s;
+  }
+  duration wait_for_token() {
+    const auto next = std::max(empty_at, now - 1s) + 50ms;
+    empty_at = next <= now ? next : empty_at;
+    return std::max<duration>(next - now, 0s);
+  }
+
+  static constexpr std::array meters{meter::fixed_window, meter::token_bucket};
+  std::map<std::int64_t, int> by_second;
+  time_point empty_at{};
+  int attempts = 0;
+  int rejections = 0;
+};
+
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(call_queue, queue_host)
@@ -164,8 +245,12 @@ BOOST_AUTO_TEST_CASE(an_outage_of_days_backs_off_and_parks_nothing) {
   add("fail");
   pass(72h);
   const auto times = starts[1];
-  BOOST_TEST((times.at(1) - times[0] <= 1s && times.at(4) - times[3] >= 6s));
-  BOOST_TEST((times.back() - times[times.size() - 2] == 5min));
+  BOOST_TEST((times.at(1) - times[0] <= 1s && times.at(8) - times[7] >= 8s));
+  std::set<duration> pauses;
+  for (std::size_t index = 20; index < times.size(); ++index)
+    pauses.insert(times[index] - times[index - 1]);
+  BOOST_TEST((*pauses.begin() >= 149s && *pauses.begin() < 160s));
+  BOOST_TEST((*pauses.rbegin() > 290s && *pauses.rbegin() <= 5min));
   BOOST_TEST((stored[1].attempts == times.size() && report().running == 0U));
   restart();
   table->set_paused(true);
@@ -267,16 +352,15 @@ BOOST_AUTO_TEST_CASE(the_warning_about_a_parked_call_names_its_trace) {
 }
 
 BOOST_AUTO_TEST_CASE(handoffs_and_crashes_between_attempts_park_nothing) {
-  const auto shard = shard_of(detail::call_queue_key(), config.shards);
   add("fail");
   add("hang");
   for (unsigned round = 1; round <= 6; ++round, restart()) {
     pass(100ms);
-    table->drain(shard);
+    table->drain(shard, now);
     pass(20s);
-    BOOST_TEST(
-        (table->delays_handoff(shard) && starts[1].size() == round && starts[2].size() == round));
+    BOOST_TEST((starts[1].size() == round && starts[2].size() == round));
     table->release(shard);
+    table->give_up_leases();
     pass(100ms);
   }
 }
@@ -370,6 +454,182 @@ BOOST_AUTO_TEST_CASE(calls_beyond_the_limit_wait_in_the_store) {
   table->set_paused(false);
   pass(1min);
   BOOST_TEST(responses.size() == 1000U);
+}
+
+BOOST_FIXTURE_TEST_CASE(retries_use_a_quota, quota_host) {
+  for (const auto kind : meters) {
+    for (int round = 0; round < 3; ++round) {
+      const auto seconds = rush(kind, 1000, std::nullopt) / 1s;
+      BOOST_TEST(seconds <= 120, "1 000 calls: " << seconds << " s");
+    }
+    const auto seconds = rush(kind, 10'000, std::nullopt) / 1s;
+    BOOST_TEST(seconds <= 1200, "10 000 calls: " << seconds << " s");
+  }
+}
+
+BOOST_FIXTURE_TEST_CASE(pauses_and_the_limit_avoid_rejections, quota_host) {
+  const auto check = [&](duration time, duration time_max) {
+    BOOST_TEST((time <= time_max && rejections * 10 < attempts),
+               time / 1s << " s, " << rejections << " rejections in " << attempts << " attempts");
+  };
+  for (const auto kind : meters) {
+    for (const auto pause : {0s, 1s, 2s})
+      check(rush(kind, 1000, pause), 60s);
+    check(rush(kind, 10'000, 1s), 600s);
+    check(rush(kind, 1000, std::nullopt, 20), 60s);
+    BOOST_TEST(rejections == 0);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(no_second_exceeds_the_limit) {
+  for (const double limit : {0.1, 2.5, 500.0}) {
+    config.service = {.concurrency = 64, .calls_per_second = limit};
+    stored.clear();
+    starts.clear();
+    restart();
+    add("ok", static_cast<int>(limit * 30));
+    pass(32s);
+    std::vector<time_point> times;
+    for (const auto& [call, attempts] : starts)
+      times.push_back(attempts.at(0));
+    std::ranges::sort(times);
+    const auto most = static_cast<std::size_t>(std::ceil(limit));
+    duration shortest = 1h;
+    for (auto index = most; index < times.size(); ++index)
+      shortest = std::min(shortest, times[index] - times[index - most]);
+    BOOST_TEST((stored.empty() && shortest >= std::max(1.0s, 1.0s / limit)), limit);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_pause_holds_all_calls_across_a_crash_until_an_operator_retries) {
+  add("hang");
+  pass(1s);
+  const auto next = add("ok");
+  pass(1s);
+  add("ok");
+  on_query = [&](auto&) { // A slot is reserved, but its attempt has not begun.
+    if (report().running == 2)
+      queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1000h}, now);
+  };
+  pass(1h);
+  on_query = nullptr;
+  BOOST_TEST((starts.size() == 2U && plan_of(0).due_in_ms / 60'000 == 23 * 60));
+  now += 5h;
+  wall_offset -= 5h; // The monotonic clock of another host.
+  restart();
+  pass(1h);
+  BOOST_TEST((starts.size() == 2U && plan_of(next + 1).due_in_ms / 60'000 == 22 * 60));
+  stored[1].attempts = 0;
+  queue().reread();
+  pass(1s);
+  BOOST_TEST((starts[1].size() == 2U && responses.size() == 2U));
+}
+
+BOOST_AUTO_TEST_CASE(pauses_neither_park_nor_grow) {
+  for (const auto delay : {2s, 0s, -5s}) {
+    quota = [delay] { return detail::attempt_outcome{outcome::throttled, "HTTP 429", delay}; };
+    stored.clear();
+    restart();
+    const auto call = add("quota");
+    pass(99500ms);
+    BOOST_TEST(starts[call].size() == (delay > 0s ? 50U : 100U));
+    BOOST_TEST((stored[call].mark == message_mark::none && stored[call].last_error == "HTTP 429"));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(one_pause_sets_no_limit_and_a_learned_limit_ends) {
+  int attempts = 0;
+  std::set<int> rejected{4};
+  quota = [&]() -> std::optional<detail::attempt_outcome> {
+    if (!rejected.contains(++attempts))
+      return std::nullopt;
+    return {{outcome::throttled, "HTTP 429", 2s}};
+  };
+  add("quota", 50);
+  pass(4s);
+  BOOST_TEST(stored.empty());
+  rejected = {attempts + 4};
+  add("quota", 1000);
+  pass(50s);
+  BOOST_TEST((stored.size() > 800U && stored.size() < 900U), stored.size());
+  pass(20s);
+  BOOST_TEST(stored.empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_running_attempt_keeps_its_slot_across_migrations_and_delays_no_other) {
+  const std::vector slow{add("hang")};
+  pass(1s);
+  const auto drained_at = now;
+  auto first = migrate();
+  BOOST_TEST((now - drained_at < 600ms && first->holds_leases()));
+  BOOST_TEST((queue().hold(slow, now, now) == 0));
+  pass(1s);
+  BOOST_TEST(!migrate()->holds_leases());
+  add("ok", 20);
+  add("hang", 2);
+  pass(20s);
+  BOOST_TEST((responses.size() == 20U && hanging.size() == 2U && starts[1].size() == 1U));
+  BOOST_TEST((report().running == 2U && report().failing == 0U && plan_of(1).is_running));
+  BOOST_TEST((queue().hold(slow, now, now) == 1 && first->reports().at(0).open == 0U));
+  run_as(first, [&] { respond(hanging[0]); });
+  BOOST_TEST((responses.contains(1) && !first->holds_leases()));
+  pass(1s);
+  BOOST_TEST((hanging.size() == 3U && starts[1].size() == 1U && report().open == 2U));
+}
+
+BOOST_AUTO_TEST_CASE(a_lease_ends_with_a_failure_a_pause_a_stop_or_its_time) {
+  const auto time_until_repetition = [&](const std::function<void()>& input) {
+    stored.clear();
+    restart();
+    const auto call = add("hang");
+    pass(1s);
+    auto previous = migrate();
+    pass(1s);
+    const auto start = now;
+    if (input)
+      run_as(previous, input);
+    BOOST_TEST(previous->holds_leases() == !input);
+    while (starts[call].size() < 2 && now < start + 1h)
+      pass(100ms);
+    BOOST_TEST((stored[call].attempts == 2U && stored[call].mark == message_mark::suspected));
+    return std::chrono::round<std::chrono::seconds>(now - start).count();
+  };
+  const auto finish = [&](outcome result) {
+    return [=, this] { queue().finish(hanging.at(0), {result, "down", 10s}, now); };
+  };
+  BOOST_TEST(time_until_repetition(finish(outcome::failure)) <= 1);
+  BOOST_TEST(time_until_repetition(finish(outcome::throttled)) == 10);
+  BOOST_TEST(time_until_repetition([&] { table->give_up_leases(); }) <= 1);
+  BOOST_TEST(time_until_repetition(nullptr) == 28);
+}
+
+BOOST_AUTO_TEST_CASE(a_clock_that_is_behind_prolongs_no_lease_beyond_the_timeout) {
+  add("hang");
+  pass(1s);
+  wall_offset -= 24h;
+  (void)migrate();
+  pass(32s);
+  BOOST_TEST(starts[1].size() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(a_queue_that_returns_continues_its_attempt) {
+  add("hang");
+  pass(1s);
+  table = migrate();
+  queue().note(now);
+  pass(5s);
+  respond(hanging.at(0));
+  pass(1s);
+  BOOST_TEST((responses.size() == 1U && starts[1].size() == 1U && report().open == 0U));
+}
+
+BOOST_AUTO_TEST_CASE(a_store_without_leases_delays_the_handoff) {
+  has_details = false;
+  add("hang");
+  pass(1s);
+  const auto drained_at = now;
+  (void)migrate();
+  BOOST_TEST((now - drained_at > 28s));
 }
 
 BOOST_AUTO_TEST_CASE(keys_never_change) {

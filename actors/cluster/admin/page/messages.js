@@ -34,6 +34,10 @@ const content_of = ({ content, content_problem, context, message_type, kind }) =
   element("code", "", folded(content ? values_text(content) : message_type)),
   detail(folded(listed(kind !== "message" && kind, context && `context ${values_text(context)}`, content_problem)))];
 
+// Empty if no call waits, or if its host cannot tell.
+export const next_attempt_text = ({ next_attempt_ms = null }) =>
+  (next_attempt_ms === null ? "" : next_attempt_ms === 0 ? "due" : `in ${duration_text(Math.ceil(next_attempt_ms / 1000))}`);
+
 // With an `id`, all messages have that receiver.
 const message_table = (messages, id, empty_text) => table(messages, (message) => [message.type, message.id, message.position], [
   !id && ["To", (message) => [short_name(message.type), " ", entity_link(message.type, message)]],
@@ -41,6 +45,7 @@ const message_table = (messages, id, empty_text) => table(messages, (message) =>
   ["State", ({ state, position }) => [marked(state === "parked", state), detail(`position ${position}`)], "short"],
   ["Age", ({ age_ms }) => (age_ms === null ? muted("–") : duration_text(age_ms / 1000)), "number"],
   ["Attempts", ({ attempts }) => rounded(attempts), "number"],
+  id && is_queue(id) && ["Next attempt", (call) => (call.running === true ? "running" : next_attempt_text(call) || muted("–")), "number"],
   ["Last error", ({ last_error }) => folded(last_error), "text"],
   ["Content", (message) => [content_of(message), is_queue(message.id) && detail("key ", message.idempotency_key)], "text"],
   ["Actions", message_buttons, "actions"]], empty_text);

@@ -4,7 +4,7 @@ import { findings_panel } from "./doctor.js";
 import { beginning, folded, name_of } from "./elements.js";
 import { calls, entity_link, is_queue_bad, is_service, missing_hosts, old_seconds, queue_name } from "./figures.js";
 import { duration_text, rounded } from "./format.js";
-import { messages_panel } from "./messages.js";
+import { messages_panel, next_attempt_text } from "./messages.js";
 import { bad_first, link, marked, muted, panel, table, url_of } from "./panels.js";
 
 const count_column = (heading, field, is_fault) =>
@@ -20,6 +20,7 @@ export const queue_table = (queues, is_detailed, empty_text) => table(bad_first(
   count_column("Overdue", "overdue", true),
   count_column("Parked", "parked", true),
   ["Oldest", ({ open, oldest_seconds }) => (open > 0 ? marked(oldest_seconds >= old_seconds, duration_text(oldest_seconds)) : muted("–")), "number"],
+  is_detailed && ["Next attempt", (queue) => next_attempt_text(queue) || muted("–"), "number"],
   ["Last error", ({ last_error }) => (is_detailed ? folded(last_error) : name_of(beginning(last_error, 60))), "text"]], empty_text);
 
 const queues_panel = (signal, title, is_shown, empty_text) => panel(signal, { id: "queues", title, sources: [calls] },

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstdlib>
 #include <functional>
 #include <map>
@@ -78,6 +79,11 @@ struct store_front {
             [=](const std::string& name) {
               (void)request_durable(self, service(node, name).value(), std::tuple{0.5});
             },
+            [=](double /*rush*/, int count) {
+              for (; count > 0; --count)
+                (void)request_durable(self, service<card_handle>(node, "card").value(),
+                                      std::tuple{true}, 0);
+            },
             [&log](double) { log += "done;"; },
             [&log](bool, int result) { log += std::to_string(result) + ";"; },
             [&log](bool, const refused& refusal) { log += refusal.text + ";"; },
@@ -115,14 +121,31 @@ std::vector<listed_message> open_calls(test_cluster& nodes, const char* type = "
   return nodes.node().list_messages({.type = type, .selects_waiting = true}).value().messages;
 }
 
-/// Hosts the service as an actor that needs 10 s for a call.
+node_id service_host(test_cluster& nodes) {
+  return nodes.node().describe_entity({{"service:card", "", "hex:calls:"}}).value().owner;
+}
+
+void move_service_to_new_host(test_cluster& nodes) {
+  for (const auto previous = service_host(nodes); service_host(nodes) == previous;)
+    nodes.add_host();
+}
+
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+expected<card_handle> host_single_actor(const cluster& node, const caf::actor& provider,
+                                        const service_options& options) {
+  return service<card_handle>(node, "card", provider, options);
+}
+#pragma GCC diagnostic pop
+
+/// Its actors need 10 s for a call, but no time for the amount 1000.
 struct slow_provider {
   void add(cluster& node, const service_options& options) {
     const auto make = [this](caf::event_based_actor* self, int) -> caf::behavior {
       const auto promises = std::make_shared<std::multimap<int, caf::response_promise>>();
       return {[=, this](const std::string&, int cents) {
                 peak = std::max(peak, ++started - finished);
-                compat::send_after(self, self, 10s, cents);
+                compat::send_after(self, self, cents == 1000 ? 0s : 10s, cents);
                 return promises->emplace(cents, self->make_response_promise())->second;
               },
               [=, this](int cents) {
@@ -134,8 +157,8 @@ struct slow_provider {
                   promise.deliver(cents);
               }};
     };
-    BOOST_REQUIRE(service<card_handle>(node, "card", detail::system_access::of(node).spawn(make, 0),
-                                       options));
+    const auto spawn = [make](caf::actor_system& sys) { return sys.spawn(make, 0); };
+    BOOST_REQUIRE(service<card_handle>(node, "card", spawn, options));
   }
 
   int started = 0;
@@ -162,8 +185,7 @@ struct single_actors : store_front {
         return cents;
       }};
     };
-    return service<card_handle>(node, "card", detail::system_access::of(node).spawn(make, 0),
-                                chosen);
+    return host_single_actor(node, detail::system_access::of(node).spawn(make, 0), chosen);
   }
 
   /// What `doctor` reports.
@@ -228,20 +250,165 @@ BOOST_AUTO_TEST_CASE(the_concurrency_holds_while_hosts_join) {
   test_cluster nodes{setup(), {.hosts = 1}};
   for (int id = -1; id < 20; ++id)
     order(nodes, id, id);
-  const auto owner = [&] {
-    return nodes.node().describe_entity({{"service:card", "", "hex:calls:"}}).value().owner;
-  };
-  while (owner() == "host-1")
-    nodes.add_host();
+  move_service_to_new_host(nodes);
   BOOST_TEST(provider.finished < 18);
   nodes.advance(80s);
   BOOST_TEST((provider.peak == 3 && provider.started == 21));
   BOOST_TEST(log_of(nodes, -1) + log_of(nodes, 19) == "declined;19;");
 }
 
+BOOST_AUTO_TEST_CASE(a_running_attempt_delays_no_other_when_the_service_moves) {
+  for (const bool is_stop : {false, true}) {
+    slow_provider provider;
+    add_service = [&](cluster& node) { provider.add(node, options); };
+    const auto patient = [](caf::actor_system_config& cfg) {
+      caf::put(cfg.content, "gossip.leave-timeout", caf::timespan{1min});
+    };
+    test_cluster nodes{setup(), {.hosts = is_stop ? 2U : 1U, .configure = patient, .strict = true}};
+    order(nodes, 1, 5);
+    nodes.advance(100ms);
+    const auto start = nodes.now();
+    if (is_stop) {
+      nodes.stop(service_host(nodes));
+      BOOST_TEST(provider.finished == 1);
+    } else {
+      move_service_to_new_host(nodes);
+      order(nodes, 2, 1000);
+      BOOST_REQUIRE(nodes.advance_until([&] { return provider.finished > 0; }));
+      BOOST_TEST((nodes.now() - start < 5s), (nodes.now() - start) / 1ms << " ms");
+    }
+    nodes.advance(1min);
+    BOOST_TEST((log_of(nodes, 1) == "5;" && provider.started == (is_stop ? 1 : 2)));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_stop_that_cannot_wait_ends_its_leases) {
+  slow_provider provider;
+  add_service = [&](cluster& node) { provider.add(node, options); };
+  const auto hasty = [](caf::actor_system_config& cfg) {
+    caf::put(cfg.content, "gossip.leave-timeout", caf::timespan{4s});
+  };
+  test_cluster nodes{setup(), {.hosts = 2, .configure = hasty}};
+  order(nodes, 1, 5);
+  nodes.advance(100ms);
+  nodes.stop(service_host(nodes));
+  nodes.advance(12s);
+  BOOST_TEST((log_of(nodes, 1) == "5;" && provider.started == 2));
+}
+
+BOOST_AUTO_TEST_CASE(a_thousand_calls_use_a_quota_of_20_a_second) {
+  enum class remedy : std::uint8_t { none, pause, limit };
+  inbox_max = 2000;
+  for (const auto chosen : {remedy::none, remedy::pause, remedy::limit}) {
+    options.calls_per_second = chosen == remedy::limit ? 20 : 0;
+    test_cluster nodes{setup(), {.hosts = 1, .strict = true, .seed = 1}};
+    std::map<std::int64_t, int> by_second;
+    int admitted = 0;
+    int rejected = 0;
+    charge = [&](int) -> service_result<int> {
+      if (++by_second[nodes.now().time_since_epoch() / 1s] <= 20)
+        return ++admitted;
+      ++rejected;
+      if (chosen == remedy::pause)
+        return retry_after{2s, "HTTP 429"};
+      return fail(errc::limit_reached, "HTTP 429");
+    };
+    const auto start = nodes.now();
+    order(nodes, 1, 0.0, 1000);
+    while (admitted < 1000 && nodes.now() < start + 3min)
+      nodes.advance(1s);
+    const auto seconds = (nodes.now() - start) / 1s;
+    BOOST_TEST((chosen == remedy::none ? seconds <= 120 : seconds <= 60 && rejected < 100),
+               seconds << " s, " << rejected << " rejections");
+    BOOST_TEST(std::ranges::count(log_of(nodes, 1), ';') == 1000);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(each_form_of_provider_can_pause_its_service) {
+  int calls = 0;
+  const retry_after pause{1min, "HTTP 429"};
+  const auto untyped = [&](caf::event_based_actor* self, int) -> caf::behavior {
+    return {[&, self](const std::string&, int cents) {
+      auto promise = self->make_response_promise();
+      if (++calls == 1)
+        promise.deliver(pause);
+      else
+        promise.deliver(cents);
+      return promise;
+    }};
+  };
+  const auto typed = [&](caf::event_based_actor*, int) -> caf::behavior {
+    return {[&](const std::string&, int cents) {
+      return ++calls == 1 ? caf::result<int>{to_caf(pause)} : caf::result<int>{cents};
+    }};
+  };
+  const auto spawning = [&](const auto& make) {
+    return [&](cluster& node) {
+      const auto spawn = [&](caf::actor_system& sys) { return sys.spawn(make, 0); };
+      BOOST_REQUIRE(service<card_handle>(node, "card", spawn, options));
+    };
+  };
+  const auto single = [&](cluster& node) {
+    BOOST_REQUIRE(
+        host_single_actor(node, detail::system_access::of(node).spawn(typed, 0), options));
+  };
+  charge = [&](int cents) {
+    return ++calls == 1 ? service_result<int>{pause} : service_result<int>{cents};
+  };
+  for (const auto& form :
+       {decltype(add_service){}, {spawning(untyped)}, {spawning(typed)}, {single}}) {
+    add_service = form;
+    calls = 0;
+    test_cluster nodes{setup(), {.hosts = 1, .strict = true}};
+    const auto start = nodes.now();
+    order(nodes, 1, 5);
+    nodes.advance(100ms);
+    order(nodes, 2, 6);
+    form ? move_service_to_new_host(nodes) : nodes.restart_all();
+    nodes.advance(start + 59s - nodes.now());
+    BOOST_TEST((calls == 1 && open_calls(nodes).at(0).last_error == "HTTP 429"));
+    nodes.advance(3s);
+    BOOST_TEST(log_of(nodes, 1) + log_of(nodes, 2) == "5;6;");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_response_that_is_too_large_refuses_its_call) {
+  int calls = 0;
+  add_service = [&](cluster& node) {
+    const auto download = [&](const std::string&, int) {
+      ++calls;
+      return std::string(std::size_t{4} << 20U, 'x');
+    };
+    BOOST_REQUIRE(service(node, "card", download, options));
+  };
+  test_cluster nodes{[this](cluster& node, const host_setup::store_ptr& store) {
+                       host(node, store);
+                       const auto make = [](order_actor* self, int) -> caf::behavior {
+                         auto& log = compat::state_of(self);
+                         return {[self](int size) {
+                                   (void)request_durable(
+                                       self, service(cluster::of(self->system()), "card").value(),
+                                       std::tuple{true}, size);
+                                 },
+                                 [&log](bool, const refused& refusal) {
+                                   log = refusal.code == errc::limit_reached ? refusal.text
+                                                                             : "another code";
+                                 },
+                                 [&log](bool) { return log; }};
+                       };
+                       return node.entities<int>("reader", make, {.store = store});
+                     },
+                     {.hosts = 1}};
+  nodes.call<void>(nodes.entities<int>("reader"), 1, 0);
+  nodes.advance(1min);
+  check_contains(nodes.call<std::string>(nodes.entities<int>("reader"), 1, true),
+                 "the call has taken effect, but the response cannot be stored");
+  BOOST_TEST((calls == 1 && open_calls(nodes).empty()));
+}
+
 BOOST_AUTO_TEST_CASE(a_timeout_is_no_refusal) {
   slow_provider provider;
-  options.timeout = 2s;
+  options.timeout = 3s; // So the third attempt begins before the first responds, and no fourth.
   add_service = [&](cluster& node) { provider.add(node, options); };
   test_cluster nodes{setup(), {.hosts = 1, .strict = true}};
   order(nodes, 1, 5);
@@ -254,8 +421,7 @@ BOOST_AUTO_TEST_CASE(a_terminated_actor_is_named_and_refuses_nothing) {
     const auto make = [](caf::event_based_actor*, int) -> caf::behavior {
       return {[](const std::string&, int) -> int { throw std::runtime_error{"reset"}; }};
     };
-    BOOST_REQUIRE(service<card_handle>(node, "card", detail::system_access::of(node).spawn(make, 0),
-                                       options));
+    BOOST_REQUIRE(host_single_actor(node, detail::system_access::of(node).spawn(make, 0), options));
   };
   test_cluster nodes{setup(), {.hosts = 1}};
   order(nodes, 1, 5);
@@ -391,7 +557,10 @@ BOOST_AUTO_TEST_CASE(wrong_uses_and_a_full_queue_are_named) {
   check_contains(problem("a", {nodes.store(), 0}), "`concurrency` must be 1 to 1024");
   check_contains(problem("a", {nodes.store(), 1025}), "`concurrency` must be 1 to 1024");
   check_contains(problem("a", {nodes.store(), 1, 0s}), "`timeout`");
-  check_contains(service(nodes.node(), "a", caf::actor{}).error().text, "is null");
+  check_contains(host_single_actor(nodes.node(), {}, {}).error().text, "is null");
+  for (const double rate : {-1.0, 0.00009, 1'000'001.0, std::nan("")})
+    check_contains(problem("a", {.store = nodes.store(), .calls_per_second = rate}),
+                   "`calls_per_second` must be 0.0001 to 1000000, or 0");
   using other_handle = service_handle<int, double>;
   BOOST_TEST(service<other_handle>(nodes.node(), "card").error().code == errc::wrong_interface);
   const auto card = service<card_handle>(nodes.node(), "card").value();

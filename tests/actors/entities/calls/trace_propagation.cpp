@@ -419,7 +419,8 @@ BOOST_AUTO_TEST_CASE(an_actor_of_a_service_reads_the_context_of_each_attempt) {
   };
   const auto add_mail = [&](cluster& node, const host_setup::store_ptr& store) {
     host(node, store);
-    return service(node, "mail", detail::system_access::of(node).spawn(make, 0), {.store = store});
+    const auto spawn = [make](caf::actor_system& sys) { return sys.spawn(make, 0); };
+    return service(node, "mail", spawn, {.store = store});
   };
   test_cluster nodes{add_mail, {.hosts = 1}};
   nodes.call(traced(items(nodes), begin(nodes, 1)), 1, "send"s, 1);

@@ -252,8 +252,9 @@ BOOST_AUTO_TEST_CASE(the_timeout_of_a_service_ends_the_span_of_its_attempt) {
   };
   nodes->restart("host-1", [=](cluster& node, const auto& store) {
     BOOST_REQUIRE(node.entities<int>("order", make, {.store = store}));
-    return service(node, "mail", test::spawn_role(detail::system_access::of(node), hang),
-                   {.store = store, .timeout = 2s});
+    const auto client = test::spawn_role(detail::system_access::of(node), hang);
+    const auto provider = [client](caf::actor_system&) { return caf::actor{client}; };
+    return service(node, "mail", provider, {.store = store, .timeout = 2s});
   });
   nodes->call(traced(nodes->entities<int>("order"), trace_span{nodes->node(), "outer"}.context()),
               1, 0);
