@@ -46,13 +46,18 @@ FAULTS = [
           "is refused after an unknown outcome"),
     Fault("a loan after a factory's failed commit", "void loan_table::forget_factory(",
           "return;", "whose factory has not run"),
+    Fault("retries in waves, as in 0.6.0", "time_point end_of_call_backoff(",
+          "const auto pause = message_history::doubled(failures - 1, limit);"
+          "return now + pause - (now + pause).time_since_epoch() % (pause / 4);", "has left the quota"),
+    Fault("a handoff without leases", "void call_queue::add_call(",
+          "may_be_leased = false;", "has exceeded its concurrency"),
 ]
 
 
 def planted_source():
     """The callers are compiled again too, because the library may have inlined these functions."""
-    patterns = ["turn/*.cpp", "services/call_queue.cpp", "activation/loan_table.cpp", "activation/shard_host.cpp",
-                "activation/wakeup_driver.cpp"]
+    patterns = ["turn/*.cpp", "services/call_queue.cpp", "services/call_schedule.cpp", "activation/loan_table.cpp",
+                "activation/shard_host.cpp", "activation/wakeup_driver.cpp"]
     text = "".join(source.read_text() for pattern in patterns for source in sorted(ENTITIES.glob(pattern)))
     for number, fault in enumerate(FAULTS, 1):
         if text.count(fault.function) != 1:

@@ -6,6 +6,7 @@
 
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
+#include "simulator/entities/sagas/quota_rush.hpp"
 
 namespace caf_gossip::test {
 
@@ -115,6 +116,8 @@ bool saga_program::maybe_fail(model_context& self) {
 
 void saga_program::handle(model_context& self, const model_message& message) {
   using source = model_message::source;
+  if (message.values.starts_with(quota_rush::label))
+    return quota_rush::handle(self, message, {service_type, detail::call_queue_key()});
   auto& job = history_.job_of(message.values);
   const bool is_reply = message.kind == source::response || message.kind == source::returned;
   if (is_reply || message.values != job.label("start"))

@@ -7,10 +7,12 @@
 #include <utility>
 #include <vector>
 
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/services/call_queue.hpp"
 #include "caf_gossip/entities/stored_call.hpp"
 #include "simulator/entities/entity_schedules.hpp"
+#include "simulator/entities/sagas/quota_rush.hpp"
 #include "simulator/entities/sagas/saga_program.hpp"
 
 namespace caf_gossip::test {
@@ -61,6 +63,29 @@ public:
     totals.provider_attempts = provider_.attempts;
     totals.stored_attempts = stored_attempts_;
     return totals;
+  }
+
+  /// After `finish`. Hosts join and leave meanwhile, but nothing fails.
+  void run_rush() {
+    const row_id caller{saga_program::entity_type, quota_rush::label};
+    const auto responses = [&] {
+      const auto found = store.entities.find(caller);
+      return found == store.entities.end() ? ""
+                                           : decode_record(found->second.row.state).value().state;
+    };
+    world_.run_for(std::max<duration>(disturbed_until_ - world_.now(), {}));
+    settle_down();
+    rush_.asks_for_pauses = world_.random().below(2) == 0;
+    const auto end = world_.now() + quota_rush::time_max;
+    start_call(any(), {caller, quota_rush::label});
+    world_.run_for(500ms + up_to(3s));
+    join();
+    leave(any(), 3s);
+    const auto is_complete = [&] { return responses().size() >= quota_rush::calls; };
+    if (!world_.run_until(is_complete, end - world_.now(), 250ms))
+      report("a service has left the quota of its provider unused");
+    else if (responses() != std::string(quota_rush::calls, '+'))
+      report("the calls of a rush have not got one response each");
   }
 
 private:
@@ -220,9 +245,18 @@ private:
     }
     const auto key = detail::key_of_call(row.id, row.sender);
     const std::string label{detail::decode_request(row.payload).value().values};
+    if (label.starts_with(quota_rush::label))
+      return rush_.attempt(owner, [&owner, action](detail::attempt_outcome outcome) {
+        if (outcome.result == outcome_kind::response)
+          outcome.content =
+              detail::response_to(action.request->payload, encode_model_value(std::string{}));
+        owner.core.finish_call(action, std::move(outcome), owner.world.now());
+      });
     const bool is_service = owner.core.settings().service.has_value();
-    const auto on_response = [=](const model_response& response, detail::call_end = {}) {
-      if (!response.value)
+    const auto on_response = [=, this](const model_response& response, detail::call_end = {}) {
+      if (!response.value && is_service && world_.random().below(4) == 0)
+        finish(outcome_kind::throttled, response.value.error().text);
+      else if (!response.value)
         finish(outcome_kind::failure, response.value.error().text);
       else if (is_service)
         finish(outcome_kind::response, detail::response_to(row.payload, *response.value));
@@ -243,6 +277,7 @@ private:
   saga_history history_;
   model_provider provider_;
   saga_program program_;
+  quota_rush rush_{world_};
   /// The calls without an outcome, by their values.
   std::map<std::string, client_call> clients_;
   /// The end of the last partition or pause.
@@ -261,6 +296,11 @@ saga_totals run_sagas(simulator& nodes, std::uint32_t hosts) {
   config.restart_on_exception = random.below(2) == 0;
   config.blocks_behind_poison = random.below(2) == 0;
   config.service = {1 + random.below(3), model_provider::timeout, 1s};
+  const bool has_rush = random.below(8) == 0;
+  if (has_rush)
+    config.service = {quota_rush::concurrency, model_provider::timeout, 5min};
+  if (random.below(2) == 0) // Otherwise the attempts end before a handoff, and need no lease.
+    config.service->handoff_grace = {};
   const bool has_started =
       start_cluster(nodes, entity_schedule::partitions, partition_policy::everybody, hosts);
   saga_world all{nodes, config};
@@ -270,7 +310,10 @@ saga_totals run_sagas(simulator& nodes, std::uint32_t hosts) {
   all.store.meter.profile.latency_max = random.below(4) == 0 ? 40ms : 4ms;
   for (int round = 0; round < 4; ++round)
     all.run_round();
-  return all.finish();
+  const auto totals = all.finish();
+  if (has_rush)
+    all.run_rush();
+  return totals;
 }
 
 } // namespace caf_gossip::test
