@@ -5,6 +5,8 @@
 #include <deque>
 #include <utility>
 
+#include "caf_gossip/base/text/printable.hpp"
+
 namespace caf_gossip::detail {
 
 namespace {
@@ -12,13 +14,10 @@ namespace {
 ranged_mark mark_of_one(const mark_change& change) {
   ranged_mark mark{&change, change.id->position, change.id->position};
   if (const auto& failure = change.failure) {
-    auto size = std::min(failure->text.size(), message_failure::text_bytes_max);
-    while (size > 0 && (static_cast<unsigned char>(failure->text[size]) & 0xc0U) == 0x80U)
-      --size; // Not within a UTF-8 sequence.
     mark.sets_attempts = true;
     mark.attempts = failure->attempts;
     mark.evidence = failure->evidence;
-    mark.last_error = std::string_view{failure->text}.substr(0, size);
+    mark.last_error = beginning_of(failure->text, message_failure::text_bytes_max);
   }
   return mark;
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/byte_codec.hpp"
 
 namespace caf_gossip::detail {
@@ -119,7 +120,7 @@ std::string request_without_values(call_number request) {
 
 std::string encode_refusal(const error& reason) {
   return std::string{payload_prefix::refusal, static_cast<char>(reason.code)}
-         + reason.text.substr(0, refusal_text_bytes_max);
+         + std::string{beginning_of(reason.text, refusal_text_bytes_max)};
 }
 
 std::optional<error> decode_refusal(std::string_view response) {

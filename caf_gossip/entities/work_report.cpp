@@ -52,7 +52,7 @@ work_mark work_mark::of(const keyed_call& call, std::string_view message) {
 }
 
 work_mark work_mark::of(std::string_view origin) {
-  return {std::string{origin.substr(0, text_bytes_max)}};
+  return {std::string{beginning_of(origin, text_bytes_max)}};
 }
 
 work_mark work_mark::of(outbox_message fallback) {
@@ -87,7 +87,7 @@ std::string work_report::text() const {
 std::string encode_work_report(const work_report& report) {
   assert(!report.work.receiver);
   auto payload = payload_prefix::report + encode_work_mark(report.work);
-  append_text(payload, std::string_view{report.reason}.substr(0, work_mark::text_bytes_max));
+  append_text(payload, beginning_of(report.reason, work_mark::text_bytes_max));
   return payload;
 }
 

@@ -10,6 +10,7 @@
 #include "actors/entities/serialization/json_builder.hpp"
 #include "actors/entities/serialization/json_writer.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "seam/messages.hpp"
@@ -23,8 +24,8 @@ constexpr std::size_t unreadable_bytes_shown = 1024;
 
 std::string bounded_json_string(std::string_view text, bool as_hex = false) {
   detail::json_builder json;
-  text = text.substr(0, unreadable_bytes_shown);
-  as_hex ? json.add_bytes(text) : json.add(text);
+  as_hex ? json.add_bytes(text.substr(0, unreadable_bytes_shown))
+         : json.add(beginning_of(text, unreadable_bytes_shown));
   return json.finish().value_or("null");
 }
 

@@ -7,6 +7,7 @@
 #include "actors/cluster/common/error.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/work_report.hpp"
@@ -110,7 +111,8 @@ expected<std::string> encode_response(caf::actor_system& sys, const caf::message
   if (auto whole =
           encode_as(detail::payload_prefix::error, sys, compat::concat(number, failure.context())))
     return whole;
-  const auto text = text_of_context(failure.context()).substr(0, stored_message_bytes_max / 2);
+  const std::string text{
+      beginning_of(text_of_context(failure.context()), stored_message_bytes_max / 2)};
   return encode_as(detail::payload_prefix::error, sys, caf::make_message(code, category, text));
 }
 

@@ -67,10 +67,11 @@ bool is_utf8(std::string_view text) {
 std::string_view beginning_of(std::string_view text, std::size_t bytes_max) {
   if (text.size() <= bytes_max)
     return text;
-  auto size = bytes_max;
-  while (size > 0 && is_inner(text[size]))
-    --size;
-  return text.substr(0, size);
+  constexpr std::size_t inner_bytes_max = 3; // A longer run is no UTF-8, and can be cut anywhere.
+  for (std::size_t back = 0; back <= std::min(inner_bytes_max, bytes_max); ++back)
+    if (!is_inner(text[bytes_max - back]))
+      return text.substr(0, bytes_max - back);
+  return text.substr(0, bytes_max);
 }
 
 void detail::append_code_point(std::string& text, char32_t code) {

@@ -1,4 +1,5 @@
 #include "caf_gossip/entities/activation/loan_table.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -216,7 +217,7 @@ void loan_table::failed_to_start(const std::string& key, factory_status status,
   if (const auto found = loans_.find(key);
       found != loans_.end() && found->second.awaits_factory()) {
     found->second.factory = status;
-    found->second.problem = problem.substr(0, problem_bytes_max);
+    found->second.problem = beginning_of(problem, problem_bytes_max);
   }
 }
 

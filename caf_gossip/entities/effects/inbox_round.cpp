@@ -249,7 +249,7 @@ void inbox_round::count_failure(inbox_message message, delay_reason reason, cons
                                 .reason = reason};
   const auto pause = message_history::doubled(message.attempts++, message_history::retry_max);
   message.evidence = history.packed();
-  message.last_error = text.substr(0, message_failure::text_bytes_max);
+  message.last_error = beginning_of(text, message_failure::text_bytes_max);
   ++(is_own_fault ? context_.report.failed : context_.report.deferred);
   if (is_own_fault && history.failures >= context_.config.message_attempts)
     return park(message, "it has failed " + std::to_string(history.failures) + " times: " + text,

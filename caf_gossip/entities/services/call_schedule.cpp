@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cmath>
 
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/effects/message_history.hpp"
 
 namespace caf_gossip::detail {
@@ -113,7 +114,7 @@ void call_schedule::fail(inbox_id id, const std::string& text, bool is_crash, ti
                          time_point now) {
   change(id, [&](queued_call& call) {
     call.current = queued_call::stage::waiting;
-    call.last_error = text.substr(0, message_failure::text_bytes_max);
+    call.last_error = beginning_of(text, message_failure::text_bytes_max);
     call.crashes = static_cast<std::uint8_t>(is_crash ? call.crashes + 1 : 0);
     call.crashed_at = now;
     ++call.attempts;

@@ -68,6 +68,8 @@ BOOST_AUTO_TEST_CASE(cuts_between_characters) {
   BOOST_TEST(beginning_of(text, 3) == "a");
   BOOST_TEST(beginning_of(text, 2) == "a");
   BOOST_TEST(beginning_of(text, 0).empty());
+  BOOST_TEST(beginning_of("a\xf0\x9f\x98\x80", 4) == "a");
+  BOOST_TEST(beginning_of(std::string(9, '\xa9'), 8).size() == 8U, "Latin-1 is not dropped");
 }
 
 BOOST_AUTO_TEST_SUITE_END()
