@@ -27,7 +27,7 @@ void entity_activation::handle_keyed(entity_body& body, entity_envelope& envelop
   auto& self = body.as_actor();
   auto& request = envelope.element();
   const auto& values = request.content().get_as<keyed_request>(0).message;
-  auto message = decode_reminder_message(self.system(), values);
+  auto message = load_stored_values(self.system(), values, 0);
   if (!message || !envelope.is_request()) {
     call.has_no_handler_run = true;
     machine_.passivation().note_delivery();

@@ -25,7 +25,7 @@ constexpr unsigned attempt_bits = 8;
 
 detail::attempt_failure classify_attempt(const caf::error& failure) {
   using enum detail::attempt_failure;
-  if (failure == caf::sec::unknown_type)
+  if (failure == caf::sec::unknown_type || from_caf(failure).code == errc::wrong_interface)
     return permanent;
   if (failure != caf::sec::request_receiver_down)
     return detail::classify_failure(from_caf(failure));
@@ -218,7 +218,7 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
     call.region->monitor().count_failure(failure_kind_of(reason), call.target, reason.text,
                                          nullptr);
   if (!call.schedule.is_in_doubt())
-    return give_up(entry, failure);
+    return give_up(entry, with_rollout_hint(failure));
   const auto text =
       (call.schedule.may_crash_hosts()
            ? "it is not retried after three lost connections, because it may crash its hosts; "

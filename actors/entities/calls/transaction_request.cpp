@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/calls/outbox.hpp"
@@ -137,9 +138,11 @@ void transaction_request::finish_span(const error* failure) const {
 }
 
 expected<void> transaction_request::decode(const keyed_request& request, bool is_durable) {
-  auto arguments = decode_reminder_message(system(), request.message);
-  if (!arguments)
-    return unreadable_arguments(arguments.error().text);
+  auto arguments = load_stored_values(system(), request.message, 0);
+  if (!arguments) // Callers of all releases try another coordinator after this code.
+    return unreadable_arguments(
+        arguments.error().text
+        + (arguments.error().code == errc::wrong_interface ? rollout_hint : ""));
   arguments_ = std::move(*arguments);
   const auto ids = transaction_->definition.ids_in(arguments_);
   if (!ids)

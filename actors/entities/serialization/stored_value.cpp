@@ -229,12 +229,13 @@ expected<caf::message> load_message_value(caf::actor_system& sys, const stored_v
   const auto [name, version] = value_label::parse(label);
   message_element element{compat::default_value_named(sys, name)};
   if (element.values.empty())
-    return fail(errc::wrong_interface,
-                "the type " + in_quotes(name) + " of its message is not registered; "
-                    + (name == "@atom" || name.ends_with("_atom")
-                           ? "an atom cannot pass between CAF 0.17 and CAF 1.x, so use "
-                             "an empty struct"
-                           : "call " + std::string{compat::registration_name} + " for it"));
+    return fail(
+        errc::wrong_interface,
+        "the type " + in_quotes(name) + " of its message is not registered; "
+            + (name == "@atom" // Only CAF 0.17 has this type.
+                   ? "an atom cannot pass between CAF 0.17 and CAF 1.x, so use "
+                     "an empty struct"
+                   : "call " + std::string{compat::registration_name} + " for it on every host"));
   const value_codec codec{sys, name, element};
   auto loaded = codec.load(std::move(element), version, fingerprint, bytes);
   if (loaded)

@@ -126,14 +126,12 @@ caf::error message_types::trace::explain(const caf::error& failure, std::uint64_
   const std::string advice = "; give the changed type a new name in "
                              + std::string{compat::registration_name}
                              + ", and send it only when all nodes have it";
-  // CAF 0.17 has one type for all atoms, and CAF 1.x one for each, whose name usually shows that.
-  if (failure == caf::sec::unknown_type
-      && (text_in(failure) == "@atom" || text_in(failure).ends_with("_atom")))
+  if (failure == caf::sec::unknown_type && text_in(failure) == "@atom") // Only CAF 0.17 has it.
     return caf::make_error(
         caf::sec::unknown_type,
         cannot_read("type " + quoted_type(text_in(failure)))
-            + "an atom cannot pass between CAF 0.17 and CAF 1.x, and with CAF 1.x both nodes need "
-              "its type id; use an empty struct that is registered on every node under one name");
+            + "an atom cannot pass between CAF 0.17 and CAF 1.x; use an empty struct that is "
+              "registered on every node under one name");
   if (!unregistered_.empty())
     return caf::make_error(
         caf::sec::unknown_type,
