@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "caf_gossip/base/errc.hpp"
 
@@ -62,5 +63,10 @@ struct entity_failure {
 /// Returns a value that converts to any `expected<T>`.
 [[nodiscard]] tl::unexpected<error> fail_with(errc code, failure_cause cause,
                                               std::string text = {});
+
+/// For people: without the tag of its cause.
+[[nodiscard]] inline std::string untagged(std::string_view text) {
+  return decode_failure({errc::none, std::string{text}}).text;
+}
 
 } // namespace caf_gossip::detail

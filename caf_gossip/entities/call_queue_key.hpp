@@ -7,10 +7,11 @@
 #include <string>
 #include <string_view>
 
+#include "caf_gossip/base/text/type_label.hpp"
+
 namespace caf_gossip::detail {
 
-/// Both are stored. No string or integer id has the second, and no other id has it by accident.
-inline constexpr std::string_view service_type_prefix = "service:";
+/// It is stored. No string or integer id has it, and no other id has it by accident.
 inline constexpr std::string_view call_queue_prefix = "\xff\xff\xff\xff\x0f!caf_gossip.calls!";
 
 /// Without a transaction, the queue of a service, or that of a type's interrupted keyed calls.

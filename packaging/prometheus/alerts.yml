@@ -108,15 +108,6 @@ groups:
         annotations:
           summary: "Over 5 % of the requests to entity type {{ $labels.type }} fail with {{ $labels.cause }}"
           description: "`gossipctl doctor` has an example with the entity and the error."
-      - alert: GossipEntityApplicationErrors
-        expr: >-
-          sum by (job, type, cause) (rate(caf_gossip_entities_failures_total{cause="application_error"}[3m]))
-          / on (job, type) group_left sum by (job, type) (rate(caf_gossip_entities_requests_total[3m])) > 0.25
-        for: 4m
-        labels: {severity: warning}
-        annotations:
-          summary: "Entity type {{ $labels.type }} responds to over 25 % of its requests with an error"
-          description: "`gossipctl doctor` has an example. Check the services that the handlers call."
       - alert: GossipEntityHandlersFailing
         expr: increase(caf_gossip_entities_failures_total{cause=~"handler_failed|unhandled"}[3m]) > 0
         for: 4m
@@ -177,8 +168,8 @@ groups:
         for: 4m
         labels: {severity: warning}
         annotations:
-          summary: "Durable messages to entity type {{ $labels.type }} are delayed by {{ $labels.reason }}"
-          description: "`gossipctl messages list` shows their last errors."
+          summary: "Durable messages to entity type {{ $labels.type }} are delayed"
+          description: "`gossipctl doctor` names the cause, and `gossipctl messages list` shows their last errors."
       - alert: GossipMessagesSuspected
         expr: caf_gossip_entities_suspected_messages > 0
         for: 4m

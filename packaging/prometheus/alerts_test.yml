@@ -65,7 +65,6 @@ tests:
           - {labels: '{alertname="GossipRemoteMessagesFailing"}', value: 1}
           - {labels: '{alertname="GossipWorkersStuck"}', value: 1}
           - {labels: '{alertname="GossipEntityRequestsFailing"}', value: 1}
-          - {labels: '{alertname="GossipEntityApplicationErrors"}', value: 1}
           - {labels: '{alertname="GossipEntityHandlersFailing"}', value: 1}
           - {labels: '{alertname="GossipEntityStuck"}', value: 1}
           - {labels: '{alertname="GossipEntityParked"}', value: 1}

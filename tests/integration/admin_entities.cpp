@@ -608,7 +608,7 @@ BOOST_AUTO_TEST_CASE(name_a_refused_turn_a_type_without_a_host_and_a_failing_sca
   BOOST_TEST(shows("/v1/messages/retired", "(unreadable)"));
   sql.run("DROP TABLE caf_gossip_inbox");
   BOOST_TEST(shows("/v1/doctor", "the scan for durable messages fails"));
-  BOOST_TEST(shows("/v1/doctor", "[whole type: 0 waiting, 0 parked, 0.0 delivered/s]"));
+  BOOST_TEST(shows("/v1/doctor", "(in all: 0 waiting, 0 parked, 0.0 delivered/s)"));
   BOOST_TEST(shows("/metrics", "entities_scan_failing{type=\"order\"} 1\n"));
 }
 
@@ -709,6 +709,10 @@ BOOST_AUTO_TEST_CASE(have_their_open_calls_managed_through_gossipd) {
   BOOST_TEST(shows("entities show order 17", "service card"));
   BOOST_TEST(shows("entities show order 17", "ordinary request"));
   BOOST_TEST(shows("doctor", "the oldest is call 1, and its last error: HTTP 503"));
+  for (const auto* command : {"doctor", "entities", "messages", "top"})
+    BOOST_TEST((shows(command, "service card") && !mentions(console.run(command, -1), "service:")),
+               command);
+  BOOST_TEST(shows("-j doctor", "\"service:card\""));
   BOOST_TEST(mentions(http("GET /metrics").body,
                       R"(calls_open{type="service:card",kind="service",name="card"} 2)"));
   for (const std::string arguments : {"refuse card", "refuse card 1 --all", "retry card x"})

@@ -312,13 +312,15 @@ class PageTest(unittest.TestCase):
         self.wait_for_text("#types td.parked mark", "3")
         self.wait_for_text("#queues td.failing mark", "3")
         self.wait_for_text("#followers", "best-sellers")
-        for text in ("slow: its handler", "keep failing", "are parked"):
+        for text in ("slow: its handler", "service card on node-1", "keep failing", "are parked", "no <b>postcode</b>"):
             self.wait_for_text("#findings", text)
         self.wait_for_text("#findings-tile mark", "Needs attention")
         slow_turn = self.find("#types td.slowest a[href$=invoice]:has(mark)")
         self.assertEqual(6, len(self.rows("#types tbody tr")))
         self.assertEqual([], self.rows("#types tr:has([href$=cart]):has(mark)"))
         self.assertEqual([1280, 800], self.page_size())
+        self.assertTrue(self.browser.execute_script(
+            "return [...document.querySelectorAll('.headlines a')].every((line) => line.scrollWidth <= line.clientWidth)"), "no error is cut off")
         self.save_screenshot("overview")
 
         slow_turn.send_keys(Keys.ENTER)

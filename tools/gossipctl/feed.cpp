@@ -12,9 +12,11 @@ using nlohmann::json;
 
 namespace {
 
-void print_feed(json feed) {
-  std::cout << "feed in the database of " << text_of(feed.at("type")) << ": head "
-            << feed.at("head") << ", " << feed.at("start") << " expired\n";
+/// Each database has one feed, so one of its entity types tells several apart.
+void print_feed(json feed, bool is_only_feed) {
+  std::cout << "event feed"
+            << (is_only_feed ? "" : " that includes entity type " + text_of(feed.at("type")))
+            << ": head " << feed.at("head") << ", " << feed.at("start") << " expired\n";
   if (feed.at("unnumbered_seconds") > 1)
     std::cout << "an event has waited " << age_text(feed["unnumbered_seconds"])
               << " for its position\n";
@@ -49,7 +51,7 @@ void show_feed(const node& at, const http_parameters& parameters) {
     std::cout << "no feed; see entity_options::events\n";
   else
     for (const auto& feed : feeds)
-      print_feed(feed);
+      print_feed(feed, feeds.size() == 1);
 }
 
 void tail_feed(const node& at, http_parameters parameters, bool keeps_following) {

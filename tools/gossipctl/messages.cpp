@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/type_label.hpp"
 #include "tools/gossipctl/output.hpp"
 
 namespace caf_gossip::tools {
@@ -74,7 +75,8 @@ std::string shortened_error(const std::string& text) {
 json readable_message(json message) {
   const auto age = message.at("age_ms");
   message["age"] = age.is_number() ? age_text(age.get<std::int64_t>() / 1000) : "unknown";
-  message["sender"] = text_of(message.at("sender_type")) + " " + text_of(message.at("sender_id"));
+  message["sender"] = detail::type_text(text_of(message.at("sender_type"))) + " "
+                      + text_of(message.at("sender_id"));
   message["next_attempt"] =
       message.value("running", json{}) == true ? "running" : next_attempt_text(message);
   for (const auto* field : {"age_ms", "sender_type", "sender_id", "running", "next_attempt_ms"})

@@ -15,6 +15,7 @@
 
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/type_label.hpp"
 
 namespace caf_gossip::tools {
 
@@ -68,8 +69,11 @@ std::string table(const json& rows, const std::vector<std::string>& columns) {
   std::vector<std::string> lines(rows.size() + 1);
   for (const auto& column : columns) {
     std::vector<std::string> cells{column};
-    for (const auto& row : rows)
-      cells.push_back(text_of(row.value(column, json(""))));
+    const bool has_types = column == "type" || column == "kind";
+    for (const auto& row : rows) {
+      const auto text = text_of(row.value(column, json("")));
+      cells.push_back(has_types ? detail::type_text(text) : text);
+    }
     std::size_t width = 0;
     for (const auto& cell : cells)
       width = std::max(width, width_of(cell));

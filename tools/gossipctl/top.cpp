@@ -9,6 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "caf_gossip/base/text/type_label.hpp"
 #include "tools/gossipctl/messages.hpp"
 #include "tools/gossipctl/output.hpp"
 
@@ -33,11 +34,14 @@ std::string duration_text(double seconds) {
 }
 
 void print_summary(const json& type) {
-  std::cout << text_of(type.at("type")) << ": " << rounded(type.at("requests_per_second"))
-            << " requests/s, " << type.at("stuck") << " stuck, " << type.at("parked")
-            << " parked\n";
+  std::cout << detail::type_text(text_of(type.at("type"))) << ": "
+            << rounded(type.at("requests_per_second")) << " requests/s, " << type.at("stuck")
+            << " stuck, " << type.at("parked") << " parked\n";
   for (const auto& [cause, rate] : type.at("failures_per_second").items())
-    std::cout << "  failures/s: " << rounded(rate) << ' ' << text_of(cause) << '\n';
+    if (cause == "application_error")
+      std::cout << "  refusals/s: " << rounded(rate) << '\n';
+    else
+      std::cout << "  failures/s: " << rounded(rate) << ' ' << text_of(cause) << '\n';
   if (const auto retries = type.value("retries_per_second", 0.0); retries > 0)
     std::cout << "  retries/s: " << rounded(retries) << '\n';
   for (const std::string stage : {"mailbox", "handler", "commit"})

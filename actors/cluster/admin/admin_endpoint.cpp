@@ -204,7 +204,7 @@ http_response doctor(admin_context& at, const admin_request& request) {
     findings.insert(findings.begin(), stuck_workers_finding());
   json result = json::array();
   for (const auto& one : findings)
-    result.push_back({{"what", one.what}, {"advice", one.advice}});
+    result.push_back({{"what", one.what}, {"advice", one.advice}, {"types", one.types}});
   return json_answer(result);
 }
 

@@ -1,6 +1,7 @@
 /// What `doctor` reports: a problem, and what an operator can do about it.
 #pragma once
 
+#include <set>
 #include <string>
 
 namespace caf_gossip {
@@ -8,10 +9,18 @@ namespace caf_gossip {
 struct finding {
   std::string what;
   std::string advice;
-  /// Only for durable messages. `doctor` merges the findings of all hosts that agree in both. The
-  /// reader of a gossiped finding sets `type`.
+
+  // The other fields are only for entities; see `merge_findings`.
+
+  /// At most one of these is set; the first for durable messages. Within one type, equal values
+  /// mean one cause.
   std::string delivery_cause{};
-  std::string type{};
+  std::string cause{};
+  /// A failing or slow store would explain it.
+  bool is_symptom = false;
+  /// Whom it concerns. Hosts do not gossip these.
+  std::set<std::string> types{};
+  std::set<std::string> hosts{};
 
   friend bool operator==(const finding&, const finding&) = default;
 };

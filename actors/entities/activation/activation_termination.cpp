@@ -234,7 +234,7 @@ void entity_activation::close_without_actor(compat::execution_unit* ctx) {
 
 void entity_activation::failed_to_spawn(const std::string& exception, compat::execution_unit* ctx) {
   const auto reason = "the constructor of its state has thrown: " + exception;
-  region_->reports().warn(key_, reason);
+  region_->monitor().log_exception(key_, reason);
   close(nullptr, reason, ctx);
 }
 

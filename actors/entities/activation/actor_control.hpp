@@ -60,6 +60,15 @@ public:
     return self.call_handler(self.*&actor_control::exception_handler_, &self, exception);
   }
 
+  /// CAF's default exception handler prints the text unescaped. One of the actor's own stays.
+  static void replace_default_exception_handler(caf::scheduled_actor& self,
+                                                exception_handler replacement) {
+    auto& handler = self.*&actor_control::exception_handler_;
+    const auto* present = handler.target<decltype(&default_exception_handler)>();
+    if (present != nullptr && *present == &default_exception_handler)
+      handler = std::move(replacement);
+  }
+
   /// Calls `report()` for a message that no handler matches, unless the actor has or sets a default
   /// handler of its own. If that returns false, CAF prints the message.
   template <class Report>

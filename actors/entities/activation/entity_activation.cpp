@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <exception>
 
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
@@ -52,6 +53,12 @@ void on_entity_error(caf::scheduled_actor* self, caf::error& failure) {
     caf::scheduled_actor::default_error_handler(self, failure);
 }
 
+/// The activation logs the exception.
+caf::error on_entity_exception(caf::scheduled_actor*, std::exception_ptr& thrown) {
+  const auto text = thrown_by([&] { std::rethrow_exception(thrown); });
+  return caf::make_error(caf::sec::runtime_error, "its handler has thrown: " + text.value_or(""));
+}
+
 /// Can a result for this message go to another actor?
 bool has_requester(const caf::scheduled_actor& self, const caf::mailbox_element& element) {
   const auto& sender = compat::requester_of(element.sender);
@@ -97,6 +104,7 @@ bool entity_activation::is_in_own_code() {
 expected<void> entity_activation::restore(entity_body& body) {
   actor_.reset(body.as_actor().ctrl());
   compat::set_error_handler(body.as_actor(), on_entity_error);
+  actor_control::replace_default_exception_handler(body.as_actor(), on_entity_exception);
   actor_control::on_unmatched(body.as_actor(), [this] { return report_unhandled(); });
   region_->monitor().begin_turn(probe_, signature_, region_->now());
   const auto& type = region_->type();
@@ -125,7 +133,14 @@ expected<void> entity_activation::restore(entity_body& body) {
 }
 
 void entity_activation::enter_factory(entity_body& body, const std::function<void()>& factory) {
-  trace_.run_factory(body.as_actor(), [&] { run_own_code(factory); });
+  try {
+    trace_.run_factory(body.as_actor(), [&] { run_own_code(factory); });
+  } catch (...) {
+    const auto text = "its factory has thrown: " + thrown_by([] { throw; }).value_or("");
+    turn().fail({errc::entity_failed, text});
+    region_->monitor().log_exception(key_, text);
+    throw; // CAF terminates the actor.
+  }
   // Its calls leave with the first turn, for which no other input may be admitted.
   if (has_held_calls_ && actor_control::is_awaiting(body.as_actor()))
     post([](detail::activation_machine&) {});

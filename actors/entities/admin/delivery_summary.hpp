@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "actors/entities/region/published_stats.hpp"
 #include "caf_gossip/entities/census.hpp"
 
 namespace caf_gossip::detail {
@@ -13,12 +12,7 @@ namespace caf_gossip::detail {
 [[nodiscard]] entity_stats total_backlog(const std::vector<entity_stats>& hosts,
                                          const std::string& type);
 
-/// The counts, the age of the oldest waiting message and the rate, as the end of a finding.
+/// The counts, the age of the oldest waiting message and the rate, separated by commas.
 [[nodiscard]] std::string backlog_figures(const entity_stats& backlog);
-
-/// Keeps one finding for each type and `delivery_cause`, and appends the figures of the type. Other
-/// findings stay separate.
-[[nodiscard]] std::vector<finding> summarize_deliveries(const std::vector<finding>& published,
-                                                        const std::vector<entity_stats>& hosts);
 
 } // namespace caf_gossip::detail

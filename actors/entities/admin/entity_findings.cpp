@@ -1,15 +1,24 @@
 #include "actors/entities/admin/entity_findings.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cstdint>
 #include <map>
+#include <set>
+#include <string>
 #include <utility>
 
 #include "actors/entities/admin/delivery_summary.hpp"
+#include "actors/entities/admin/finding_merger.hpp"
 #include "actors/entities/inspection/feed_commands.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
+#include "actors/entities/messages/entity_messages.hpp"
+#include "actors/entities/region/delivery_monitor.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/type_label.hpp"
+#include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
 
@@ -17,131 +26,188 @@ namespace {
 
 using findings = std::vector<finding>;
 
+/// A number of `entity_stats` that should be 0.
+struct count_check {
+  std::uint64_t entity_stats::*count;
+  /// Otherwise the number is a present condition.
+  bool is_counter;
+  bool is_symptom;
+  const char* text;
+  const char* advice;
+};
+
+constexpr std::array<count_check, 5> count_checks{{
+    {&entity_stats::store_conflicts, true, false, "write conflicts since the last check",
+     "two hosts activated the same entity (after a pause or partition), a running durable "
+     "message was discarded, or another program writes to the store"},
+    {&entity_stats::unreadable, false, false, "states cannot be read",
+     "that host's log names ids and versions; add an upgrade function, finish the upgrade, or run "
+     "`gossipctl entities delete`"},
+    {&entity_stats::overdue_reminders, false, true, "reminders are overdue",
+     "check the store, the load of that host, and its log for entities that fail"},
+    {&entity_stats::stalled_shards, false, true, "shards are stalled",
+     "look for a member that does not respond, a handler that does not return, or a shard that is "
+     "too large to migrate"},
+    {&entity_stats::dropped, true, false, "messages were dropped since the last check",
+     "see that host's log for the cause; use requests if the sender must detect a loss"},
+}};
+
+class counter_baseline {
+public:
+  explicit counter_baseline(const std::vector<entity_stats>& before) {
+    for (const auto& host : before)
+      hosts_[{host.kind, host.member}] = &host;
+  }
+
+  [[nodiscard]] std::uint64_t growth(const entity_stats& host,
+                                     std::uint64_t entity_stats::*counter) const {
+    const auto found = hosts_.find({host.kind, host.member});
+    const auto before = found == hosts_.end() ? 0 : found->second->*counter;
+    // A counter that has fallen belongs to a new process.
+    return host.*counter - (host.*counter >= before ? before : 0);
+  }
+
+private:
+  std::map<std::pair<std::string, node_id>, const entity_stats*> hosts_;
+};
+
 void check_unhosted_types(const cluster& node, findings& to) {
-  for (const auto& backlog : detail::published_unhosted_types(node)) {
-    const auto type = printable(backlog.kind);
-    to.push_back({"entity type " + type + " has no host, but at least these durable messages"
-                      + detail::backlog_figures(backlog),
-                  "start a host of the type, or discard the messages; see `gossipctl messages list "
-                      + type + "`"});
-  }
+  for (const auto& backlog : detail::published_unhosted_types(node))
+    to.push_back({.what = printable(detail::type_label(backlog.kind))
+                          + " has no host, but at least these durable messages: "
+                          + detail::backlog_figures(backlog),
+                  .advice = "start a host of the type, or discard the messages; see "
+                            + detail::listing_command(printable(backlog.kind)),
+                  .types = {backlog.kind}});
 }
 
-void check_feed(const detail::feed_report& feed, findings& to) {
+void check_follower(const detail::follower_report& follower, std::int64_t head, findings& to) {
+  const auto text = "follower " + in_quotes(follower.name) + " lags by "
+                    + std::to_string(head - follower.position) + " events and "
+                    + std::to_string(follower.lag_seconds)
+                    + " s, which holds back expiry and erasure";
+  const std::string drop = "; if it is retired, run `gossipctl feed drop`";
+  if (follower.target_type.empty())
+    return to.push_back({text, "check that its SQL consumer runs" + drop});
+  const bool has_backlog = follower.waiting + follower.parked > 0;
+  bool is_explained = false;
+  for (auto& found : to) // Each host's text may be the one that `merge_findings` keeps.
+    if (has_backlog && !found.delivery_cause.empty()
+        && found.types.contains(follower.target_type)) {
+      found.what += "; " + text;
+      is_explained = true;
+    }
+  const auto target = printable(follower.target_type);
+  const auto check = has_backlog
+                         ? "unless it is catching up, see `gossipctl messages list " + target + "`"
+                         : "check that the hosts of " + target + " call follow, and see their logs";
+  if (!is_explained)
+    to.push_back({text, check + drop, "", "", true, {follower.target_type}});
+}
+
+void check_feed(const detail::feed_report& feed, const std::string& store, findings& to) {
   if (feed.unnumbered_seconds >= detail::feed_report::late_seconds)
-    to.push_back({"the feed in the database of " + printable(feed.type)
-                      + " has not numbered an event for " + std::to_string(feed.unnumbered_seconds)
-                      + " s, so no reader gets it",
-                  "see the hosts' logs, and check the locks and privileges of the feed's tables"});
-  for (const auto& follower : feed.followers) {
-    if (follower.lag_seconds < detail::feed_report::late_seconds)
-      continue;
-    const auto target = printable(follower.target_type);
-    const auto check =
-        target.empty() ? "check that its SQL consumer runs"
-        : follower.waiting + follower.parked > 0
-            ? "unless it is catching up, see `gossipctl messages list " + target + "`"
-            : "check that the hosts of " + target + " call follow, and see their logs";
-    to.push_back({"follower " + in_quotes(follower.name) + " lags by "
-                      + std::to_string(feed.head - follower.position) + " events and "
-                      + std::to_string(follower.lag_seconds)
-                      + " s, which holds back expiry and erasure",
-                  check + "; if it is retired, run `gossipctl feed drop`"});
-  }
+    to.push_back(
+        {.what = "the event feed in " + store + " has not numbered an event for "
+                 + std::to_string(feed.unnumbered_seconds) + " s, so no reader gets it",
+         .advice = "see the hosts' logs, and check the locks and privileges of the feed's tables",
+         .is_symptom = true,
+         .types = {feed.type}});
+  for (const auto& follower : feed.followers)
+    if (follower.lag_seconds >= detail::feed_report::late_seconds)
+      check_follower(follower, feed.head, to);
 }
 
-/// The count does not say which entities are late, so parked entities are only a possible cause.
-finding overdue_finding(const entity_stats& host, const findings& published) {
-  const auto label = host_label(host.kind, host.member);
-  const auto has_published = [&](const char* advice) {
-    return std::ranges::any_of(published, [&](const finding& candidate) {
-      return candidate.advice == advice && candidate.what.starts_with(label);
+/// Adds up the hosts of each type.
+void check_count(const count_check& check, const entity_reports& reports,
+                 const counter_baseline& baseline, findings& to) {
+  const auto has_published = [&](const entity_stats& host, const char* advice) {
+    return std::ranges::any_of(reports.published, [&](const finding& found) {
+      return found.advice == advice && found.types.contains(host.kind)
+             && found.hosts.contains(host.member);
     });
   };
-  const auto text = label + std::to_string(host.overdue_reminders) + " reminders are overdue";
-  if (has_published(paused_wakeups_advice))
-    return {text + ", because wakeups are paused", paused_wakeups_advice};
-  const std::string advice =
-      "check the store, the load of that host, and its log for entities that fail";
-  if (has_published(parked_entity_advice))
-    return {text + ", and entities are parked",
-            "see `gossipctl entities parked`; if reminders stay overdue after the resume, "
-                + advice};
-  return {text, advice};
+  const bool counts_reminders = check.count == &entity_stats::overdue_reminders;
+  struct type_total {
+    std::uint64_t count = 0;
+    std::set<node_id> hosts;
+    bool has_parked = false;
+  };
+  std::map<std::string, type_total> totals;
+  for (const auto& host : reports.hosts) {
+    const auto count = check.is_counter ? baseline.growth(host, check.count) : host.*check.count;
+    if (count == 0 || (counts_reminders && has_published(host, paused_wakeups_advice)))
+      continue;
+    auto& total = totals[host.kind];
+    total.count += count;
+    total.hosts.insert(host.member);
+    total.has_parked |= counts_reminders && has_published(host, parked_entity_advice);
+  }
+  for (const auto& [type, total] : totals) {
+    auto& found = to.emplace_back(finding{std::to_string(total.count) + " " + check.text,
+                                          check.advice,
+                                          "",
+                                          check.text,
+                                          check.is_symptom,
+                                          {type},
+                                          total.hosts});
+    if (total.has_parked) { // The count does not say which entities are late.
+      found.what += ", and entities are parked";
+      found.advice.insert(
+          0, "see `gossipctl entities parked`; if reminders stay overdue after the resume, ");
+    }
+  }
 }
 
-/// `before` is what the host had counted at the last look.
-void check_entity_host(const entity_stats& host, const entity_stats& before,
-                       const findings& published, findings& to) {
-  const auto report = [&](const std::string& text, const std::string& advice) {
-    to.push_back({host_label(host.kind, host.member) + without_controls(text), advice});
-  };
-  const auto report_count = [&](std::uint64_t count, const char* text, const char* advice) {
-    if (count > 0)
-      report(std::to_string(count) + " " + text, advice);
-  };
-  const auto growth = [&](std::uint64_t entity_stats::*counter) {
-    // A counter that has fallen belongs to a new process.
-    return host.*counter - (host.*counter >= before.*counter ? before.*counter : 0);
-  };
-  const auto unsaved =
-      host.unsaved > 0 ? "; " + std::to_string(host.unsaved) + " states are not saved" : "";
-  if (!host.problem.empty())
-    report(host.problem + unsaved,
-           "see that host's log, and compare the hosts with `gossipctl entities`");
-  else
-    report_count(growth(&entity_stats::store_failures),
-                 "store calls or rows failed since the last check",
-                 "see that host's log, and the log of the database");
-  if (host.store_failing > 0)
-    report("this host cannot use the store",
-           "if other hosts can, check this host's connection string and network; otherwise check "
-           "the database");
-  if (host.store_delay_ms > 0)
-    report("a call to the store takes " + std::to_string(host.store_delay_ms / 1000) + " s or more"
-               + unsaved,
-           "check the load and the locks of the database, and the network to it");
-  report_count(
-      growth(&entity_stats::store_conflicts), "write conflicts since the last check",
-      "two hosts activated the same entity (after a pause or partition), a running durable "
-      "message was discarded, or another program writes to the store");
-  report_count(host.unreadable, "states cannot be read",
-               "that host's log names ids and versions; add an upgrade function, finish the "
-               "upgrade, or run `gossipctl entities delete`");
-  if (host.overdue_reminders > 0)
-    to.push_back(overdue_finding(host, published));
-  report_count(host.stalled_shards, "shards are stalled",
-               "look for a member that does not respond, a handler that does not return, or a "
-               "shard that is too large to migrate");
-  report_count(growth(&entity_stats::dropped), "messages were dropped since the last check",
-               "see that host's log for the cause; use requests if the sender must detect a loss");
+detail::type_profiles published_profiles(const cluster& node) {
+  detail::type_profiles profiles;
+  for (const auto key : {host_profile_key, candidate_profile_key})
+    for (const auto& [type, hosts] : node.get_merged_map_state(key).value_or(merged_map{}))
+      for (auto host = hosts.begin(); host != hosts.end() && !profiles.contains(type); ++host)
+        if (auto profile = from_bytes<host_profile>(host->second);
+            profile && profile->store != store_kind::none)
+          profiles.emplace(type, std::move(*profile));
+  return profiles;
 }
 
 } // namespace
 
-std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
-                                     const std::vector<entity_stats>& before,
-                                     const std::vector<finding>& published) {
-  std::map<std::pair<std::string, node_id>, entity_stats> earlier;
-  for (const auto& host : before)
-    earlier[{host.kind, host.member}] = host;
+std::vector<finding> entity_findings(const entity_reports& reports) {
+  const counter_baseline baseline{reports.before};
+  detail::store_findings stores{reports.profiles};
   findings result;
-  for (const auto& host : hosts)
-    check_entity_host(host, earlier[{host.kind, host.member}], published, result);
-  return result;
+  for (const auto& host : reports.hosts) {
+    stores.add_host(host, baseline.growth(host, &entity_stats::store_failures));
+    if (!host.problem.empty() && !detail::has_store_failure(host))
+      result.push_back(
+          {.what =
+               without_controls(host.problem)
+               + (host.unsaved > 0 ? "; " + std::to_string(host.unsaved) + " states are not saved"
+                                   : ""),
+           .advice = "see that host's log, and compare the hosts with `gossipctl entities`",
+           .types = {host.kind},
+           .hosts = {host.member}});
+  }
+  for (const auto& check : count_checks)
+    check_count(check, reports, baseline, result);
+  result.insert(result.end(), reports.published.begin(), reports.published.end());
+  for (const auto& feed : reports.feeds)
+    check_feed(feed, stores.name_of_store(feed.type), result);
+  stores.apply_to(result);
+  return detail::merge_findings(result, reports.hosts);
 }
 
 void diagnose_entities(caf::actor_system& sys, doctor_window<std::vector<entity_stats>>& window,
                        bool is_poll, findings& result) {
   const auto node = cluster::of(sys);
   check_unhosted_types(node, result);
-  for (const auto& [host, feed] : detail::published_feeds(node))
-    check_feed(feed, result);
-  const auto hosts = node.entities_of().value_or(std::vector<entity_stats>{});
-  const auto published = published_entity_findings(node);
-  for (const auto& part :
-       {entity_findings(hosts, window.baseline_for(hosts, is_poll), published),
-        detail::summarize_deliveries(published, hosts), detail::share_findings(sys)})
+  entity_reports reports{node.entities_of().value_or(std::vector<entity_stats>{})};
+  reports.before = window.baseline_for(reports.hosts, is_poll);
+  reports.published = published_entity_findings(node);
+  for (auto& [host, feed] : detail::published_feeds(node))
+    reports.feeds.push_back(std::move(feed));
+  reports.profiles = published_profiles(node);
+  for (const auto& part : {entity_findings(reports), detail::share_findings(sys)})
     result.insert(result.end(), part.begin(), part.end());
 }
 

@@ -5,6 +5,8 @@
 
 #include "actors/cluster/admin/doctor_window.hpp"
 #include "actors/cluster/extension/finding.hpp"
+#include "actors/entities/admin/store_findings.hpp"
+#include "actors/entities/messages/feed_messages.hpp"
 #include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip {
@@ -13,10 +15,18 @@ namespace caf_gossip {
 void diagnose_entities(caf::actor_system& sys, doctor_window<std::vector<entity_stats>>& window,
                        bool is_poll, std::vector<finding>& result);
 
-/// Returns what is wrong with the hosts of entities. Counters count from `before` on.
-/// `published` are the hosts' own findings, which may explain overdue reminders.
-[[nodiscard]] std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
-                                                   const std::vector<entity_stats>& before,
-                                                   const std::vector<finding>& published = {});
+/// What the hosts of entities report.
+struct entity_reports {
+  std::vector<entity_stats> hosts;
+  /// Counters count from here on.
+  std::vector<entity_stats> before{};
+  /// The hosts' own findings.
+  std::vector<finding> published{};
+  std::vector<detail::feed_report> feeds{};
+  detail::type_profiles profiles{};
+};
+
+/// Returns one finding for each cause.
+[[nodiscard]] std::vector<finding> entity_findings(const entity_reports& reports);
 
 } // namespace caf_gossip

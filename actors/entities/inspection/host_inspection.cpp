@@ -74,9 +74,13 @@ void host_inspection::schedule_report(report_poll poll) {
   }});
 }
 
-void host_inspection::note_parked(std::uint64_t messages) {
-  if (region_->config().has_effects() && inboxes_.is_supported())
+const detail::parked_error&
+host_inspection::note_parked(std::uint64_t messages, const std::optional<std::string>& receiver) {
+  if (region_->config().has_effects() && inboxes_.is_supported()) {
     repair_.poll(messages);
+    parked_error_.poll(receiver, messages);
+  }
+  return parked_error_;
 }
 
 expected<void> host_inspection::check_key_type(const std::string& key_type) const {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@
 
 #include "actors/entities/inspection/inbox_commands.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
+#include "actors/entities/inspection/parked_error.hpp"
 #include "actors/entities/inspection/rollback_repair.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/feed_messages.hpp"
@@ -34,8 +36,9 @@ public:
 
   /// Call it once, when the manager runs.
   void start();
-  /// Call it with each new count of this host's parked messages.
-  void note_parked(std::uint64_t messages);
+  /// Call it with each new count of this host's parked messages, and the receiver of one of them.
+  const detail::parked_error& note_parked(std::uint64_t messages,
+                                          const std::optional<std::string>& receiver);
 
   caf::response_promise handle(const detail::feed_request& request);
   caf::response_promise handle(const inbox_request& request);
@@ -76,6 +79,7 @@ private:
   detail::inspection_jobs jobs_{manager_, *region_};
   detail::inbox_commands inboxes_{manager_, *region_, jobs_};
   detail::rollback_repair repair_{*region_, jobs_};
+  detail::parked_error parked_error_{*region_, jobs_};
 };
 
 } // namespace caf_gossip

@@ -6,6 +6,7 @@
 
 #include "actors/entities/id_text.hpp"
 #include "actors/entities/region/delivery_monitor.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -50,9 +51,12 @@ std::optional<finding> queue_finding(const queue_status& queue) {
   const auto oldest = "; the oldest is call " + std::to_string(calls.oldest_position);
   const auto target = queue.kind + " " + in_quotes(queue.name);
   finding found{queue.name.empty() ? "interrupted keyed calls" : "calls to " + target, {}, target};
+  // A provider's errors do not come from the store.
+  found.is_symptom = queue.kind != "service" || (calls.oldest_error.empty() && calls.overdue == 0);
   if (!calls.oldest_error.empty()
       && (age >= delivery_monitor::long_delay || calls.oldest_sent_at == 0)) {
-    found.what += " keep failing" + oldest + ", and its last error: " + calls.oldest_error;
+    found.what +=
+        " keep failing" + oldest + ", and its last error: " + untagged(calls.oldest_error);
     found.advice = "fix the cause, or refuse the calls; they are retried without a limit";
   } else if (age >= delivery_monitor::old_message && calls.open > calls.running - calls.overdue) {
     found.what += " wait for a free slot" + oldest;

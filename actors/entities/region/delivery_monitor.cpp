@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include "actors/entities/region/call_status.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -12,29 +13,43 @@ namespace caf_gossip::detail {
 
 namespace {
 
-std::string delay_advice(delay_reason reason) {
+/// The text follows "durable messages are".
+finding delay_finding(delay_reason reason) {
   switch (reason) {
     case delay_reason::handler_failed:
-      return "fix the handler before the messages are parked";
+      return {"delayed because their handler fails",
+              "fix the handler before the messages are parked"};
     case delay_reason::no_response:
-      return "check the service or actor that the handler waits for";
+      return {.what = "delayed because their handler gets no response",
+              .advice = "check the service or actor that the handler waits for",
+              .is_symptom = true};
     case delay_reason::unknown_message:
-      return "finish the rollout, deploy a release that handles the messages, or discard them";
+      return {"delayed because this release cannot handle them",
+              "finish the rollout, deploy a release that handles the messages, or discard them"};
     case delay_reason::receiver_unavailable:
-      return "see that host's log for why the entity cannot start";
+      return {.what = "delayed because their entity cannot start",
+              .advice = "see that host's log for why the entity cannot start",
+              .is_symptom = true};
     case delay_reason::inbox_full:
-      return "find the full inbox to which the handler sends, or raise inbox_max";
+      return {"delayed because their handler sends to a full inbox",
+              "find the full inbox to which the handler sends, or raise inbox_max"};
     case delay_reason::host_crashed:
-      return "restart the crashed host; if hosts keep crashing, the message that causes it will be "
-             "parked";
+      return {"delayed because a host has crashed",
+              "restart the crashed host; if hosts keep crashing, the message that causes it will "
+              "be parked"};
     case delay_reason::behind_poison:
       break;
   }
-  return "fix the cause and run `gossipctl messages retry`, or run `gossipctl messages discard`";
+  return {"parked and block their senders",
+          "fix the cause and run `gossipctl messages retry`, or run `gossipctl messages discard`"};
 }
 
-std::string listing_advice(const std::string& type) {
-  return "; see `gossipctl messages list " + type + "`";
+std::string listing_advice(const std::string& type, bool is_parked = false) {
+  return "; see " + listing_command(type, is_parked);
+}
+
+std::string error_suffix(const std::string& error_text) {
+  return error_text.empty() ? "" : ": " + untagged(error_text);
 }
 
 /// Returns the finding about the delay that holds the inbox up, or null.
@@ -60,6 +75,12 @@ finding* cause_of(const sampled_inbox& inbox, const delivery_report& report,
 }
 
 } // namespace
+
+std::string listing_command(const std::string& type, bool is_parked) {
+  const auto service = service_name(type);
+  return "`gossipctl " + (service ? "calls list " + *service : "messages list " + type)
+         + (is_parked && !service ? " --state parked`" : "`");
+}
 
 delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max,
                                   duration time_of_day) {
@@ -98,8 +119,8 @@ std::string delivery_monitor::example_text(const delayed_messages& delayed) cons
   if (delayed.examples.empty())
     return {};
   const auto& example = delayed.examples.begin()->second;
-  return ", for example from type " + printable(example.sender_type) + " to entity "
-         + print_id_(example.key) + (example.last_error.empty() ? "" : ": " + example.last_error);
+  return ", for example from " + printable(type_label(example.sender_type)) + " to entity "
+         + print_id_(example.key) + error_suffix(example.last_error);
 }
 
 void delivery_monitor::add_delays(const delivery_sample& sample, const entity_stats& stats,
@@ -107,25 +128,24 @@ void delivery_monitor::add_delays(const delivery_sample& sample, const entity_st
   for (std::size_t index = 0; index < sample.delivery.delayed.size(); ++index) {
     const auto& delayed = sample.delivery.delayed[index];
     const auto reason = static_cast<delay_reason>(index);
-    const std::string cause{to_string(reason)};
     const bool is_poison = reason == delay_reason::behind_poison;
-    std::string text;
+    auto found = delay_finding(reason);
     if (delayed.count > 0 && delayed.since <= now - long_delay)
-      text = (is_poison ? "parked and block their senders (" : "delayed (") + cause + ")"
-             + example_text(delayed);
+      found.what += example_text(delayed);
     else if (is_poison && stats.parked_messages > sample.interrupted)
-      text = !sample.parked_key ? "parked"
-             : is_call_queue(*sample.parked_key)
-                 ? "parked, among them calls that `gossipctl calls` shows"
-                 : "parked, for example to entity " + print_id_(*sample.parked_key);
+      found.what = (!sample.parked_key ? "parked"
+                    : is_call_queue(*sample.parked_key)
+                        ? "parked, among them calls that `gossipctl calls` shows"
+                        : "parked, for example to entity " + print_id_(*sample.parked_key))
+                   + error_suffix(sample.parked_error);
     else if (reason == delay_reason::host_crashed && sample.delivery.suspects > 0)
-      text = "suspected after a crash, and are being repeated";
+      found.what = "suspected after a crash, and are being repeated";
     else
       continue;
-    findings.push_back(
-        {"durable messages are " + text,
-         delay_advice(reason) + listing_advice(stats.kind + (is_poison ? " --state parked" : "")),
-         cause});
+    found.what.insert(0, "durable messages are ");
+    found.advice += listing_advice(stats.kind, is_poison);
+    found.delivery_cause = to_string(reason);
+    findings.push_back(std::move(found));
   }
 }
 
@@ -135,7 +155,7 @@ void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_s
                "look for a slow handler or store with `gossipctl top`, add hosts, or spread the "
                "messages over more entities"
                    + listing_advice(stats.kind),
-               "late"};
+               "late", "", true};
   if (stats.inbox_messages > 0 && sample.oldest_age >= old_message && !sample.is_oldest_call
       && (!sample.oldest || cause_of(*sample.oldest, sample.delivery, findings) == nullptr))
     late.what = "a durable message "
@@ -177,14 +197,14 @@ std::vector<finding> delivery_monitor::update(const delivery_sample& sample, ent
     findings.push_back({"the scan for durable messages fails: " + sample.scan_failure,
                         "check the privileges, locks and load of the table caf_gossip_inbox; "
                         "meanwhile messages can be late, and their counts are outdated",
-                        "scan"});
+                        scan_cause, "", true});
   add_delays(sample, stats, now, findings);
   if (sample.interrupted_key)
     findings.push_back({"interrupted work is reported, for example of entity "
                             + print_id_(*sample.interrupted_key),
                         "finish or undo the work, dismiss its report with `gossipctl messages "
                         "discard`, and replace any continuation by request_durable"
-                            + listing_advice(stats.kind + " --state parked"),
+                            + listing_advice(stats.kind, true),
                         "interrupted"});
   // Each of these causes has its own finding.
   if (stats.scan_failing == 0 && stats.store_failing == 0 && !sample.is_paused)

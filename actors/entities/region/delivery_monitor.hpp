@@ -37,8 +37,9 @@ struct delivery_sample {
   /// `inbox_max`. The first is unset unless the host is still delivering from that inbox.
   std::optional<sampled_inbox> oldest{};
   std::optional<sampled_inbox> longest{};
-  /// The receiver of a parked message.
+  /// The receiver of a parked message, and the last error of that message if it is known.
   std::optional<std::string> parked_key{};
+  std::string parked_error{};
   std::string scan_failure{};
   bool is_paused = false;
   /// The reports of interrupted work among the parked messages, and an entity that has one.
@@ -51,6 +52,9 @@ struct delivery_sample {
 
 [[nodiscard]] delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max,
                                                 duration time_of_day);
+
+/// Returns the command of `gossipctl` that lists a type's messages or a service's calls.
+[[nodiscard]] std::string listing_command(const std::string& type, bool is_parked = false);
 
 /// Makes one finding for each cause. Findings are gossiped, so they contain no changing numbers;
 /// `doctor` adds those from the statistics. Has no clock and no lock.

@@ -8,14 +8,18 @@
 
 #include "actors/entities/region/region_reports.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
+#include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-/// A text of the library may precede a text of the application.
-constexpr std::size_t fault_text_bytes_max = 2 * repeated_bytes_max;
+/// Texts of the library surround the text of an exception.
+constexpr std::size_t fault_text_bytes_max = thrown_bytes_max + 2 * repeated_bytes_max;
 
 std::string stuck_text(const stuck_entity& entity, duration elapsed) {
   const auto seconds = std::to_string(elapsed / std::chrono::seconds{1}) + " s or more";
@@ -24,12 +28,12 @@ std::string stuck_text(const stuck_entity& entity, duration elapsed) {
              : "stuck: its handler has been running for " + seconds;
 }
 
-/// Returns the highest step that the share reaches, or 0. Applications also respond with errors in
-/// normal operation.
+/// Returns the highest step that the share reaches, or 0. An error with which a handler responds
+/// is a business refusal, and no fault.
 std::uint64_t share_step(request_failure kind, std::uint64_t failures, std::uint64_t requests) {
-  const std::uint64_t lowest = kind == request_failure::retried             ? 50
-                               : kind == request_failure::application_error ? 25
-                                                                            : 5;
+  if (kind == request_failure::application_error)
+    return 0;
+  const std::uint64_t lowest = kind == request_failure::retried ? 50 : 5;
   for (const std::uint64_t percent : {90U, 50U, 25U, 5U})
     if (percent >= lowest && failures * 100 >= requests * percent)
       return percent;
@@ -52,49 +56,91 @@ auto share_steps(const request_counters& recent) {
   return steps;
 }
 
-const char* share_advice(request_failure kind) {
+/// The text follows "at least 5 % of recent".
+finding share_finding(request_failure kind) {
+  const std::string cause{request_failure_names[static_cast<std::size_t>(kind)]};
+  const auto* const reduce_load =
+      "find the load with `gossipctl top`; add hosts, or let callers back off";
+  const auto* const check_rollout =
+      "that host's log names the entities and messages; check the last rollout";
   switch (kind) {
     case request_failure::mailbox_full:
-      return "find the stuck or flooded entity with `gossipctl top`; fix what it waits for, or "
-             "slow "
-             "down its senders";
+      return {"requests found a full mailbox",
+              "find the stuck or flooded entity with `gossipctl top`; fix what it waits for, or "
+              "slow down its senders",
+              "", cause};
     case request_failure::expired:
+      return {"requests waited too long", reduce_load, "", cause, true};
     case request_failure::overloaded:
-      return "find the load with `gossipctl top`; add hosts, or let callers back off";
+      return {"requests were rejected because of overload", reduce_load, "", cause, true};
     case request_failure::store_unavailable:
-      return "check the load and the locks of the database, and the network to it";
+      return {"requests failed because the store was unavailable",
+              "check the load and the locks of the database, and the network to it", "",
+              store_timeout_cause};
     case request_failure::write_conflict:
-      return "look for a partition, or for another program that writes to the store";
+      return {"requests failed with a write conflict",
+              "look for a partition, or for another program that writes to the store", "", cause};
     case request_failure::handler_failed:
-    case request_failure::unhandled:
-      return "that host's log names the entities and messages; check the last rollout";
     case request_failure::application_error:
-      return "the handlers respond with these errors; check the services that they call";
+      return {"requests failed in their entity", check_rollout, "", cause};
+    case request_failure::unhandled:
+      return {"requests matched no handler", check_rollout, "", cause};
     case request_failure::parked:
-      return "see `gossipctl entities parked`";
+      return {"requests went to a parked entity", "see `gossipctl entities parked`", "", cause};
     case request_failure::retried:
-      return "this is normal for seconds after a host has left; if it lasts, look for a stuck "
-             "entity or a stalled shard, because callers fail after their retry_for";
+      return {"attempts are being retried",
+              "this is normal for seconds after a host has left; if it lasts, look for a stuck "
+              "entity or a stalled shard, because callers fail after their retry_for",
+              "", cause, true};
     case request_failure::unavailable:
       break;
   }
-  return "check with `gossipctl entities` that the type has hosts, and that no shard is stalled";
+  return {"requests reached no host",
+          "check with `gossipctl entities` that the type has hosts, and that no shard is stalled",
+          "", cause, true};
+}
+
+bool is_queueing(entity_fault fault) {
+  return fault == entity_fault::old_queue || fault == entity_fault::expired;
 }
 
 } // namespace
 
+std::optional<entity_fault> fault_of(request_failure kind) {
+  switch (kind) {
+    case request_failure::mailbox_full:
+      return entity_fault::mailbox_full;
+    case request_failure::expired:
+      return entity_fault::expired;
+    case request_failure::handler_failed:
+      return entity_fault::handler_failed;
+    case request_failure::unhandled:
+      return entity_fault::unhandled;
+    case request_failure::overloaded:
+    case request_failure::store_unavailable:
+    case request_failure::write_conflict:
+    case request_failure::application_error:
+    case request_failure::parked:
+    case request_failure::unavailable:
+    case request_failure::retried:
+      break;
+  }
+  return std::nullopt;
+}
+
 void entity_faults::report(entity_fault fault, const std::string& key, std::string_view text,
                            const compat::message_signature* message, time_point now) {
   text = beginning_of(text, fault_text_bytes_max);
+  const auto until = now + (is_queueing(fault) ? load_hold : hold);
   {
     const std::lock_guard guard{mutex_};
     auto& named = held_.by_fault[static_cast<std::size_t>(fault)];
     std::erase_if(named, [now](const occurrence& held) { return held.until <= now; });
     if (const auto found = std::ranges::find(named, key, &occurrence::key); found != named.end())
-      found->until = now + hold;
+      found->until = until;
     else if (named.size() < named_max)
       named.push_back(
-          {key, std::string{text}, message ? std::optional{*message} : std::nullopt, now + hold});
+          {key, std::string{text}, message ? std::optional{*message} : std::nullopt, until});
   }
   log(fault, key, text, message, now);
 }
@@ -130,54 +176,51 @@ void entity_faults::log(entity_fault fault, const std::string& key, std::string_
 }
 
 void entity_faults::note_failure(request_failure kind, const std::string& key,
-                                 std::string_view text) {
+                                 std::string_view text, time_point now) {
   const std::lock_guard guard{mutex_};
   auto& last = last_failures_[static_cast<std::size_t>(kind)];
   last.key = key;
+  last.until = now + load_hold;
   last.text = beginning_of(text, fault_text_bytes_max);
 }
 
 void entity_faults::check_shares(const request_counters& recent, time_point now) {
   const auto steps = share_steps(recent);
   const std::lock_guard guard{mutex_};
-  std::uint64_t peaks = 0;
-  for (std::size_t kind = 0; kind < retried_index; ++kind)
-    peaks += std::max(steps[kind], held_.shares[kind].percent);
-  for (std::size_t kind = 0; kind < steps.size(); ++kind) {
-    auto& share = held_.shares[kind];
-    // Peaks of different times can contradict each other. Past retries need no attention.
-    const bool keeps_peak = kind == retried_index ? steps[kind] > 0 : peaks <= 100;
-    if (steps[kind] > share.percent || (steps[kind] < share.percent && !keeps_peak))
-      share = {steps[kind], last_failures_[kind]};
-    if (steps[kind] > 0)
-      share.example.until = now + hold;
-  }
+  for (std::size_t kind = 0; kind < steps.size(); ++kind)
+    if (const auto step = now < last_failures_[kind].until ? steps[kind] : 0;
+        step != held_.shares[kind].percent)
+      held_.shares[kind] = {step, last_failures_[kind]};
 }
 
-entity_faults::held_findings entity_faults::unexpired(time_point now) {
+entity_faults::held_findings entity_faults::unexpired(const std::string& store_failure,
+                                                      time_point now) {
   const std::lock_guard guard{mutex_};
   for (auto& named : held_.by_fault)
     std::erase_if(named, [now](const occurrence& held) { return held.until <= now; });
-  for (auto& share : held_.shares)
-    if (share.example.until <= now)
-      share = {};
+  if (!store_failure.empty())
+    held_.outage = {{}, store_failure, {}, now + outage_hold};
+  else if (held_.outage.until <= now)
+    held_.outage = {};
   return held_;
 }
 
 bool entity_faults::is_holding() {
   const std::lock_guard guard{mutex_};
-  return std::ranges::any_of(held_.by_fault, [](const auto& named) { return !named.empty(); })
+  return !held_.outage.text.empty()
+         || std::ranges::any_of(held_.by_fault, [](const auto& named) { return !named.empty(); })
          || std::ranges::any_of(held_.shares, [](const auto& share) { return share.percent > 0; });
 }
 
 std::string entity_faults::describe(std::string_view text,
                                     const compat::message_signature* message) const {
-  return without_controls(text)
+  return without_controls(detail::untagged(text))
          + (message ? "; message " + printable(compat::to_text(system_, *message)) : "");
 }
 
 std::string entity_faults::describe(const occurrence& fault) const {
-  return (fault.key.empty() ? "" : "entity " + reports_.printed_id(fault.key) + ": ")
+  const bool has_entity = !fault.key.empty() && !detail::is_call_queue(fault.key);
+  return (!has_entity ? "" : "entity " + reports_.printed_id(fault.key) + ": ")
          + describe(fault.text, fault.message ? &*fault.message : nullptr);
 }
 
@@ -207,6 +250,35 @@ std::string entity_faults::advice_for(entity_fault fault) const {
                         : "set entity_options::request_age_max a little below the callers' "
                           "timeout, so that abandoned requests are shed; "
                               + reduce_load;
+}
+
+finding entity_faults::finding_of(entity_fault fault, const occurrence& named) const {
+  // Ids and durations differ between the occurrences of one cause.
+  auto text = describe(named.text, named.message ? &*named.message : nullptr);
+  std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });
+  return {describe(named), advice_for(fault), "",
+          fault == entity_fault::refused_write ? refused_write_cause
+                                               : std::to_string(content_hash{text}.finish()),
+          is_queueing(fault)};
+}
+
+void entity_faults::add_shares(held_findings& held, std::vector<finding>& result) const {
+  for (std::size_t index = 0; index < held.shares.size(); ++index) {
+    const auto& [percent, last] = held.shares[index];
+    if (percent == 0)
+      continue;
+    const auto kind = static_cast<request_failure>(index);
+    auto& found = result.emplace_back(share_finding(kind));
+    auto example = describe(last);
+    if (const auto fault = fault_of(kind))
+      if (auto& named = held.by_fault[static_cast<std::size_t>(*fault)]; !named.empty()) {
+        example = describe(named.front());
+        found.cause = finding_of(*fault, named.front()).cause;
+        named.erase(named.begin());
+      }
+    found.what = "at least " + std::to_string(percent) + " % of recent " + found.what
+                 + ", for example " + example;
+  }
 }
 
 void entity_faults::add_notices(const host_notices& notices, std::vector<finding>& result) const {
@@ -246,19 +318,13 @@ std::vector<finding> entity_faults::findings(std::span<const stuck_entity> oldes
         {"at least " + std::to_string(std::bit_floor(stuck_count)) + " entities are stuck",
          "look for a service or lock that they share; see `gossipctl top`"});
   add_notices(notices, result);
-  const auto held = unexpired(now);
-  for (std::size_t kind = 0; kind < held.shares.size(); ++kind)
-    if (const auto& [percent, example] = held.shares[kind]; percent > 0)
-      result.push_back(
-          {"at least " + std::to_string(percent) + " % of recent "
-               + (kind == retried_index
-                      ? "attempts are being retried"
-                      : "requests failed with " + std::string{request_failure_names[kind]})
-               + ", for example " + describe(example),
-           share_advice(static_cast<request_failure>(kind))});
+  auto held = unexpired(notices.store_failure, now);
+  if (!held.outage.text.empty())
+    result.push_back({held.outage.text, "see the log of the database", "", store_outage_cause});
+  add_shares(held, result);
   for (std::size_t fault = 0; fault < entity_fault_count; ++fault)
     for (const auto& named : held.by_fault[fault])
-      result.push_back({describe(named), advice_for(static_cast<entity_fault>(fault))});
+      result.push_back(finding_of(static_cast<entity_fault>(fault), named));
   return result;
 }
 

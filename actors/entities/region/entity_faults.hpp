@@ -39,6 +39,9 @@ enum class entity_fault : std::uint8_t {
 inline constexpr std::size_t entity_fault_count = 8;
 static_assert(entity_fault_count == static_cast<std::size_t>(entity_fault::refused_write) + 1);
 
+/// Returns nothing for a failure that does not point at its entity.
+[[nodiscard]] std::optional<entity_fault> fault_of(request_failure kind);
+
 struct stuck_entity {
   std::string key;
   compat::message_signature message;
@@ -57,6 +60,8 @@ struct host_notices {
   bool has_claim = true;
   /// Of the `delivery_monitor`.
   std::vector<finding> delivery{};
+  /// Why the probe of the store fails.
+  std::string store_failure{};
 };
 
 /// The findings are gossiped, so a fault that continues keeps its text.
@@ -70,6 +75,10 @@ public:
   static constexpr std::chrono::seconds old_message{3};
   /// A finding stays this long after its last occurrence, so that a periodic check sees it.
   static constexpr std::chrono::seconds hold{60};
+  /// The same for a share of the requests and for queueing, which pass by themselves.
+  static constexpr std::chrono::seconds load_hold{10};
+  /// An outage of the store stays longer than the queueing that it has caused.
+  static constexpr std::chrono::seconds outage_hold{20};
   /// Entities that are named for each kind of fault. The metrics count all of them.
   static constexpr std::size_t named_max = 3;
   /// For each kind of fault. The next line counts those that were suppressed.
@@ -90,7 +99,8 @@ public:
   /// Only logs, because the finding lasts exactly as long as the entity is stuck.
   void log_stuck(const stuck_entity& entity, time_point now);
   /// Keeps an example for `check_shares`.
-  void note_failure(request_failure kind, const std::string& key, std::string_view text);
+  void note_failure(request_failure kind, const std::string& key, std::string_view text,
+                    time_point now);
   /// Holds a finding for each cause with a high share of the recent requests.
   void check_shares(const request_counters& recent, time_point now);
 
@@ -116,7 +126,7 @@ private:
   };
 
   struct failure_share {
-    /// The highest step that was reached while the finding was held; 0 without a finding.
+    /// 0 without a finding.
     std::uint64_t percent = 0;
     occurrence example;
   };
@@ -124,13 +134,17 @@ private:
   struct held_findings {
     std::array<std::vector<occurrence>, entity_fault_count> by_fault;
     std::array<failure_share, request_failure_names.size()> shares;
+    occurrence outage;
   };
 
-  [[nodiscard]] held_findings unexpired(time_point now);
+  [[nodiscard]] held_findings unexpired(const std::string& store_failure, time_point now);
   [[nodiscard]] std::string describe(std::string_view text,
                                      const compat::message_signature* message) const;
   [[nodiscard]] std::string describe(const occurrence& fault) const;
   [[nodiscard]] std::string advice_for(entity_fault fault) const;
+  [[nodiscard]] finding finding_of(entity_fault fault, const occurrence& named) const;
+  /// A share takes the first of the named entities that fail alike as its example.
+  void add_shares(held_findings& held, std::vector<finding>& result) const;
   void add_notices(const host_notices& notices, std::vector<finding>& result) const;
 
   caf::actor_system& system_;

@@ -61,28 +61,6 @@ std::vector<entity_monitor::ranked_key> highest_of(const ranked_keys& ranking, s
   return result;
 }
 
-std::optional<entity_fault> fault_of(request_failure kind) {
-  switch (kind) {
-    case request_failure::mailbox_full:
-      return entity_fault::mailbox_full;
-    case request_failure::expired:
-      return entity_fault::expired;
-    case request_failure::handler_failed:
-      return entity_fault::handler_failed;
-    case request_failure::unhandled:
-      return entity_fault::unhandled;
-    case request_failure::overloaded:
-    case request_failure::store_unavailable:
-    case request_failure::write_conflict:
-    case request_failure::application_error:
-    case request_failure::parked:
-    case request_failure::unavailable:
-    case request_failure::retried:
-      break;
-  }
-  return std::nullopt;
-}
-
 } // namespace
 
 entity_monitor::probe::probe(const std::string& key)
@@ -195,7 +173,7 @@ void entity_monitor::count_failure(request_failure kind, const std::string& key,
                                    const compat::message_signature* message, bool is_durable) {
   const auto time = now();
   if (!is_durable)
-    faults_.note_failure(kind, key, text);
+    faults_.note_failure(kind, key, text, time);
   {
     auto& own = stripe_of(std::hash<std::string>{}(key));
     const std::lock_guard guard{own.mutex};

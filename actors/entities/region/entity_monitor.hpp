@@ -133,6 +133,10 @@ public:
   void report_refusal(const std::string& key, const std::string& text) {
     faults_.report(entity_fault::refused_write, key, text, nullptr, now());
   }
+  /// For an exception outside a turn. Only logs it, rate-limited.
+  void log_exception(const std::string& key, const std::string& text) {
+    faults_.log(entity_fault::handler_failed, key, text, nullptr, now());
+  }
   /// Reports a reminder that the interface of a typed entity does not accept.
   void check_reminder(const caf::abstract_actor& entity, const std::string& key,
                       const std::string& name, const caf::message& content);

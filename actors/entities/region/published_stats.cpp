@@ -20,6 +20,10 @@ namespace {
 using health_values = std::map<std::string, std::uint64_t>;
 using finding_texts = std::vector<std::map<std::string, std::string>>;
 
+/// Hosts up to 0.6.0 report a high share of business refusals, with this advice.
+constexpr std::string_view refusal_advice =
+    "the handlers respond with these errors; check the services that they call";
+
 expected<merged_map> entries_of_type(const state_access& node, std::string_view key,
                                      std::string_view type) {
   return type.empty() ? node.get_merged_map_state(key) : node.get_merged_map_state(key, type);
@@ -127,6 +131,10 @@ void publish_entity_findings(state_access& node, const std::string& type,
     texts.push_back({{"what", found.what}, {"advice", found.advice}});
     if (!found.delivery_cause.empty())
       texts.back()["delivery_cause"] = found.delivery_cause;
+    if (!found.cause.empty())
+      texts.back()["cause"] = found.cause;
+    if (found.is_symptom)
+      texts.back()["symptom"] = "true";
   }
   for (; !texts.empty(); texts.resize(texts.size() / 2))
     if (publish_if_changed(node, entity_faults_key, type, to_bytes(texts).value_or(byte_buffer{})))
@@ -139,14 +147,13 @@ std::vector<finding> published_entity_findings(const state_access& node) {
   for (const auto& [type, hosts] :
        node.get_merged_map_state(entity_faults_key).value_or(merged_map{}))
     for (const auto& [host, bytes] : hosts)
-      for (auto& found : findings_in(bytes).value_or(std::vector<finding>{}))
-        result.push_back({host_label(type, host) + found.what, std::move(found.advice),
-                          std::move(found.delivery_cause), type});
+      for (auto& found : findings_in(bytes).value_or(std::vector<finding>{})) {
+        found.types = {type};
+        found.hosts = {host};
+        if (found.advice != refusal_advice)
+          result.push_back(std::move(found));
+      }
   return result;
-}
-
-std::string host_label(const std::string& type, const node_id& member) {
-  return without_controls("entity type " + type + " on " + member + ": ");
 }
 
 expected<std::vector<finding>> findings_in(const byte_buffer& value) {
@@ -155,7 +162,7 @@ expected<std::vector<finding>> findings_in(const byte_buffer& value) {
     result.reserve(texts.size());
     for (auto& text : texts)
       result.push_back({without_controls(text["what"]), without_controls(text["advice"]),
-                        text["delivery_cause"]});
+                        text["delivery_cause"], text["cause"], text.contains("symptom")});
     return result;
   });
 }

@@ -5,7 +5,8 @@
 /// that they do not know, and a host without such numbers publishes nothing there.
 ///
 /// A host's findings travel under `caf.faults`, as a list of maps with the texts "what" and
-/// "advice". A healthy host publishes nothing there.
+/// "advice", and optionally "delivery_cause", "cause" and "symptom". A healthy host publishes
+/// nothing there.
 #pragma once
 
 #include <array>
@@ -39,6 +40,13 @@ inline constexpr const char* paused_wakeups_advice =
     "run `gossipctl wakeups resume HOST`, and unset gossip.wakeups-paused";
 inline constexpr const char* parked_entity_advice =
     "fix the handler, and then run `gossipctl entities resume TYPE ID`";
+
+/// Values of `finding::cause` that `doctor` knows.
+inline constexpr const char* store_outage_cause = "store_outage";
+inline constexpr const char* store_timeout_cause = "store_unavailable";
+inline constexpr const char* refused_write_cause = "refused_write";
+/// The same for `finding::delivery_cause`.
+inline constexpr const char* scan_cause = "scan";
 
 struct health_field {
   /// Travels, and is the name in `GET /v1/entities`.
@@ -101,11 +109,8 @@ void publish_entity_stats(state_access& node, const entity_stats& stats);
 void publish_entity_findings(state_access& node, const std::string& type,
                              const std::vector<finding>& findings);
 
-/// Returns the findings of all hosts. Each text starts with its `host_label`.
+/// Returns the findings of all hosts, each with its one type and host.
 [[nodiscard]] std::vector<finding> published_entity_findings(const state_access& node);
-
-/// Returns "entity type TYPE on MEMBER: ".
-[[nodiscard]] std::string host_label(const std::string& type, const node_id& member);
 
 /// Reads a value of `caf.faults`. Errors: invalid_argument.
 [[nodiscard]] expected<std::vector<finding>> findings_in(const byte_buffer& value);

@@ -72,6 +72,8 @@ void region_reports::note_skipped_event(const std::string& key, const std::strin
 }
 
 std::string region_reports::label(const std::string& key) const {
+  if (detail::is_call_queue(key))
+    return (detail::service_name(name_) ? "" : "calls of ") + detail::type_label(name_) + ": ";
   return "entity " + name_ + " " + printed_id(key) + ": ";
 }
 

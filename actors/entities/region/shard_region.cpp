@@ -38,6 +38,7 @@
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/base/text/type_label.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
@@ -673,8 +674,9 @@ void shard_region::run(entity_action::reject& action, const action_context&) {
                            action.message.header.key, action.reason.text, nullptr);
   }
   trace_rejection(*this, action.message, action.reason);
-  wire().give_up(*for_region(std::move(action.message)),
-                 to_caf({action.reason.code, name_ + ": " + action.reason.text}));
+  wire().give_up(
+      *for_region(std::move(action.message)),
+      to_caf({action.reason.code, detail::type_text(name_) + ": " + action.reason.text}));
 }
 
 // -- actions: activations -------------------------------------------------------------------------

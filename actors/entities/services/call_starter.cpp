@@ -92,7 +92,7 @@ struct running_attempt {
   }
   /// Only another release of the program can end such failures.
   void report_defect(shard_region& owner, const std::string& text) const {
-    detail::report_test_defect(owner.system(), owner.name() + ": " + text);
+    detail::report_test_defect(owner.system(), detail::type_label(owner.name()) + ": " + text);
     finish(outcome_kind::failure, text);
   }
 };
@@ -113,6 +113,8 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
   if (failure == caf::sec::request_receiver_down)
     return attempt.finish(outcome_kind::failure,
                           "the service's actor has terminated, or is unreachable");
+  if (failure == errc::entity_failed || failure == caf::sec::runtime_error)
+    region->monitor().log_exception(attempt.call.queue, from_caf(failure).text);
   if (failure && !refusal_in(failure))
     return attempt.finish(outcome_kind::failure, from_caf(failure).text, from_caf(failure).code);
   if (auto encoded = encode_outcome(region->system(), response))

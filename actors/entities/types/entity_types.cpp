@@ -27,6 +27,7 @@
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/stores/store_executor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/type_label.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
@@ -290,16 +291,19 @@ std::vector<entity_types::entry> entity_types::all() const {
 std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node) const {
   for (const auto& known : all()) {
     const auto& name = known.region->name();
+    const auto service = detail::service_name(name);
+    const auto subject =
+        service ? "service " + in_quotes(*service) : "entity type " + in_quotes(name);
     if (is_misconfigured(node, name, known.region->config().has_store()))
-      return not_ready_reason{"this node cannot host the entity type " + in_quotes(name)
+      return not_ready_reason{"this node cannot host the " + subject
                                   + ", because the other hosts use another store or key type",
                               "run gossipctl entities, and restart this node with their settings"};
     if (known.region->is_unfit())
-      return not_ready_reason{"this node has given up the entity type " + in_quotes(name)
+      return not_ready_reason{"this node has given up the " + subject
                                   + ", because it alone cannot use the store",
                               "check its network and credentials; it returns by itself"};
     if (known.region->config().store == store_kind::conditional && awaits_admission(node, name))
-      return not_ready_reason{"this node does not host the entity type " + in_quotes(name)
+      return not_ready_reason{"this node does not host the " + subject
                                   + " yet, because it has not verified its key type in the store",
                               "run gossipctl entities, and check the database"};
   }

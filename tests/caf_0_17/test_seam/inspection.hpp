@@ -35,8 +35,6 @@ inline constexpr bool refills_bit_vectors = true;
 inline constexpr bool verifies_first_fingerprint_of_bytes = true;
 /// A part of the error for a reminder with a type of CAF_ALLOW_UNSAFE_MESSAGE_TYPE.
 inline constexpr const char* unsafe_reminder_text = "add_message_type";
-/// How the error of an actor begins that has thrown a `std::runtime_error`.
-inline constexpr const char* exception_prefix = "thrown: ";
 
 template <class Inspector>
 inline constexpr bool is_loading = Inspector::writes_state;

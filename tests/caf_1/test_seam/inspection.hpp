@@ -29,8 +29,6 @@ using signature_of = caf::result<Response>(Request...);
 inline constexpr bool refills_bit_vectors = false;
 inline constexpr bool verifies_first_fingerprint_of_bytes = false;
 inline constexpr const char* unsafe_reminder_text = "unsafe_type";
-/// How the error of an actor begins that has thrown a `std::runtime_error`.
-inline constexpr const char* exception_prefix = "unhandled exception of type std.runtime_error: ";
 
 template <class Inspector>
 inline constexpr bool is_loading = Inspector::is_loading;

@@ -12,6 +12,7 @@
 #include "actors/cluster/common/events/operator_action.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
+#include "caf_gossip/base/text/type_label.hpp"
 #include "caf_gossip/state/liveness/member_heartbeat.hpp"
 #include "caf_gossip/state/store/key.hpp"
 
@@ -355,8 +356,8 @@ struct sentence_writer {
   std::string operator()(const gossip_input_refused& what) const {
     if (what.what == detail::operator_action)
       return what.reason;
-    return (what.member_id.empty() ? "this program" : what.member_id) + ": " + what.what + ": "
-           + what.reason;
+    return (what.member_id.empty() ? "this program" : what.member_id) + ": "
+           + detail::type_text(what.what) + ": " + what.reason;
   }
   template <class Other>
   std::string operator()(const Other&) const {

@@ -84,7 +84,7 @@ export function entity_view(signal, { type = "", id = "", after, events_after })
   return {
     trail: [type_link(type), id],
     panels: [
-      findings_panel(signal, (finding) => finding.type === type && mentions(finding.what, id)),
+      findings_panel(signal, (finding) => finding.types.includes(type) && mentions(finding.what, id)),
       element("div", "column", half("entity", "Entity", [entity], draw_status), half("entity-state", "State", [entity], draw_state)),
       element("div", "column",
         half("activity", "Activity", [load_source({ type, limit: 100 })], ({ types }) => draw_activity(id, types)),

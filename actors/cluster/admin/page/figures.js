@@ -12,8 +12,9 @@ export const old_seconds = 15;
 const delay_seconds = 5;
 // A handler occupies a worker, so its p99 has a lower limit.
 const slow_handler_seconds = 0.1;
-// Applications also respond with errors in normal operation.
-const failure_share_max = (cause) => (cause === "application_error" ? 0.25 : 0.01);
+const failure_share_max = 0.01;
+// A handler's own error is a business refusal, and no failure.
+const refusal_cause = "application_error";
 
 const service_prefix = "service:";
 const queue_prefix = "hex:calls:";
@@ -23,7 +24,8 @@ export const is_queue = (id) => id.startsWith(queue_prefix);
 
 export const type_url = (type) => (is_service(type) ? url_of("calls", { type, id: queue_prefix }) : url_of("type", { type }));
 export const service_url = (name) => type_url(service_prefix + name);
-export const type_link = (type) => link(type_url(type), short_name(type));
+export const type_text = (type) => (is_service(type) ? `service ${type.slice(service_prefix.length)}` : type);
+export const type_link = (type) => link(type_url(type), short_name(type_text(type)));
 
 export const queue_name = ({ type, id }) =>
   (is_service(type) ? type.slice(service_prefix.length) : `${id.slice(queue_prefix.length) || "keyed calls"} from ${type}`);
@@ -93,10 +95,13 @@ export const is_queue_bad = (queue) => queue.overdue + queue.parked > 0 || queue
 
 // The highest rate first. A failed durable message or timer is no request, so the failures can exceed the `rate`.
 export function failures_of(load) {
-  const causes = Object.entries(load.failures_per_second).map(([cause, rate]) => ({ cause, rate })).sort((a, b) => b.rate - a.rate);
+  const causes = Object.entries(load.failures_per_second).filter(([cause]) => cause !== refusal_cause)
+    .map(([cause, rate]) => ({ cause, rate })).sort((a, b) => b.rate - a.rate);
   const total = Math.max(load.rate, sum(causes, "rate"));
-  return causes.map(({ cause, rate }) => ({ cause, rate, share: rate / total, is_bad: rate / total >= failure_share_max(cause) }));
+  return causes.map(({ cause, rate }) => ({ cause, rate, share: rate / total, is_bad: rate / total >= failure_share_max }));
 }
+
+export const refusal_rate = (load) => load.failures_per_second[refusal_cause] || 0;
 
 // The quantiles are estimated from histograms, so the slowest turn limits those of the handlers.
 export const stages_of = (load) => ["mailbox", "handler", "commit"].filter((stage) => load[`${stage}_seconds`]).map((stage) => {

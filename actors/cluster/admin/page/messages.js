@@ -2,7 +2,7 @@
 
 import { bulk_buttons, message_buttons } from "./commands.js";
 import { folded, name_of } from "./elements.js";
-import { backlogs, entity_link, is_queue, json_source, missing_hosts, type_link } from "./figures.js";
+import { backlogs, entity_link, is_queue, json_source, missing_hosts, type_link, type_text } from "./figures.js";
 import { duration_text, json_text, listed, rounded } from "./format.js";
 import { element, hint, link, marked, muted, panel, query_of, short_name, table, url_of } from "./panels.js";
 import { get_contents, get_json } from "./requests.js";
@@ -40,8 +40,8 @@ export const next_attempt_text = ({ next_attempt_ms = null }) =>
 
 // With an `id`, all messages have that receiver.
 const message_table = (messages, id, empty_text) => table(messages, (message) => [message.type, message.id, message.position], [
-  !id && ["To", (message) => [short_name(message.type), " ", entity_link(message.type, message)]],
-  ["From", ({ sender_type, sender_id }) => [short_name(sender_type), " ", entity_link(sender_type, { id: sender_id })]],
+  !id && ["To", (message) => [short_name(type_text(message.type)), " ", entity_link(message.type, message)]],
+  ["From", ({ sender_type, sender_id }) => [short_name(type_text(sender_type)), " ", entity_link(sender_type, { id: sender_id })]],
   ["State", ({ state, position }) => [marked(state === "parked", state), detail(`position ${position}`)], "short"],
   ["Age", ({ age_ms }) => (age_ms === null ? muted("–") : duration_text(age_ms / 1000)), "number"],
   ["Attempts", ({ attempts }) => rounded(attempts), "number"],
@@ -80,22 +80,22 @@ async function load_dead_letters(signal) {
 
 const draw_dead_letters = ({ pages, is_complete }) => pages.length > 0 && [
   message_table(pages.flatMap(({ messages }) => messages), "", is_complete && "None."),
-  pages.map(({ type, problem }) => problem && element("p", "status", name_of(type), ": ", problem)),
+  pages.map(({ type, problem }) => problem && element("p", "status", name_of(type_text(type)), ": ", problem)),
   !is_complete && hint("Select a type to see all its dead letters.")];
 
 export function dead_letters_view(signal, { type, after }) {
   const is_selected = (row) => !type || row.type === type;
   const draw_counts = (types) => table(types.filter((row) => is_selected(row) && row.parked > 0), (row) => row.type, [
-    ["Type", (row) => (type ? type_link(type) : link(url_of("dead-letters", { type: row.type }), short_name(row.type))), "name"],
+    ["Type", (row) => (type ? type_link(type) : link(url_of("dead-letters", { type: row.type }), short_name(type_text(row.type)))), "name"],
     ["Parked at the last scan", ({ parked }) => marked(true, rounded(parked)), "number"],
     ["Waiting", ({ waiting }) => rounded(waiting), "number"],
     ["Actions", bulk_buttons, "actions"]], "No dead letters at the last scan.");
   const draw_entities = (parked) => [table(parked.entities.filter(is_selected), (entity) => [entity.type, entity.id], [
-    ["Entity", (entity) => [short_name(entity.type), " ", entity_link(entity.type, entity)]],
+    ["Entity", (entity) => [short_name(type_text(entity.type)), " ", entity_link(entity.type, entity)]],
     ["Host", ({ host }) => name_of(host)],
     ["Reason", ({ reason }) => folded(reason), "text"]]), missing_hosts(parked)];
   return {
-    trail: type && [link(url_of("dead-letters"), "Dead letters"), type],
+    trail: type && [link(url_of("dead-letters"), "Dead letters"), type_text(type)],
     panels: [
       panel(signal, { id: "parked-types", title: "Dead letters", sources: [backlogs] }, draw_counts),
       type ? messages_panel(signal, "Messages", "dead-letters", { type, after, state: "parked" })

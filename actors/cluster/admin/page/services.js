@@ -1,7 +1,7 @@
 // The open calls to services and transactions.
 
 import { findings_panel } from "./doctor.js";
-import { beginning, folded, name_of } from "./elements.js";
+import { folded, name_of } from "./elements.js";
 import { calls, entity_link, is_queue_bad, is_service, missing_hosts, old_seconds, queue_name } from "./figures.js";
 import { duration_text, rounded } from "./format.js";
 import { messages_panel, next_attempt_text } from "./messages.js";
@@ -21,12 +21,12 @@ export const queue_table = (queues, is_detailed, empty_text) => table(bad_first(
   count_column("Parked", "parked", true),
   ["Oldest", ({ open, oldest_seconds }) => (open > 0 ? marked(oldest_seconds >= old_seconds, duration_text(oldest_seconds)) : muted("–")), "number"],
   is_detailed && ["Next attempt", (queue) => next_attempt_text(queue) || muted("–"), "number"],
-  ["Last error", ({ last_error }) => (is_detailed ? folded(last_error) : name_of(beginning(last_error, 60))), "text"]], empty_text);
+  ["Last error", ({ last_error }) => folded(last_error), "text"]], empty_text);
 
 const queues_panel = (signal, title, is_shown, empty_text) => panel(signal, { id: "queues", title, sources: [calls] },
   (open) => [queue_table(open.calls.filter(is_shown), true, empty_text), missing_hosts(open)]);
 
-const is_about_calls = ({ type = "", what }) => is_service(type) || /calls to transaction|interrupted keyed calls/.test(what);
+const is_about_calls = ({ types, what }) => types.some(is_service) || /calls to transaction|interrupted keyed calls/.test(what);
 
 export const services_view = (signal) => ({
   panels: [queues_panel(signal, "Services and transactions", () => true, "No member hosts a service, and no transaction has open calls."),
@@ -39,6 +39,6 @@ export const calls_view = (signal, { type = "", id = "", after }) => ({
   controls: link(url_of("type", { type }), "Show the hosts"),
   panels: [
     queues_panel(signal, "Status", (queue) => queue.type === type && queue.id === id, "No host reports such calls."),
-    findings_panel(signal, (finding) => finding.type === type && is_about_calls(finding)),
+    findings_panel(signal, (finding) => finding.types.includes(type) && is_about_calls(finding)),
     messages_panel(signal, "Open calls", "calls", { type, id, after })],
 });

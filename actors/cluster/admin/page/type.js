@@ -3,8 +3,8 @@
 import { findings_panel } from "./doctor.js";
 import { compare_names, count_of, folded, make, name_of } from "./elements.js";
 import {
-  backlogs, entity_link, failures_of, has_store_problem, host_problem, hosts, is_service, json_source, load_source, missing_hosts, slow_seconds,
-  stages_of, trend_length, type_link, type_summaries, type_url,
+  backlogs, entity_link, failures_of, has_store_problem, host_problem, hosts, is_service, json_source, load_source, missing_hosts, refusal_rate,
+  slow_seconds, stages_of, trend_length, type_link, type_summaries, type_text, type_url,
 } from "./figures.js";
 import { duration_text, listed, rounded, sum } from "./format.js";
 import { membership, zone_of } from "./members.js";
@@ -84,6 +84,7 @@ function load_panels(signal, type, top) {
           ["p99", ({ p99, is_bad }) => marked(is_bad, duration_text(p99)), "number"]]),
       table(failures_of(load), ({ cause }) => cause, [["Failure", ({ cause }) => cause], ["Per second", ({ rate }) => rounded(rate), "number"],
         ["Share", ({ share, is_bad }) => marked(is_bad, percent(share)), "number"]], "No recent failures."),
+      refusal_rate(load) > 0 && hint(`The handlers refuse ${rounded(refusal_rate(load))} requests a second, with errors of their own.`),
       load.retries_per_second > 0 && hint(`The library retries ${rounded(load.retries_per_second)} attempts a second.`)]),
     ranking("busiest", "Busiest entities", "", [["Turns/s", ({ per_second }) => rounded(per_second), "number"]]),
     ranking("largest", "Largest states", "", [["Bytes", ({ bytes }) => rounded(bytes), "number"]])];
@@ -102,13 +103,13 @@ function lookup_form(type) {
 export function type_view(signal, { type = "" }) {
   const top = load_source({ type, limit: 5 });
   return {
-    trail: [type],
+    trail: [type_text(type)],
     controls: lookup_form(type),
     panels: [
       panel(signal, { id: "load", title: "Load", sources: [hosts, top, backlogs] }, (...figures) => [
         table(type_summaries(...figures).filter((row) => row.type === type), () => type, type_columns, !is_service(type) && "No member hosts this type."),
         missing_hosts(top.value)]),
-      findings_panel(signal, (finding) => finding.type === type),
+      findings_panel(signal, (finding) => finding.types.includes(type)),
       ...(is_service(type) ? [] : load_panels(signal, type, top)),
       messages_panel(signal, "Durable messages", "messages", { type, limit: 5 }),
       panel(signal, { id: "hosts", title: "Hosts", sources: [hosts, json_source(`/v1/state/${profile_key}`), membership] },

@@ -50,7 +50,7 @@ BOOST_AUTO_TEST_CASE(says_nothing_that_the_troubleshooting_page_does_not_explain
   int found = 0;
   for (const auto* source :
        {"actors/cluster/admin/diagnosis.cpp", "actors/entities/admin/entity_findings.cpp",
-        "caf_gossip/membership/readiness.cpp"}) {
+        "actors/entities/admin/store_findings.cpp", "caf_gossip/membership/readiness.cpp"}) {
     const auto joined = std::regex_replace(text_of(source), std::regex{"\"\\s*\n\\s*\""}, "");
     const std::regex text{"\"([^\"\n]*)\""};
     for (std::sregex_iterator one{joined.begin(), joined.end(), text}, end; one != end; ++one) {

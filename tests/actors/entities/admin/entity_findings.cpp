@@ -1,9 +1,12 @@
 #include "actors/entities/admin/entity_findings.hpp"
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
+
+#include "actors/entities/region/published_stats.hpp"
 
 namespace caf_gossip::test {
 
@@ -11,11 +14,18 @@ namespace {
 
 using texts = std::vector<std::string>;
 
-texts read(const std::vector<finding>& findings) {
+texts read(const entity_reports& reports) {
   texts result;
-  for (const auto& found : findings)
+  for (const auto& found : caf_gossip::entity_findings(reports))
     result.push_back(found.what);
   return result;
+}
+
+entity_stats host_of(const std::string& type, const node_id& member) {
+  entity_stats host;
+  host.kind = type;
+  host.member = member;
+  return host;
 }
 
 } // namespace
@@ -23,37 +33,85 @@ texts read(const std::vector<finding>& findings) {
 BOOST_AUTO_TEST_SUITE(entity_findings)
 
 BOOST_AUTO_TEST_CASE(reports_conditions_of_entities_while_they_last_and_counters_once) {
-  entity_stats host;
-  host.kind = "user";
-  host.member = "a";
+  auto host = host_of("user", "a");
   host.unsaved = 9;
-  BOOST_TEST(read(caf_gossip::entity_findings({host}, {})) == texts{},
-             "write-behind always has some");
+  BOOST_TEST(read({{host}}) == texts{}, "write-behind always has some");
   const auto before = host;
   host.store_failures = 1;
   host.store_conflicts = 2;
   host.dropped = 3;
   const std::string prefix = "entity type user on a: ";
-  BOOST_TEST(read(caf_gossip::entity_findings({host}, {before}))
-             == (texts{prefix + "1 store calls or rows failed since the last check",
+  BOOST_TEST(read({{host}, {before}})
+             == (texts{prefix + "1 store calls or rows failed since the last check, in the store",
                        prefix + "2 write conflicts since the last check",
                        prefix + "3 messages were dropped since the last check"}));
   auto restarted = before;
   restarted.dropped = 1;
-  BOOST_TEST(read(caf_gossip::entity_findings({restarted}, {host}))
+  BOOST_TEST(read({{restarted}, {host}})
              == texts{prefix + "1 messages were dropped since the last check"});
-  host.problem = "the database is away";
-  host.store_failing = 1;
-  host.store_delay_ms = 4000;
   host.unreadable = 5;
   host.overdue_reminders = 6;
   host.stalled_shards = 7;
-  BOOST_TEST(read(caf_gossip::entity_findings({host}, {host}))
-             == (texts{prefix + "the database is away; 9 states are not saved",
-                       prefix + "this host cannot use the store",
-                       prefix + "a call to the store takes 4 s or more; 9 states are not saved",
-                       prefix + "5 states cannot be read", prefix + "6 reminders are overdue",
-                       prefix + "7 shards are stalled"}));
+  const auto unreadable = prefix + "5 states cannot be read";
+  BOOST_TEST(
+      read({{host}, {host}})
+      == (texts{unreadable, prefix + "6 reminders are overdue", prefix + "7 shards are stalled"}));
+  host.store_delay_ms = 4000;
+  BOOST_TEST(read({{host}, {host}})
+             == (texts{prefix + "a call to the store takes 4 s or more; 9 states are not saved",
+                       unreadable}));
+  host.problem = "the database is away";
+  host.store_failing = 1;
+  BOOST_TEST(read({{host}, {host}})
+             == (texts{prefix + "the database is away; 9 states are not saved", unreadable}));
+}
+
+BOOST_AUTO_TEST_CASE(tells_databases_apart_and_limits_the_names_of_many_hosts) {
+  entity_reports reports;
+  for (const auto* type : {"cart", "order", "service:card"}) {
+    const std::string database = type == std::string{"cart"} ? "red" : "blue";
+    reports.profiles[type] = {"", store_kind::conditional, database, database};
+    for (int number = 10; number < 40; ++number) {
+      auto& host = reports.hosts.emplace_back(host_of(type, std::to_string(number)));
+      host.store_failing = 1;
+      host.problem = database + " has failed: refused";
+    }
+  }
+  const std::string hosts = " on 10, 11, 12, 13, 14, 15 and 24 more: ";
+  BOOST_TEST(read(reports)
+             == (texts{"entity type cart" + hosts + "red has failed: refused",
+                       "entity type order and service card" + hosts + "blue has failed: refused"}));
+}
+
+BOOST_AUTO_TEST_CASE(merges_the_hosts_of_one_cause_and_adds_rate_and_age) {
+  auto stats = host_of("order", "a");
+  stats.inbox_messages = 2;
+  stats.delivered_per_minute = 45;
+  entity_reports reports{{stats, stats, stats}};
+  reports.hosts[0].inbox_age_seconds = 70;
+  reports.hosts[2].kind = "cart";
+  const auto add = [&](const char* type, const char* host, finding found) {
+    found.types = {type};
+    found.hosts = {host};
+    reports.published.push_back(std::move(found));
+  };
+  add("order", "a", {"late", "", "late"});
+  add("order", "b", {"late to 7", "", "late"});
+  add("order", "a", {"scan", "", "scan"});
+  add("cart", "a", {"late", "", "late"});
+  add("order", "a", {"stuck", ""});
+  for (const auto* type : {"cart", "order"})
+    add(type, "b", {"paused", paused_wakeups_advice});
+  reports.feeds.push_back(
+      {.type = "order", .head = 5, .followers = {{"sum", "order", "cart", 0, 60, 2}}});
+  const std::string figures = " (in all: 4 waiting, oldest 70 s, 0 parked, 1.5 delivered/s)";
+  const auto merged = read(reports);
+  BOOST_REQUIRE_EQUAL(merged.size(), 5U);
+  BOOST_TEST(merged[0] == "entity type order on a, b: late to 7" + figures);
+  BOOST_TEST(merged[1] == "entity type order on a: scan" + figures);
+  BOOST_TEST(merged[2].starts_with("entity type cart on a: late; follower 'sum' lags by 5"));
+  BOOST_TEST(merged[3] == "entity type order on a: stuck");
+  BOOST_TEST(merged[4] == "entity types cart, order on b: paused; 6 durable messages wait too");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -16,7 +16,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/cluster/common/state/shared_gossiper.hpp"
-#include "actors/entities/admin/delivery_summary.hpp"
+#include "actors/entities/admin/finding_merger.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/published_stats.hpp"
@@ -161,8 +161,8 @@ struct wallet_cluster {
 
   std::string findings() {
     std::string text;
-    for (const auto& found : detail::summarize_deliveries(published_entity_findings(console),
-                                                          console.entities_of().value()))
+    for (const auto& found :
+         detail::merge_findings(published_entity_findings(console), console.entities_of().value()))
       text += found.what + '\n';
     return text;
   }
@@ -192,7 +192,7 @@ BOOST_AUTO_TEST_CASE(poison_is_reported_listed_and_retried_or_discarded) {
   for (int payee = 1; payee <= 5; ++payee)
     pay(9, payee);
   nodes.advance(29s);
-  BOOST_TEST(mentions(findings(), "are delayed (handler_failed)"), findings());
+  BOOST_TEST(mentions(findings(), "are delayed because their handler fails"), findings());
   expect_one_finding("5 waiting, oldest 2");
   BOOST_TEST(value_or_throw(console.discard_messages({"wallet"})).discarded == 0U);
   nodes.advance(200s);
@@ -222,7 +222,8 @@ BOOST_AUTO_TEST_CASE(many_failures_of_one_cause_are_one_finding_that_ends_with_t
   for (int payee = 10; payee < 60; ++payee)
     pay(9, payee, 2);
   nodes.advance(29s);
-  expect_one_finding("out of order; also on 1 other host [whole type: 100 waiting");
+  expect_one_finding("wallet on host-1, host-2: ");
+  expect_one_finding("out of order (in all: 100 waiting");
   nodes.advance(140s);
   expect_one_finding("50 parked, 0.0 delivered/s");
   is_broken = false;
@@ -238,7 +239,7 @@ BOOST_AUTO_TEST_CASE(a_finding_names_no_discarded_message) {
   });
   nodes.advance(29s);
   for (const std::string payee : {"1", "6", "2", "5", "3", "4"}) {
-    expect_one_finding("(unknown_message), for example");
+    expect_one_finding("cannot handle them, for example");
     BOOST_TEST(console.discard_messages({"wallet", payee, {}, true, true}).value().discarded == 1U);
     nodes.advance(3s);
     BOOST_TEST(!mentions(findings(), "entity " + payee), findings());
@@ -370,7 +371,7 @@ BOOST_AUTO_TEST_CASE(a_retry_and_a_discard_release_the_messages_behind_poison) {
   pay(9, 2, 3);
   nodes.advance(200s);
   is_broken = false;
-  BOOST_TEST(mentions(findings(), "behind_poison"), findings());
+  BOOST_TEST(mentions(findings(), "block their senders"), findings());
   BOOST_TEST(console.retry_messages({"wallet", "1"}).value().retried == 1U);
   BOOST_TEST(console.discard_messages({"wallet", "2"}).value().discarded == 1U);
   nodes.advance(100ms);

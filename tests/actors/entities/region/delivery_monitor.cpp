@@ -8,7 +8,6 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/admin/delivery_summary.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
@@ -66,9 +65,11 @@ BOOST_AUTO_TEST_CASE(each_lasting_delay_is_named_with_its_reason) {
   }
   BOOST_TEST(findings_at(5s) == "");
   BOOST_TEST(stats.delayed_messages == 2 * sample.delivery.delayed.size());
-  for (std::size_t index = 0; index < sample.delivery.delayed.size(); ++index)
-    BOOST_TEST(mentions(findings_at(6s),
-                        std::string{to_string(static_cast<detail::delay_reason>(index))}));
+  for (const auto* reason :
+       {"handler fails", "gets no response", "cannot handle them", "cannot start", "full inbox",
+        "host has crashed", "block their senders"})
+    BOOST_TEST(mentions(findings_at(6s), reason), reason);
+  BOOST_TEST(!mentions(findings_at(6s), "_"));
 }
 
 BOOST_AUTO_TEST_CASE(names_a_failing_scan_suspects_and_an_oversized_entity) {
@@ -101,28 +102,8 @@ BOOST_AUTO_TEST_CASE(a_parked_message_that_blocks_no_sender_is_named) {
   stats.parked_messages = 1;
   sample.parked_key = "anna";
   BOOST_TEST(findings_at(1s) == "durable messages are parked, for example to entity anna\n");
-}
-
-BOOST_AUTO_TEST_CASE(doctor_merges_the_hosts_of_one_cause_and_adds_rate_and_age) {
-  stats.kind = "order";
-  stats.inbox_messages = 2;
-  stats.delivered_per_minute = 45;
-  std::vector hosts(3, stats);
-  hosts[0].inbox_age_seconds = 70;
-  hosts[2].kind = "cart";
-  const auto merged = detail::summarize_deliveries({{"a", "", "late", "order"},
-                                                    {"b to 7", "", "late", "order"},
-                                                    {"b", "", "scan", "order"},
-                                                    {"c", "", "late", "cart"},
-                                                    {"stuck", "", "", "order"},
-                                                    {"paused", paused_wakeups_advice, "", "order"}},
-                                                   hosts);
-  BOOST_REQUIRE_EQUAL(merged.size(), 5U);
-  const std::string figures = " [whole type: 4 waiting, oldest 70 s, 0 parked, 1.5 delivered/s]";
-  BOOST_TEST(merged[0].what == "b to 7; also on 1 other host" + figures);
-  BOOST_TEST(merged[1].what == "b" + figures);
-  BOOST_TEST(merged[3].what == "stuck");
-  BOOST_TEST(merged[4].what.ends_with(figures));
+  sample.parked_error = "no tax rate [entity_failed]";
+  BOOST_TEST(findings_at(1s).ends_with("to entity anna: no tax rate\n"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

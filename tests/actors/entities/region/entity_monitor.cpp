@@ -9,7 +9,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/admin/diagnosis.hpp"
+#include "actors/entities/admin/entity_findings.hpp"
 #include "actors/entities/admin/entity_metrics.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/region_reports.hpp"
@@ -170,7 +170,9 @@ BOOST_AUTO_TEST_CASE(names_a_stuck_handler_until_it_returns) {
   BOOST_TEST((findings().empty() && wants_ticks));
   run(3s);
   const auto text = "stuck: its handler has been running for 5 s or more; message " + message_text;
-  BOOST_TEST(has_finding("entity type user on a: entity anna: " + text));
+  BOOST_TEST(
+      entity_findings({.hosts = {}, .published = published_entity_findings(facade(1))}).at(0).what
+      == "entity type user on a: entity anna: " + text);
   BOOST_TEST(monitor.rank(1, world.now()).slowest.at(0).value == 7'000'000'000U);
   run(35s);
   const auto before = last_update();
@@ -216,12 +218,15 @@ BOOST_AUTO_TEST_CASE(limits_the_log_and_the_gossip_of_continuing_failures) {
   run(2s);
   BOOST_TEST(logged().size() == entity_faults::log_lines_max);
   BOOST_TEST(logged().at(0) == "entity user e0: boom?; message " + message_text);
-  BOOST_TEST(findings().size() == 1 + entity_faults::named_max);
-  BOOST_TEST(has_finding("90 % of recent requests failed with handler_failed, for example entity"));
+  BOOST_TEST(findings().size() == entity_faults::named_max);
+  BOOST_TEST(has_finding("90 % of recent requests failed in their entity, for example entity"));
+  run(9s);
+  fail(request_failure::handler_failed, 100, "boom");
+  run(1s);
   const auto before = last_update();
   for (int round = 0; round < 20; ++round) {
-    run(9s);
     fail(request_failure::handler_failed, 100, "boom " + std::to_string(round));
+    run(9s);
   }
   BOOST_TEST((last_update() == before));
   BOOST_TEST(mentions(logged().at(5), "(95 similar lines suppressed)"));
@@ -242,25 +247,44 @@ BOOST_AUTO_TEST_CASE(reports_each_kind_of_fault) {
   for (const auto* text :
        {"e0: no handler; message", "e0: too many", "e0: too late", "queued: old queue",
         "-> set entity_options::request_age_max a little below the callers' timeout",
-        "entity p1 is parked: crashed",
-        "50 % of recent requests failed with application_error, for example entity e19: card",
-        "1 more entities are parked", "wakeups are paused", "staging; that cluster fires"})
+        "entity p1 is parked: crashed", "1 more entities are parked", "wakeups are paused",
+        "staging; that cluster fires"})
     BOOST_TEST(has_finding(text), text);
+  BOOST_TEST(!has_finding("card declined"));
   BOOST_TEST(logged().size() == 4U);
+}
+
+BOOST_AUTO_TEST_CASE(ends_shares_and_queueing_soon_after_their_last_occurrence) {
+  fail(request_failure::store_unavailable, 20, "away");
+  turn("queued", 1ms, {4s});
+  run(9s);
+  BOOST_TEST(findings().size() == 2U);
+  run(3s);
+  BOOST_TEST((findings().empty() && !wants_ticks));
+}
+
+BOOST_AUTO_TEST_CASE(ignores_the_refusals_that_an_earlier_release_reports) {
+  auto node = facade(0);
+  publish_entity_findings(
+      node, name,
+      {{"sold out", "the handlers respond with these errors; check the services that they call"},
+       {"stuck", "restart"}});
+  world.advance(1s);
+  BOOST_TEST(findings() == texts{"stuck -> restart"});
 }
 
 BOOST_AUTO_TEST_CASE(reports_shares_that_add_up_to_at_most_all_requests) {
   fail(request_failure::unavailable, 20, "migrating");
   run(2s);
-  BOOST_TEST(has_finding("90 % of recent requests failed with unavailable"));
+  BOOST_TEST(has_finding("90 % of recent requests reached no host"));
   fail(request_failure::overloaded, 15, "full");
   run(2s);
-  BOOST_TEST(has_finding("50 % of recent requests failed with unavailable"));
-  BOOST_TEST(has_finding("25 % of recent requests failed with overloaded"));
+  BOOST_TEST(has_finding("50 % of recent requests reached no host"));
+  BOOST_TEST(has_finding("25 % of recent requests were rejected because of overload"));
   fail(request_failure::handler_failed, 100, "in a timer");
   run(2s);
-  BOOST_TEST(has_finding("50 % of recent requests failed with handler_failed"));
-  BOOST_TEST(has_finding(" 5 % of recent requests failed with unavailable"));
+  BOOST_TEST(has_finding("50 % of recent requests failed in their entity"));
+  BOOST_TEST(has_finding(" 5 % of recent requests reached no host"));
 }
 
 BOOST_AUTO_TEST_CASE(reports_retries_apart_from_failures_and_only_while_they_last) {
@@ -289,7 +313,7 @@ BOOST_AUTO_TEST_CASE(lets_doctor_explain_the_overdue_reminders_of_this_host) {
     host.kind = entity_type;
     host.member = member;
     host.overdue_reminders = 2;
-    const auto found = entity_findings({host}, {}, published_entity_findings(facade(1))).at(0);
+    const auto found = entity_findings({{host}, {}, published_entity_findings(facade(1))}).at(0);
     return found.what + " -> " + found.advice;
   };
   const std::string unexplained = "2 reminders are overdue -> check the store";
@@ -301,8 +325,8 @@ BOOST_AUTO_TEST_CASE(lets_doctor_explain_the_overdue_reminders_of_this_host) {
   BOOST_TEST(mentions(diagnosed(name, "a"), "are parked -> see `gossipctl entities parked`"));
   notices.are_wakeups_paused = true;
   run(2s);
-  BOOST_TEST(
-      mentions(diagnosed(name, "a"), "because wakeups are paused -> run `gossipctl wakeups"));
+  BOOST_TEST(!mentions(diagnosed(name, "a"), "overdue"), "the pause has its own finding");
+  BOOST_TEST(has_finding("no entity is reactivated -> run `gossipctl wakeups"));
   BOOST_TEST(mentions(diagnosed(name, "b"), unexplained));
   BOOST_TEST(mentions(diagnosed("order", "a"), unexplained));
 }
