@@ -183,7 +183,7 @@ expected<void> park_after_deletions(transactional_store& store,
                          message_failure{.text = message.last_error}});
       }
     // A parked event was read without its payload, and must stay to hold its source.
-    if (!marks.empty() && !queries[index].with_parked)
+    if (!marks.empty() && !queries[index].with_parked && !queries[index].with_parked_payloads)
       std::erase_if(pages[index].messages, [](const auto& message) {
         return message.mark == message_mark::parked && !message.payload.empty();
       });

@@ -12,8 +12,10 @@ expected<void> renamed_callers::redirect(conditional_store& store, std::span<com
   for (auto& group : groups)
     for (auto& change : group)
       for (auto& message : change.sent) {
-        if (message.receiver.type == change.type
-            || (!is_response(message.payload) && !is_deferred_return(message.payload)))
+        const bool has_stored_name = is_response(message.payload)
+                                     || is_deferred_return(message.payload)
+                                     || is_withdrawal(message.payload);
+        if (message.receiver.type == change.type || !has_stored_name)
           continue;
         auto name = present_name(store, message.receiver.type);
         if (!name)

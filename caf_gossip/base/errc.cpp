@@ -36,8 +36,9 @@ constexpr std::array<std::string_view, detail::protocol_errc_count> errc_names{
     "not_authentic",
 };
 
-constexpr std::array<std::string_view, 4> cause_names{"write_conflict", "store_unavailable",
-                                                      "entity_failed", "application_error"};
+constexpr std::array<std::string_view, 6> cause_names{"withdrawn",      "outcome_unknown",
+                                                      "write_conflict", "store_unavailable",
+                                                      "entity_failed",  "application_error"};
 
 constexpr auto reserved_errc_names = [] {
   constexpr auto pattern = std::to_array("reserved_00");
@@ -55,8 +56,8 @@ constexpr auto reserved_errc_names = [] {
 
 std::string_view to_string(errc code) {
   const auto index = static_cast<std::size_t>(code);
-  if (code >= errc::write_conflict && code <= errc::application_error)
-    return cause_names[index - static_cast<std::size_t>(errc::write_conflict)];
+  if (code >= errc::withdrawn && code <= errc::application_error)
+    return cause_names[index - static_cast<std::size_t>(errc::withdrawn)];
   if (index < errc_names.size())
     return errc_names[index];
   return index < errc_count ? reserved_errc_names[index].data() : "unknown";

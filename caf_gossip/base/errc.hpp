@@ -73,6 +73,13 @@ enum class errc : std::uint8_t {
   /// was merged.
   not_authentic = 26,
 
+  // The codes of `refused` after `withdraw`. 0.6.0 reads them as reserved codes.
+
+  /// No attempt of the call has begun, and none will.
+  withdrawn = 62,
+  /// An attempt of the call may have taken effect, or may still do so.
+  outcome_unknown = 63,
+
   // The requester derives these from a `caf::error`: see `from_caf` and `cause_of`.
 
   /// Another owner has the entity, or has changed it in the store.

@@ -88,6 +88,8 @@ struct mark_change {
   message_mark mark = message_mark::none;
   /// Is stored with the message `id`. A store may ignore it.
   std::optional<message_failure> failure{};
+  /// The mark must also survive a crash or a failover of the database. A store may ignore it.
+  bool is_durable = false;
 };
 
 struct inbox_message {
@@ -133,6 +135,9 @@ struct entity_change {
   /// New expiries for some of the `updated_receipts`, by id. A store that ignores them never
   /// deletes the receipts of reply tokens.
   std::map<std::string, std::int64_t> receipt_expiries{};
+  /// Some of `consumed`. Condition: they have no mark, evidence or last error. Only the library's
+  /// stores get it.
+  std::set<inbox_id> unmarked{};
 
   /// How many receipts, messages and items the store has to write or delete.
   [[nodiscard]] std::size_t effect_count() const {
@@ -187,6 +192,8 @@ struct inbox_query {
   /// Replaces `after`: the store must leave out exactly the messages before this position. The
   /// page's `next` then has no meaning.
   std::optional<std::int64_t> from_position{};
+  /// Returns parked messages like the others. A store may ignore it.
+  bool with_parked_payloads = false;
 };
 
 struct inbox_page {

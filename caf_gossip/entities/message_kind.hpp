@@ -22,6 +22,7 @@ inline constexpr char dismissal = 'd';
 inline constexpr char stored_call = 'c';
 inline constexpr char report = 'u';
 inline constexpr char event = 'f';
+inline constexpr char withdrawal = 'n';
 
 // These two start the outcome inside a response or a receipt, and never an inbox row.
 inline constexpr char error = 'e';
@@ -53,6 +54,8 @@ enum class message_kind : std::uint8_t {
   report,
   /// For a follower.
   event,
+  /// In the queue of a service, from the caller of an earlier request.
+  withdrawal,
   /// Corrupt, or of a later release.
   unknown,
 };
@@ -81,6 +84,8 @@ enum class message_kind : std::uint8_t {
       return message_kind::report;
     case payload_prefix::event:
       return message_kind::event;
+    case payload_prefix::withdrawal:
+      return message_kind::withdrawal;
     default:
       return message_kind::unknown;
   }
@@ -141,6 +146,7 @@ struct kind_rules {
     case message_kind::report:
       return {refusal::fail_turn, removal::refuse, bulk_retry::always, false};
     case message_kind::event:
+    case message_kind::withdrawal:
       return {refusal::fail_turn, removal::discard, bulk_retry::always, false};
   }
   return {refusal::return_to_sender, removal::return_to_sender, bulk_retry::always, false};
@@ -177,6 +183,9 @@ struct kind_rules {
 }
 [[nodiscard]] constexpr bool is_event(std::string_view payload) {
   return kind_of(payload) == message_kind::event;
+}
+[[nodiscard]] constexpr bool is_withdrawal(std::string_view payload) {
+  return kind_of(payload) == message_kind::withdrawal;
 }
 
 // Both need a payload that is not empty.

@@ -118,6 +118,18 @@ std::string request_without_values(call_number request) {
   return encode_request({request, empty_list, empty_list});
 }
 
+std::string encode_withdrawal(call_number request) {
+  std::string payload{payload_prefix::withdrawal};
+  append_number(payload, request);
+  return payload;
+}
+
+std::optional<call_number> decode_withdrawal(std::string_view payload) {
+  if (!is_withdrawal(payload) || payload.size() != 1 + sizeof(call_number))
+    return std::nullopt;
+  return byte_reader{payload.substr(1)}.number<call_number>();
+}
+
 std::string encode_refusal(const error& reason) {
   return std::string{payload_prefix::refusal, static_cast<char>(reason.code)}
          + std::string{beginning_of(reason.text, refusal_text_bytes_max)};

@@ -55,6 +55,10 @@ struct stored_reply {
 /// Stands for a request in a `work_mark` that has no room for its values.
 [[nodiscard]] std::string request_without_values(call_number request);
 
+/// A message from the caller of this request to its service.
+[[nodiscard]] std::string encode_withdrawal(call_number request);
+[[nodiscard]] std::optional<call_number> decode_withdrawal(std::string_view payload);
+
 /// Cuts a text after 64 KiB.
 [[nodiscard]] std::string encode_refusal(const error& reason);
 [[nodiscard]] std::optional<error> decode_refusal(std::string_view response);

@@ -1,5 +1,6 @@
 // Inboxes on servers as operators run them: with backups, poolers, restores and other defaults.
 #include <cstddef>
+#include <future>
 #include <string>
 #include <vector>
 
@@ -95,6 +96,34 @@ BOOST_FIXTURE_TEST_SUITE(postgres_inboxes, inbox_server)
 
 BOOST_AUTO_TEST_CASE(hold_receipts_and_count_reports) {
   check_holds_and_reports(probe);
+}
+
+BOOST_AUTO_TEST_CASE(a_consumption_can_require_an_unmarked_message) {
+  check_unmarked_and_parked(probe);
+}
+
+BOOST_AUTO_TEST_CASE(a_mark_that_commits_during_such_a_consumption_prevents_it) {
+  probe.send("sender", "a", {"call"});
+  auto change = probe.change("a");
+  change.consumed = change.unmarked = {probe.inbox("a").at(0).id};
+  const auto marking = begin("UPDATE caf_gossip_inbox SET evidence = 1");
+  auto result = std::async(std::launch::async, [&] { return probe.commit({{change}}); });
+  server.await("SELECT count(*) > 0 FROM pg_locks WHERE NOT granted");
+  PQclear(PQexec(marking.get(), "COMMIT"));
+  BOOST_TEST(result.get() == "c");
+}
+
+BOOST_AUTO_TEST_CASE(only_a_durable_mark_waits_for_the_disk) {
+  probe.send("sender", "a", {"call"});
+  server.sql(
+      "CREATE TABLE modes (mode text); CREATE FUNCTION note_mode() RETURNS trigger LANGUAGE "
+      "plpgsql AS 'BEGIN INSERT INTO modes VALUES (current_setting(''synchronous_commit'')); "
+      "RETURN NULL; END'; CREATE CONSTRAINT TRIGGER at_commit AFTER UPDATE ON "
+      "caf_gossip_inbox INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION note_mode()");
+  const auto call = probe.inbox("a").at(0).id;
+  for (const bool is_durable : {false, true})
+    probe.mark({{{"user", "a"}, call, message_mark::suspected, message_failure{1}, is_durable}});
+  BOOST_TEST(server.sql("SELECT string_agg(mode, ' ' ORDER BY ctid) FROM modes") == "off on");
 }
 
 BOOST_AUTO_TEST_CASE(holds_are_checked_in_pages_and_read_the_backlog_once) {

@@ -77,6 +77,10 @@ BOOST_AUTO_TEST_CASE(a_position_beyond_the_bits_of_a_hold_keeps_its_receipts) {
   check_holds_and_reports(probe);
 }
 
+BOOST_AUTO_TEST_CASE(a_consumption_can_require_an_unmarked_message) {
+  check_unmarked_and_parked(probe);
+}
+
 BOOST_AUTO_TEST_CASE(inboxes_hold_receipts_and_count_reports) {
   check_holds_and_reports(probe);
 }

@@ -50,6 +50,32 @@ inline void check_trace_context(const conformance::group_probe& probe, bool is_k
   BOOST_TEST(messages.at(1).context == (is_kept ? "context" : ""));
 }
 
+/// What the refusal of a withdrawn call needs.
+inline void check_unmarked_and_parked(const conformance::group_probe& probe) {
+  const row_id receiver{probe.type, "a"};
+  probe.send("sender", "a", {"untouched", "parked", "evidence", "error"});
+  const auto messages = probe.inbox("a");
+  probe.mark({{receiver, messages.at(1).id, message_mark::parked},
+              {receiver, messages.at(2).id, message_mark::none, message_failure{0, "", 1}, true},
+              {receiver, messages.at(3).id, message_mark::none, message_failure{0, "down", 0}}});
+  const auto parked =
+      probe.page({.receiver = receiver, .with_parked_payloads = true}).messages.at(1);
+  BOOST_TEST((parked.payload == "parked" && parked.mark == message_mark::parked));
+  std::string results;
+  for (const auto& message : messages) {
+    auto change = probe.change("a");
+    change.consumed = change.unmarked = {message.id};
+    results += probe.commit({{change}});
+  }
+  BOOST_TEST(results == "dccc");
+  probe.send("sender", "a", {"untouched"});
+  auto change = probe.change("a");
+  change.unmarked = {probe.inbox("a").back().id};
+  change.consumed = {messages[1].id, messages[2].id, messages[3].id, *change.unmarked.begin()};
+  probe.apply(change);
+  BOOST_TEST((probe.count("a") == inbox_size{}));
+}
+
 inline void check_holds_and_reports(const conformance::group_probe& probe) {
   using hold = detail::receipt_hold;
   probe.send("a", "a", {"poison", detail::encode_work_report({})});

@@ -87,7 +87,8 @@ json readable_message(json message) {
 std::string message_table(json messages, bool has_calls = false) {
   for (auto& message : messages) {
     message = readable_message(std::move(message));
-    if (const auto kind = message.value("kind", "message"); kind != "message" && !has_calls)
+    if (const auto kind = message.value("kind", "message");
+        kind != "message" && (!has_calls || kind == "withdrawal"))
       message["sender"] = text_of(message["sender"]) + " (" + kind + ")";
     auto& content = message.at("content");
     for (auto& value : content)

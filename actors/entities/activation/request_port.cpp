@@ -5,6 +5,7 @@
 #include <memory>
 #include <random>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "actors/cluster/common/error.hpp"
@@ -23,6 +24,7 @@
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/turn/durable_calls.hpp"
+#include "caf_gossip/withdrawal.hpp"
 
 namespace caf_gossip {
 
@@ -62,6 +64,34 @@ public:
     };
     return checked("cannot send a durable request: ",
                    activation_.check_effects_allowed().and_then(encode).and_then(send));
+  }
+
+  expected<void> find_last_call(std::string& service, detail::call_number& number) const {
+    return checked("last_service_call: ",
+                   activation_.check_effects_allowed()
+                       .and_then([this] { return detail::last_call_of(activation_.turn()); })
+                       .map([&](auto call) { std::tie(service, number) = std::move(call); }));
+  }
+
+  /// A full queue takes the withdrawal too, because an outage causes both.
+  expected<void> withdraw(const std::string& service, detail::call_number number) const {
+    constexpr const char* prefix = "cannot withdraw the call: ";
+    if (auto allowed = checked(prefix, activation_.check_effects_allowed()); !allowed)
+      return allowed;
+    if (!detail::may_be_open(activation_.turn().header().calls, number))
+      return fail(errc::invalid_state, "the call is not open: it has its outcome, is withdrawn "
+                                       "already, or was not made by this entity");
+    if (region_->store().traits().batching == nullptr)
+      return checked(prefix,
+                     fail(errc::invalid_argument, "it needs sqlite_store or postgres_store"));
+    auto message = detail::make_withdrawal(service, number);
+    const auto check_hosts = [this](const std::string& type) {
+      return check_request_hosts(*region_, type, capability::withdrawals);
+    };
+    return checked(prefix,
+                   check_hosts(region_->name())
+                       .and_then([&] { return check_hosts(message.receiver.type); })
+                       .and_then([&] { return activation_.turn().send(std::move(message)); }));
   }
 
   expected<void> defer(caf::scheduled_actor& self, detail::call_number& token) const {
@@ -241,6 +271,19 @@ expected<void> detail::request_from_entity(caf::scheduled_actor* self, const dur
                                            const caf::message& context) {
   return request_port::of(self).and_then(
       [&](const request_port& port) { return port.request(request, context); });
+}
+
+service_call last_service_call(caf::scheduled_actor* self) {
+  service_call call;
+  if (const auto port = request_port::of(self))
+    (void)port->find_last_call(call.service_, call.number_);
+  return call;
+}
+
+expected<void> withdraw(caf::scheduled_actor* self, service_call& call) {
+  const auto taken = std::exchange(call, {});
+  return request_port::of(self).and_then(
+      [&](const request_port& port) { return port.withdraw(taken.service_, taken.number_); });
 }
 
 void detail::defer_response(caf::scheduled_actor* self, std::uint64_t& token) {

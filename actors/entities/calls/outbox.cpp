@@ -157,11 +157,11 @@ make_outgoing_request(shard_region& senders, const std::string& key, detail::dur
       });
 }
 
-expected<void> check_request_hosts(const shard_region& local, const std::string& type) {
+expected<void> check_request_hosts(const shard_region& local, const std::string& type,
+                                   capability needed) {
   const auto directory = local.services().directory();
   if (!directory)
     return fail(errc::already_stopped, "this node is terminating");
-  constexpr auto needed = capability::durable_requests;
   if (const auto host = host_directory{directory->index()}.host_without(type, needed))
     return fail(errc::wrong_protocol,
                 "the host " + in_quotes(host->member.id) + " of the entity type " + in_quotes(type)

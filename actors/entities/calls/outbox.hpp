@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "actors/remoting/directory/capability.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
@@ -23,8 +24,8 @@ class shard_region;
 make_outgoing_request(shard_region& senders, const std::string& key, detail::durable_send request,
                       const caf::message& context, bool checks_backlog);
 
-/// Fails with `wrong_protocol` while a host of `type` does not know durable requests and events.
-[[nodiscard]] expected<void> check_request_hosts(const shard_region& local,
-                                                 const std::string& type);
+/// Fails with `wrong_protocol` while a host of `type` lacks the capability.
+[[nodiscard]] expected<void> check_request_hosts(const shard_region& local, const std::string& type,
+                                                 capability needed = capability::durable_requests);
 
 } // namespace caf_gossip

@@ -347,6 +347,15 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
     std::erase_if(rows, [](const inbox_row& row) {
       return is_work_report(row.payload) && !row.last_error.empty();
     });
+  // A call without an error has no backoff to end, and its mark may be the only trace of an
+  // attempt.
+  if (action == inbox_edit::action::retry && query_.type.starts_with(service_type_prefix))
+    if (const auto count = std::erase_if(rows, [](const inbox_row& row) {
+          return row.age_ms && !row.is_parked && row.last_error.empty();
+        })) {
+      response_.changes.retried += count;
+      changed_keys_.insert(call_queue_key());
+    }
   // Only a retry that names an entity may create it, or give it a withheld refusal.
   if (action == inbox_edit::action::retry && !query_.id) {
     std::set<row_id> receivers;

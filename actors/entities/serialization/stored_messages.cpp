@@ -167,6 +167,8 @@ expected<caf::message> decode_durable(caf::actor_system& sys, std::string_view p
 }
 
 expected<std::vector<std::string>> durable_type_names(std::string_view payload) {
+  if (detail::is_withdrawal(payload))
+    return {};
   if (const auto report = detail::decode_work_report(payload)) {
     if (report->work.message.empty())
       return {};
@@ -182,6 +184,8 @@ expected<std::vector<std::string>> durable_type_names(std::string_view payload) 
 }
 
 expected<std::string> durable_to_json(caf::actor_system& sys, std::string_view payload) {
+  if (detail::is_withdrawal(payload))
+    return "[]";
   if (const auto report = detail::decode_work_report(payload)) {
     if (report->work.message.empty())
       return "[]";
@@ -201,6 +205,8 @@ std::string durable_kind(std::string_view payload) {
     return is_refusal(reply->response) ? "refusal" : "response";
   if (detail::is_event(payload))
     return "event";
+  if (detail::is_withdrawal(payload))
+    return "withdrawal";
   return detail::is_request(payload)    ? "request"
          : detail::is_returned(payload) ? "returned"
                                         : "message";

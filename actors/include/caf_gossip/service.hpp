@@ -23,6 +23,7 @@
 #include "caf_gossip/refused.hpp"
 #include "caf_gossip/retry_after.hpp"
 #include "caf_gossip/transaction_support.hpp"
+#include "caf_gossip/withdrawal.hpp"
 
 namespace caf_gossip {
 

@@ -35,6 +35,8 @@ enum class capability : std::uint8_t {
   token_items = 5,
   /// Reports when the open calls have their next attempts.
   next_attempts = 5,
+  /// A service applies withdrawals, and a caller knows the codes of their refusals.
+  withdrawals = 5,
 };
 
 /// By revision: the last release that has no later one. No release has revision 2.

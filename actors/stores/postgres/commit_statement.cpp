@@ -89,7 +89,8 @@ effects AS MATERIALIZED (
   ${if_messages:LEFT JOIN LATERAL (
     SELECT ${row_address} FROM caf_gossip_inbox i
     WHERE kind = 'consume'
-      AND (i.type, i.key_hash, i.position, i.sender_tag) = (e.type, e.key_hash, e.number, e.tag)
+      AND (i.type, i.key_hash, i.position, i.sender_tag) = (e.type, e.key_hash, e.number, e.tag)${if_details:
+      AND (e.value = '' OR i.mark = 0 AND i.evidence = 0 AND i.last_error = '')}
     LIMIT 1) message ON true}),)";
 
 constexpr const char* effect_checks_sql = R"(
@@ -194,6 +195,7 @@ struct effect_row {
   std::string_view key;
   /// A receipt's id, or an item's name.
   std::string_view name{};
+  /// For "consume", not empty if the message must be unmarked.
   std::string_view value{};
   /// A receipt's expiry (0 keeps it), a consumed message's position, or a receiver's shard.
   std::int64_t number = 0;
@@ -230,7 +232,13 @@ void visit_effects(const entity_change& change, const Visit& visit) {
            expiry != change.receipt_expiries.end() ? expiry->second : 0});
   }
   for (const auto& id : change.consumed)
-    visit({"consume", type, key, {}, {}, id.position, id.sender_tag});
+    visit({"consume",
+           type,
+           key,
+           {},
+           change.unmarked.contains(id) ? "unmarked" : "",
+           id.position,
+           id.sender_tag});
   for (const auto& [receiver, shard, payload, context] : change.sent)
     visit(
         {"send", receiver.type, receiver.key, key, payload, shard, change.row.tag, type, context});
@@ -261,12 +269,13 @@ statement commit_statement(std::span<const commit_group* const> groups,
   std::ranges::transform(numbered, writes.begin(), &numbered_write::first);
   const bool has_messages = std::ranges::any_of(
       effects, [](const effect_row& row) { return row.kind == "send" || row.kind == "consume"; });
-  const bool has_contexts =
-      std::ranges::any_of(effects, [](const effect_row& row) { return !row.context.empty(); });
+  const bool needs_details = std::ranges::any_of(effects, [](const effect_row& row) {
+    return !row.context.empty() || (row.kind == "consume" && !row.value.empty());
+  });
   const bool has_only_events = has_messages && std::ranges::all_of(effects, is_event_row);
   statement request{
       build_sql(commit_template(has_only_events), {.json = !json.empty(),
-                                                   .details = has_inbox_details && has_contexts,
+                                                   .details = has_inbox_details && needs_details,
                                                    .messages = has_messages,
                                                    .erasure = depends_on_epoch(writes)}),
       batch_parameters(writes, limits)};

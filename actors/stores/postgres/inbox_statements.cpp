@@ -38,7 +38,7 @@ LEFT JOIN LATERAL (
     FROM (${inbox_rows:position, sender_tag, sender_type, sender_key, mark, payload
       ${if_details:, sent_at, attempts, last_error, evidence, context},
       CASE WHEN (ordinal - 1, sender_type, sender_key) IN (TABLE skipped) THEN NULL
-           WHEN mark <> 3 THEN octet_length(payload)
+           WHEN mark <> 3 OR flags & 4 > 0 THEN octet_length(payload)
            WHEN flags & 1 > 0 OR substr(payload, 1, 2) IN ('fe', 'fd') THEN 0 END AS bytes}) i
     WINDOW w AS (ROWS UNBOUNDED PRECEDING)) numbered
   WHERE bytes IS NOT NULL OR is_last LIMIT greatest(taken_max, 1)) m ON true)"};
@@ -70,8 +70,8 @@ LEFT JOIN LATERAL (
       ORDER BY key_hash, position LIMIT 1) successor)
   SELECT * FROM receivers OFFSET 1 LIMIT q.rows_max) page ON true)"};
 
-// It waits for no row, so it cannot deadlock. A mark has to survive only the crash of a host, so
-// the commit waits for neither the disk nor the standby.
+// It waits for no row, so it cannot deadlock. Most marks have to survive only the crash of a host,
+// so the commit waits for the disk and the standby only if one `is_durable`.
 constexpr sql_template mark_sql{R"(
 WITH selected AS MATERIALIZED (
   SELECT m.*, c.ordinal
@@ -92,7 +92,8 @@ marked AS (
     FROM (SELECT ((SELECT jsonb_object_agg(concat(table_id, row_id), ordinal) FROM selected)
                   -> concat(tableoid, ctid))::integer AS n OFFSET 0) change)
   WHERE ${address_in:selected})
-SELECT set_config('synchronous_commit', 'off', true))"};
+SELECT set_config('synchronous_commit',
+  CASE WHEN ${if_details:$12::bigint = 1}${unless_details:false} THEN 'on' ELSE 'off' END, true))"};
 
 // An insertion locks the table and the sequence before it draws, and until its commit is visible.
 // The snapshot's `xmin` would also wait for unrelated transactions, even in other databases.
@@ -164,7 +165,10 @@ statement inboxes_statement(std::span<const inbox_query> queries, inbox_limits l
       request, queries,
       [&](const auto& query) { return bigint_limit(query.limits.value_or(limits).messages); },
       [&](const auto& query) { return bigint_limit(query.limits.value_or(limits).bytes); },
-      [](const auto& query) { return (query.with_parked ? 1 : 0) + (query.limits ? 0 : 2); });
+      [](const auto& query) {
+        return (query.with_parked ? 1 : 0) + (query.limits ? 0 : 2)
+               + (query.with_parked_payloads ? 4 : 0);
+      });
   append_arrays<skipped_sender>(request, skipped, &skipped_sender::query, &skipped_sender::type,
                                 &skipped_sender::key);
   request.parameters.push_back(binary_bigint(settled));
@@ -197,9 +201,13 @@ statement mark_statement(std::span<const detail::ranged_mark> marks, sql_feature
       [](const auto& mark) { return mark.change->id.has_value(); },
       [](const auto& mark) { return mark.change->id.value_or(inbox_id{}).sender_tag; },
       [](const auto& mark) { return static_cast<int>(mark.change->mark); });
-  if (features.details)
+  if (features.details) {
     append_arrays(request, marks, &ranged_mark::sets_attempts, &ranged_mark::attempts,
                   &ranged_mark::evidence, &ranged_mark::last_error);
+    const bool is_durable =
+        std::ranges::any_of(marks, [](const auto& mark) { return mark.change->is_durable; });
+    request.parameters.push_back(binary_bigint(is_durable ? 1 : 0));
+  }
   return request;
 }
 

@@ -70,8 +70,9 @@ public:
     for (const auto& id : change.consumed) {
       auto is_present = database_.has_row(
           "SELECT 1 FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position = ?3 AND "
-          "sender_tag = ?4",
-          {change.type, change.row.key, id.position, static_cast<std::int64_t>(id.sender_tag)});
+          "sender_tag = ?4 AND (?5 = 0 OR mark = 0 AND evidence = 0 AND length(last_error) = 0)",
+          {change.type, change.row.key, id.position, static_cast<std::int64_t>(id.sender_tag),
+           std::int64_t{change.unmarked.contains(id)}});
       if (!is_present || !*is_present)
         return is_present;
     }

@@ -27,7 +27,7 @@ public:
     auto done = read_history().and_then([&] { return read_headers(query, limits, page); });
     for (auto& message : page.messages)
       if (done)
-        done = read_body(message);
+        done = read_body(query, message);
     return done;
   }
 
@@ -88,6 +88,11 @@ WHERE type = ?1 AND key = ?2 AND position BETWEEN ?3 AND ?4 AND iif(?5, sender_t
   }
 
 private:
+  /// The mark of the messages that a read omits, or returns without their payloads; or -1.
+  static std::int64_t hidden_mark(const inbox_query& query) {
+    return query.with_parked_payloads ? -1 : static_cast<std::int64_t>(message_mark::parked);
+  }
+
   /// A restore into the open file increases the version of its schema.
   result<void> read_history() {
     if (history_ != 0)
@@ -107,11 +112,12 @@ private:
     page_filler filler{query, limits, page};
     std::size_t examined = 0;
     return database_.scan(
-        "SELECT position, sender_tag, sender_type, sender_key, mark, iif(mark = 3, 0, "
-        "length(payload)), iif(mark = 3, substr(payload, 1, 2) IN (x'6665', x'6664'), 1) FROM "
+        "SELECT position, sender_tag, sender_type, sender_key, mark, iif(mark = ?4, 0, "
+        "length(payload)), iif(mark = ?4, substr(payload, 1, 2) IN (x'6665', x'6664'), 1) FROM "
         "caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position > ?3 "
         "ORDER BY position",
-        {query.receiver.type, query.receiver.key, page.next.position}, [&](row&& found) {
+        {query.receiver.type, query.receiver.key, page.next.position, hidden_mark(query)},
+        [&](row&& found) {
           inbox_message message{{found[0].integer, static_cast<write_tag>(found[1].integer)},
                                 {std::move(found[2].bytes), std::move(found[3].bytes)},
                                 {},
@@ -127,11 +133,11 @@ private:
         });
   }
 
-  result<void> read_body(inbox_message& message) {
+  result<void> read_body(const inbox_query& query, inbox_message& message) {
     return database_
-        .query("SELECT iif(mark = 3, x'', payload), sent_at, attempts, last_error, evidence, "
-               "iif(mark = 3, NULL, context) FROM caf_gossip_inbox WHERE position = ?",
-               {message.id.position})
+        .query("SELECT iif(mark = ?2, x'', payload), sent_at, attempts, last_error, evidence, "
+               "iif(mark = ?2, NULL, context) FROM caf_gossip_inbox WHERE position = ?1",
+               {message.id.position, hidden_mark(query)})
         .map([&](row&& found) {
           message.payload = std::move(found[0].bytes);
           message.sent_at = found[1].integer;

@@ -40,6 +40,9 @@ public:
     return is_in_pass_ || needs_tail_ ? time_point{} : is_noted_ ? paused_until_ : never;
   }
   [[nodiscard]] std::uint32_t generation() const { return generation_; }
+  /// A finished pass has seen each row behind the cursor that had committed at its beginning.
+  [[nodiscard]] std::uint64_t begun_passes() const { return passes_; }
+  [[nodiscard]] std::uint64_t finished_passes() const { return passes_ - (is_in_pass_ ? 1U : 0U); }
 
   /// After a failure, call it again.
   [[nodiscard]] inbox_query begin_read(const row_id& queue, time_point now) {
@@ -50,6 +53,7 @@ public:
       return {.receiver = queue, .from_position = highest_ + 1};
     }
     if (!std::exchange(is_in_pass_, true)) {
+      ++passes_;
       is_noted_ = has_lagged_ = false;
       is_whole_pass_ = std::exchange(needs_rewind_, false);
       if (is_whole_pass_) {
@@ -100,6 +104,7 @@ private:
   std::int64_t highest_ = 0;
   int pages_by_position_ = 0;
   std::uint32_t generation_ = 0;
+  std::uint64_t passes_ = 0;
   time_point generation_end_{};
   time_point paused_until_{};
   bool is_noted_ = false;

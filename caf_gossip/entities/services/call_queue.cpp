@@ -111,6 +111,7 @@ void call_queue::release() {
   is_running_ = is_searching_ = knows_leases_ = false;
   is_released_ = true;
   finder_ = {};
+  withdrawals_.clear();
   forget_calls_not_in_progress();
   if (!context_.config.service)
     give_up_leases();
@@ -155,8 +156,7 @@ void call_queue::finish(const entity_action::start_call& call, attempt_outcome o
     writer_.add(attempt.call, {caller, shard_of(caller.key, context_.config.shards),
                                std::move(outcome.content), call.request->context});
   } else if (outcome.result == kind::committed) {
-    context_.receivers.push_back(caller);
-    complete(attempt.call);
+    complete(attempt.call, caller);
   } else if (outcome.result == kind::poison) {
     park(attempt.call, outcome.content);
   } else if (schedule_.is_current(attempt)) {
@@ -183,6 +183,7 @@ void call_queue::throttle(const call_attempt& attempt, const attempt_outcome& ou
   ++report_.failed_attempts;
   schedule_.fail(attempt.call, outcome.content, false, now, now); // The pause is its backoff.
   store(attempt.call, false, {stored_wait::kind::pause, pacer_.paused_until()});
+  withdrawals_.maybe_refuse(attempt.call);
 }
 
 void call_queue::fail(inbox_id call, const std::string& text, bool is_crash, time_point now) {
@@ -190,24 +191,29 @@ void call_queue::fail(inbox_id call, const std::string& text, bool is_crash, tim
   const auto due = schedule_.end_of_backoff(call, context_.random.fraction(), now);
   schedule_.fail(call, text, is_crash, due, now);
   store(call, false);
+  withdrawals_.maybe_refuse(call);
 }
 
-void call_queue::complete(inbox_id call) {
+void call_queue::complete(inbox_id row, row_id caller) {
   if (is_searching_)
-    completed_since_search_.insert(call);
+    completed_since_search_.insert(row);
+  withdrawals_.erase(row);
+  if (caller == row_id{})
+    return;
+  context_.receivers.push_back(std::move(caller));
   ++report_.completed;
   ++context_.deliveries.delivered;
-  schedule_.erase(call);
+  schedule_.erase(row);
 }
 
 void call_queue::committed(const write_result& result, time_point now) {
   for (auto& [call, response] : writer_.committed(result.status, now)) {
-    if (result.status == write_status::done) {
-      context_.receivers.push_back(std::move(response.receiver));
-      complete(call);
-    } else if (schedule_.find(call) != nullptr) {
+    if (result.status == write_status::done)
+      complete(call, std::move(response.message.receiver));
+    else if (schedule_.find(call) != nullptr)
       fail(call, "the store has refused its response: " + result.reason, false, now);
-    }
+    else
+      withdrawals_.retry(call);
   }
 }
 
@@ -221,9 +227,12 @@ void call_queue::store(inbox_id call, bool is_attempt, stored_wait wait) {
   auto mark = history.recoveries == 0 ? message_mark::none : message_mark::suspected;
   if (history.recoveries >= call_schedule::crashes_max)
     mark = message_mark::isolated;
+  // The refusal of a withdrawn call relies on the first mark.
+  const bool is_durable = is_service() && is_attempt && known.attempts == 0;
   const auto attempts = known.attempts + (wait.reason == stored_wait::kind::lease ? 1U : added);
   const auto evidence = history.packed() | wait.packed(context_.wall_offset);
-  context_.marks.add({inbox_, call, mark, message_failure{attempts, known.last_error, evidence}});
+  context_.marks.add(
+      {inbox_, call, mark, message_failure{attempts, known.last_error, evidence}, is_durable});
 }
 
 void call_queue::park(inbox_id call, const std::string& reason) {
@@ -241,8 +250,15 @@ void call_queue::park(inbox_id call, const std::string& reason) {
 // -- reads ----------------------------------------------------------------------------------------
 
 bool call_queue::may_start() const {
-  return is_running_ && !context_.is_paused
+  // A new owner first looks for withdrawals, which lie behind their calls.
+  const bool has_read_queue = !is_service() || finder_.finished_passes() > 0
+                              || schedule_.calls().size() >= settings_.calls_max;
+  return is_running_ && !context_.is_paused && has_read_queue
          && writer_.size() < responses_per_slot * settings_.concurrency;
+}
+
+bool call_queue::may_refuse() const {
+  return is_running_ && !context_.is_paused && withdrawals_.has_reads();
 }
 
 time_point call_queue::search_due() const {
@@ -255,7 +271,7 @@ time_point call_queue::lease_check_due() const {
 }
 
 time_point call_queue::query_due() const {
-  if (!writer_.in_doubt().empty())
+  if (!writer_.in_doubt().empty() || may_refuse())
     return {};
   const auto next_start = std::max(schedule_.next_start(), pacer_.next_start());
   return std::min({search_due(), lease_check_due(), may_start() ? next_start : never});
@@ -290,7 +306,8 @@ void call_queue::add_reads(std::vector<inbox_query>& reads, time_point now) {
       reads.push_back(read_of_call(inbox_, starting_.emplace_back(*attempt).call));
     }
   for (const auto& [call, response] : writer_.in_doubt())
-    reads.push_back(read_of_call(inbox_, verifying_.emplace_back(call)));
+    reads.emplace_back(read_of_call(inbox_, verifying_.emplace_back(call))).with_parked_payloads =
+        is_service();
   if (now >= lease_check_due()) {
     leases_checked_at_ = now;
     for (const auto call : schedule_.leased())
@@ -298,24 +315,33 @@ void call_queue::add_reads(std::vector<inbox_query>& reads, time_point now) {
   }
   is_searching_ = now >= search_due();
   if (is_searching_)
-    reads.push_back(finder_.begin_read(inbox_, now));
+    reads.emplace_back(finder_.begin_read(inbox_, now)).with_parked_payloads = is_service();
+  if (may_refuse())
+    withdrawals_.add_reads(inbox_, reads);
 }
 
 void call_queue::on_pages(std::span<inbox_page> pages, time_point now) {
+  pages = withdrawals_.take_pages(pages);
   auto page = pages.begin();
   for (const auto& attempt : std::exchange(starting_, {}))
     start(attempt, pages.empty() ? nullptr : &*page++, now);
   for (const auto call : std::exchange(verifying_, {}))
-    if (auto gone = pages.empty() ? std::nullopt : writer_.resolve(call, has_call(*page++, call))) {
-      context_.receivers.push_back(std::move(gone->receiver));
-      complete(call);
-    }
+    if (!pages.empty())
+      verify(call, has_call(*page++, call));
   for (const auto call : std::exchange(checking_leases_, {}))
     if (!pages.empty())
       check_lease(call, *page++, now);
   if (std::exchange(is_searching_, false) && !pages.empty())
     add_calls(*page, now);
   completed_since_search_.clear();
+}
+
+void call_queue::verify(inbox_id row, bool is_open) {
+  const auto doubted = writer_.in_doubt().find(row);
+  if (is_open && doubted != writer_.in_doubt().end() && doubted->second.needs_unmarked)
+    withdrawals_.retry(row);
+  if (auto gone = writer_.resolve(row, is_open))
+    complete(row, std::move(gone->receiver));
 }
 
 void call_queue::start(const call_attempt& attempt, inbox_page* page, time_point now) {
@@ -329,6 +355,10 @@ void call_queue::start(const call_attempt& attempt, inbox_page* page, time_point
     schedule_.release(attempt);
     schedule_.postpone(attempt.call, {});
     store(attempt.call, false);
+  } else if (is_service() && page->messages.front().mark == message_mark::none) {
+    // The store has skipped the mark, because another owner or an operator is refusing the call.
+    schedule_.release(attempt);
+    schedule_.postpone(attempt.call, now + call_recheck);
   } else {
     schedule_.begin(attempt, now);
     pacer_.started(now);
@@ -342,14 +372,18 @@ void call_queue::check_lease(inbox_id call, const inbox_page& page, time_point n
   const auto* known = schedule_.find(call);
   if (known == nullptr || known->current != queued_call::stage::leased)
     return;
-  if (!has_call(page, call))
-    return schedule_.erase(call);
+  if (!has_call(page, call)) {
+    schedule_.erase(call);
+    withdrawals_.maybe_refuse(call); // It may be parked.
+    return;
+  }
   const auto& message = page.messages.front();
   const auto wait = stored_wait::of(message.evidence, context_.wall_offset, now);
   if (wait.reason == stored_wait::kind::lease && now < known->due)
     return;
   schedule_.erase(call);
-  add_call(message, false, now);
+  if (!withdrawals_.maybe_refuse(call))
+    add_call(message, false, now);
 }
 
 // A wait is bounded, because the clock of its writer may be ahead.
@@ -377,7 +411,8 @@ void call_queue::add_call(const inbox_message& message, bool may_be_leased, time
 void call_queue::add_calls(const inbox_page& page, time_point now) {
   has_details_ = page.has_details;
   for (const auto& message : page.messages) {
-    if (completed_since_search_.contains(message.id))
+    if (completed_since_search_.contains(message.id)
+        || (is_service() && !withdrawals_.on_row(message, now)))
       continue;
     const auto* known = schedule_.find(message.id);
     if (known == nullptr) {
@@ -391,7 +426,9 @@ void call_queue::add_calls(const inbox_page& page, time_point now) {
   const bool is_full = schedule_.calls().size() >= settings_.calls_max;
   report_.overflows += is_full ? 1U : 0U;
   knows_leases_ |= is_full || !page.has_more || !page.has_details;
-  if (!finder_.on_page(page, now))
+  const bool ends_whole_pass = finder_.on_page(page, now);
+  withdrawals_.on_page(ends_whole_pass);
+  if (!ends_whole_pass)
     return;
   for (auto next = schedule_.calls().begin(); next != schedule_.calls().end();)
     if (const auto& [id, call] = *next++;
@@ -401,6 +438,7 @@ void call_queue::add_calls(const inbox_page& page, time_point now) {
 
 call_report call_queue::report() const {
   auto result = report_;
+  result.overflows += withdrawals_.overflows();
   result.running = result.overdue = schedule_.overdue_slots();
   if (is_released_) // The next owner counts the leased calls.
     return result;

@@ -5,7 +5,8 @@
 /// this object loses nothing. Invariants:
 /// * An attempt begins only after one query has marked its call, and found it still open.
 /// * The mark of an attempt stays only if a host crashes.
-/// * No attempt begins for a held or leased call, during a pause, or outside a running shard.
+/// * No attempt begins for a held, leased or withdrawn call, during a pause, or outside a running
+///   shard.
 /// * After its release, a queue has only the calls that it has leased: their attempts run here, or
 ///   their responses wait for the store.
 #pragma once
@@ -32,6 +33,7 @@
 #include "caf_gossip/entities/services/call_pacer.hpp"
 #include "caf_gossip/entities/services/call_report.hpp"
 #include "caf_gossip/entities/services/call_schedule.hpp"
+#include "caf_gossip/entities/services/call_withdrawals.hpp"
 #include "caf_gossip/entities/services/response_writer.hpp"
 #include "caf_gossip/entities/services/stored_wait.hpp"
 
@@ -108,7 +110,9 @@ public:
                  time_point now) const;
 
 private:
+  [[nodiscard]] bool is_service() const { return context_.config.service.has_value(); }
   [[nodiscard]] bool may_start() const;
+  [[nodiscard]] bool may_refuse() const;
   [[nodiscard]] time_point search_due() const;
   [[nodiscard]] time_point lease_check_due() const;
   [[nodiscard]] bool is_held(inbox_id call, time_point now) const;
@@ -116,6 +120,8 @@ private:
   [[nodiscard]] bool admit(const call_attempt& attempt, time_point now);
   /// `page` is null after a failure.
   void start(const call_attempt& attempt, inbox_page* page, time_point now);
+  /// For a response in doubt.
+  void verify(inbox_id row, bool is_open);
   void add_calls(const inbox_page& page, time_point now);
   void add_call(const inbox_message& message, bool may_be_leased, time_point now);
   void check_lease(inbox_id call, const inbox_page& page, time_point now);
@@ -125,7 +131,8 @@ private:
   void park(inbox_id call, const std::string& reason);
   /// `is_attempt`: stores the call as it would be after a crash.
   void store(inbox_id call, bool is_attempt, stored_wait wait = {});
-  void complete(inbox_id call);
+  /// `caller` is empty for a withdrawal.
+  void complete(inbox_id row, row_id caller);
 
   queue_context& context_;
   const row_id inbox_;
@@ -134,6 +141,9 @@ private:
   call_schedule schedule_{settings_};
   call_pacer pacer_{settings_.calls_per_second};
   response_writer writer_;
+  /// Stays empty unless the queue belongs to a service.
+  call_withdrawals withdrawals_{finder_, schedule_, writer_, context_.config.shards,
+                                settings_.calls_max};
   /// By position.
   std::map<std::int64_t, time_point> held_until_;
   /// Only its counters are current.

@@ -30,8 +30,10 @@ commit_group response_writer::take_group(const row_id& queue, std::size_t shards
   do {
     const auto& [call, response] = *committing_.insert(ready_.extract(ready_.begin())).position;
     change.consumed.insert(call);
-    if (!response.payload.empty())
-      bytes += change.sent.emplace_back(response).payload.size();
+    if (response.needs_unmarked)
+      change.unmarked.insert(call);
+    if (!response.message.payload.empty())
+      bytes += change.sent.emplace_back(response.message).payload.size();
   } while (!ready_.empty() && bytes < group_bytes && single_commits_ == 0);
   single_commits_ -= single_commits_ > 0 ? 1U : 0U;
   commit_group group;
@@ -58,8 +60,9 @@ response_writer::response_map response_writer::committed(write_status status, ti
 std::optional<outbox_message> response_writer::resolve(inbox_id call, bool is_open) {
   auto response = in_doubt_.extract(call);
   if (response && !is_open)
-    return std::move(response.mapped());
-  ready_.insert(std::move(response));
+    return std::move(response.mapped().message);
+  if (response && !response.mapped().needs_unmarked)
+    ready_.insert(std::move(response));
   return std::nullopt;
 }
 

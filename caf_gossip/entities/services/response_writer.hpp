@@ -21,12 +21,19 @@ namespace caf_gossip::detail {
 
 class response_writer {
 public:
-  using response_map = std::map<inbox_id, outbox_message>;
+  struct queued_response {
+    outbox_message message;
+    /// See `entity_change::unmarked`.
+    bool needs_unmarked = false;
+  };
+  using response_map = std::map<inbox_id, queued_response>;
 
   /// A group ends with the response that reaches it.
   static constexpr std::size_t group_bytes = std::size_t{8} << 20U;
 
-  void add(inbox_id call, outbox_message response) { ready_.emplace(call, std::move(response)); }
+  void add(inbox_id call, outbox_message response, bool needs_unmarked = false) {
+    ready_.emplace(call, queued_response{std::move(response), needs_unmarked});
+  }
   /// A commit in flight still has its result.
   void clear();
 
@@ -41,7 +48,7 @@ public:
   [[nodiscard]] response_map committed(write_status status, time_point now);
 
   [[nodiscard]] const response_map& in_doubt() const { return in_doubt_; }
-  /// Returns the response if its call is gone.
+  /// Returns the response if its call is gone. Drops it if its call may have got a mark.
   std::optional<outbox_message> resolve(inbox_id call, bool is_open);
 
   [[nodiscard]] std::size_t size() const {

@@ -6,6 +6,7 @@
 
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
@@ -61,6 +62,32 @@ expected<call_number> send_request(entity_turn& turn, outgoing_request request,
       .send({std::move(request.receiver), shard,
              encode_request({number, request.context, request.values}), std::move(request.trace)})
       .map([number] { return number; });
+}
+
+expected<std::pair<std::string, call_number>> last_call_of(entity_turn& turn) {
+  const auto& sent = turn.effects().change.sent;
+  const auto last = std::find_if(sent.rbegin(), sent.rend(),
+                                 [](const auto& message) { return is_request(message.payload); });
+  const auto request = last != sent.rend() ? decode_request(last->payload) : std::nullopt;
+  if (!request)
+    return fail(errc::invalid_argument,
+                "this turn has made no durable request; call request_durable first");
+  if (!last->receiver.type.starts_with(service_type_prefix))
+    return fail(errc::invalid_argument, "the last durable request goes to an entity or a "
+                                        "transaction; only a call to a service can be withdrawn");
+  return std::pair{last->receiver.type.substr(service_type_prefix.size()), request->number};
+}
+
+bool may_be_open(const open_calls& calls, call_number request) {
+  return calls.awaits(request)
+         && (calls.request_count > calls.requests.size()
+             || std::ranges::count(calls.requests, request, &awaited_request::number) > 0);
+}
+
+outbox_message make_withdrawal(const std::string& service, call_number request) {
+  return {{std::string{service_type_prefix} + service, call_queue_key()},
+          shard_of(call_queue_key(), shard_count),
+          encode_withdrawal(request)};
 }
 
 bool needs_no_handler(const record_header& header, std::string_view payload) {

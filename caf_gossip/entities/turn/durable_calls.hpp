@@ -37,6 +37,13 @@ struct outgoing_request {
 [[nodiscard]] expected<call_number> send_request(entity_turn& turn, outgoing_request request,
                                                  std::uint64_t seed);
 
+/// Returns the name of the service and the number of the turn's last request. Fails with
+/// `invalid_argument` unless that request is a call to a service.
+[[nodiscard]] expected<std::pair<std::string, call_number>> last_call_of(entity_turn& turn);
+/// Only an entity with more than `open_calls::described_max` requests has false positives.
+[[nodiscard]] bool may_be_open(const open_calls& calls, call_number request);
+[[nodiscard]] outbox_message make_withdrawal(const std::string& service, call_number request);
+
 /// Is it a response to a deleted entity, or a dismissal? It must not start an absent entity.
 [[nodiscard]] bool needs_no_handler(const record_header& header, std::string_view payload);
 /// Reports such a response, or refuses the dismissed promises, and consumes the message.

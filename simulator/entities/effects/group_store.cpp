@@ -97,7 +97,8 @@ bool group_store::meets_conditions(const entity_change& change) {
     if (receipts.contains({entity, id}) || receipt.expires_at <= clock_())
       return false;
   for (const auto& id : change.consumed)
-    if (!inboxes.contains(entity, id))
+    if (!inboxes.contains(entity, id)
+        || (change.unmarked.contains(id) && !inboxes.is_unmarked(entity, id)))
       return false;
   return accepts(entity, change.row.expected_tag);
 }

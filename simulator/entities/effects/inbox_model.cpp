@@ -36,6 +36,11 @@ bool inbox_model::contains(const row_id& receiver, inbox_id id) const {
   return found != messages.end() && found->second.id == id;
 }
 
+bool inbox_model::is_unmarked(const row_id& receiver, inbox_id id) const {
+  const auto& message = messages_of(receiver).at(id.position);
+  return message.mark == message_mark::none && message.evidence == 0 && message.last_error.empty();
+}
+
 std::vector<inbox_message> inbox_model::all() const {
   std::vector<inbox_message> messages;
   for (const auto& [receiver, content] : inboxes_)
@@ -99,7 +104,7 @@ inbox_page inbox_model::read(const inbox_query& query) {
          && (examined < query.rows_max || !has_details);
        ++next, ++examined) {
     const auto& message = next->second;
-    const bool is_parked = message.mark == message_mark::parked;
+    const bool is_parked = message.mark == message_mark::parked && !query.with_parked_payloads;
     if (skipped.contains(message.sender) || (is_parked && !query.with_parked))
       continue;
     bytes += is_parked ? 0 : message.payload.size();

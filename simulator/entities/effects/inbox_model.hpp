@@ -32,6 +32,8 @@ public:
   void insert(const row_id& sender, write_tag tag, const outbox_message& message,
               wake_time sent_at);
   [[nodiscard]] bool contains(const row_id& receiver, inbox_id id) const;
+  /// The message must exist.
+  [[nodiscard]] bool is_unmarked(const row_id& receiver, inbox_id id) const;
   void erase(const row_id& receiver, inbox_id id);
   void mark(const mark_change& change);
   /// Begins a new history, which assigns the positions of consumed messages again.

@@ -15,6 +15,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entities/call_queue_key.hpp"
+#include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/services/call_table.hpp"
 
 using namespace caf_gossip;
@@ -23,6 +24,7 @@ using namespace std::chrono_literals;
 namespace {
 
 using outcome = detail::attempt_outcome::kind;
+using refusal_counts = std::map<errc, int>;
 
 /// The payload selects the provider: "ok", "fail", "hang", "crash", "quota", or "huge" for a
 /// response that the store refuses.
@@ -48,6 +50,13 @@ struct queue_host {
     }
     queue().note(now);
     return position;
+  }
+  /// Like `add`, in the format of a durable request.
+  std::int64_t add_request(const std::string& payload, int count = 1) {
+    return add(detail::encode_request({7, "", payload}), count);
+  }
+  void withdraw(std::int64_t call) {
+    stored[add(detail::encode_withdrawal(7))].sender.key = std::to_string(call);
   }
   /// The queue migrates. Returns the previous owner, whose actions also go to `actions`.
   std::unique_ptr<detail::call_table> migrate() {
@@ -97,7 +106,9 @@ struct queue_host {
 
   /// Returns false after a crash.
   bool run(const entity_action::start_call& call) {
-    const auto& request = *call.request;
+    auto request = *call.request;
+    if (const auto durable = detail::decode_request(call.request->payload))
+      request.payload = durable->values;
     starts[request.id.position].push_back(now);
     if (request.payload == "crash") {
       restart();
@@ -118,7 +129,9 @@ struct queue_host {
     detail::effect_query query;
     table->fill(query, now);
     for (const auto& change : query.marks)
-      if (const auto found = stored.find(change.id->position); found != stored.end()) {
+      if (const auto found = stored.find(change.id->position);
+          found != stored.end() && !skips_marks) {
+        durable_marks += change.is_durable ? 1 : 0;
         found->second.mark = change.mark;
         found->second.attempts = change.failure->attempts;
         found->second.evidence = change.failure->evidence;
@@ -153,17 +166,22 @@ struct queue_host {
   }
 
   write_status commit(const entity_change& change) {
-    if (std::ranges::count(change.sent, "huge", &outbox_message::payload) > 0)
+    if (refuses_commits || std::ranges::count(change.sent, "huge", &outbox_message::payload) > 0)
       return write_status::refused;
     if (!commits || change.row.expected_tag != tag
         || !std::ranges::all_of(change.consumed,
-                                [&](auto id) { return stored.contains(id.position); }))
+                                [&](auto id) { return stored.contains(id.position); })
+        || std::ranges::any_of(change.unmarked,
+                               [&](auto id) { return stored[id.position].evidence != 0; }))
       return write_status::conflict;
     tag = change.row.tag;
     for (const auto id : change.consumed)
       stored.erase(id.position);
-    for (const auto& response : change.sent)
+    for (const auto& response : change.sent) {
       BOOST_REQUIRE(responses.insert(std::stoll(response.receiver.key)).second);
+      if (const auto reply = detail::decode_reply(response.payload))
+        ++refusals[detail::decode_refusal(reply->response).value().code];
+    }
     return write_status::done;
   }
 
@@ -185,6 +203,10 @@ struct queue_host {
   write_tag tag = no_row;
   bool commits = true;
   bool loses_acknowledgments = false;
+  bool refuses_commits = false;
+  bool skips_marks = false;
+  int durable_marks = 0;
+  refusal_counts refusals;
   std::size_t examined = 0;
   std::function<void(expected<detail::effect_rows>&)> on_query;
   std::map<std::int64_t, std::vector<time_point>> starts;
@@ -630,6 +652,106 @@ BOOST_AUTO_TEST_CASE(a_store_without_leases_delays_the_handoff) {
   const auto drained_at = now;
   (void)migrate();
   BOOST_TEST((now - drained_at > 28s));
+}
+
+BOOST_AUTO_TEST_CASE(a_new_owner_makes_none_of_10000_withdrawn_calls) {
+  const auto last = add_request("ok", 10'000);
+  for (std::int64_t call = 1; call < last; ++call)
+    withdraw(call);
+  restart();
+  pass(5s);
+  BOOST_TEST((refusals == refusal_counts{{errc::withdrawn, 9999}} && stored.empty()));
+  BOOST_TEST((starts.size() == 1U && responses.contains(last) && report().completed == 10'000U));
+}
+
+BOOST_AUTO_TEST_CASE(the_mark_of_a_second_owner_prevents_the_denial_of_attempts) {
+  withdraw(add_request("ok"));
+  look_up();
+  look_up();
+  BOOST_REQUIRE(queue().writer().size() == 1U);
+  stored[1].evidence = 1;
+  pass(5s);
+  BOOST_TEST((refusals == refusal_counts{{errc::outcome_unknown, 1}} && stored.empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_store_without_details_denies_no_attempt) {
+  has_details = false;
+  withdraw(add_request("ok"));
+  pass(1s);
+  BOOST_TEST((refusals == refusal_counts{{errc::outcome_unknown, 1}} && starts.empty()));
+}
+
+BOOST_AUTO_TEST_CASE(an_attempt_needs_its_mark_and_the_first_mark_is_durable) {
+  skips_marks = true;
+  add_request("fail");
+  pass(10s);
+  BOOST_TEST(starts.empty());
+  skips_marks = false;
+  pass(1min);
+  BOOST_TEST((starts[1].size() > 3U && durable_marks == 1));
+}
+
+BOOST_AUTO_TEST_CASE(a_withdrawal_waits_for_a_call_that_the_pass_has_missed) {
+  settled = 0;
+  auto late = stored.extract(add_request("ok"));
+  withdraw(1);
+  look_up();
+  stored.insert(std::move(late));
+  pass(1s);
+  BOOST_TEST((refusals == refusal_counts{{errc::withdrawn, 1}} && stored.empty()));
+}
+
+BOOST_AUTO_TEST_CASE(withdrawals_outlast_failed_commits) {
+  for (bool* const fault : {&refuses_commits, &loses_acknowledgments}) {
+    *fault = true;
+    withdraw(add_request("ok"));
+    withdraw(0);
+    pass(10s);
+    *fault = false;
+    pass(1min);
+    BOOST_TEST(stored.empty());
+  }
+  BOOST_TEST((refusals == refusal_counts{{errc::withdrawn, 2}} && starts.empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_withdrawal_waits_for_the_attempts_of_the_previous_owner) {
+  add_request("hang", 2);
+  pass(1s);
+  auto previous = migrate();
+  withdraw(1);
+  withdraw(2);
+  pass(5s);
+  BOOST_TEST(responses.empty());
+  run_as(previous, [&] {
+    queue().finish(hanging.at(0), {outcome::response, "ok"}, now);
+    queue().finish(hanging.at(1), {outcome::failure, "down"}, now);
+  });
+  pass(3s);
+  BOOST_TEST((refusals == refusal_counts{{errc::outcome_unknown, 1}} && responses.size() == 2U));
+  BOOST_TEST((hanging.size() == 2U && stored.empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_pause_delays_no_withdrawal) {
+  add_request("hang");
+  pass(1s);
+  withdraw(1);
+  pass(1s);
+  queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1h}, now);
+  withdraw(add_request("ok"));
+  pass(1s);
+  BOOST_TEST((refusals == refusal_counts{{errc::withdrawn, 1}, {errc::outcome_unknown, 1}}));
+}
+
+BOOST_AUTO_TEST_CASE(withdrawals_beyond_the_limit_wait_for_the_next_generation) {
+  config.service->calls_max = 4;
+  restart();
+  for (int call = 101; call <= 105; ++call)
+    withdraw(call);
+  pass(1s);
+  BOOST_TEST((stored.size() == 1U && report().overflows == 1U));
+  queue().reread();
+  pass(1s);
+  BOOST_TEST(stored.empty());
 }
 
 BOOST_AUTO_TEST_CASE(keys_never_change) {

@@ -40,7 +40,7 @@ struct kind_row {
   std::array<const char*, 6> outcomes;
 };
 
-constexpr std::array<kind_row, 11> kind_table{{
+constexpr std::array<kind_row, 12> kind_table{{
     {message_kind::message, {"", "returned", "stays", "returned", "", "returned"}},
     {message_kind::returned, {"", "stays", "stays", "", "", ""}},
     {message_kind::deferred_return, {"", "stays", "stays", "", "", ""}},
@@ -51,6 +51,7 @@ constexpr std::array<kind_row, 11> kind_table{{
     {message_kind::stored_call, {"stays", "stays", "stays", "stays", "", ""}},
     {message_kind::report, {"stays", "stays", "stays", "stays", "", ""}},
     {message_kind::event, {"", "stays", "stays", "", "", ""}},
+    {message_kind::withdrawal, {"stays", "stays", "stays", "stays", "", ""}},
     {message_kind::unknown, {"stays", "stays", "stays", "stays", "", "returned"}},
 }};
 static_assert(kind_table.back().kind == static_cast<message_kind>(kind_table.size() - 1));
@@ -137,6 +138,8 @@ struct kinds_fixture {
         return detail::encode_work_report({detail::work_mark::of("a request"), "a crash"});
       case message_kind::event:
         return detail::encode_event({false, "i32", "0", "", list(0, 5)}).payload;
+      case message_kind::withdrawal:
+        return detail::encode_withdrawal(7);
       case message_kind::unknown:
         break;
     }
