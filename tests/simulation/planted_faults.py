@@ -51,13 +51,18 @@ FAULTS = [
           "return now + pause - (now + pause).time_since_epoch() % (pause / 4);", "has left the quota"),
     Fault("a handoff without leases", "void call_queue::add_call(",
           "may_be_leased = false;", "has exceeded its concurrency"),
+    Fault("a running attempt taken for none", "void call_withdrawals::add_refusal(",
+          "if (call.last_error.empty()) return writer_.add(call.id, {call.sender, shard_of(call.sender.key, shards_),"
+          " response_to(call.payload, encode_refusal({errc::withdrawn, {}}))});", "its charge had no attempt"),
+    Fault("an ignored withdrawal", "bool call_withdrawals::maybe_refuse(",
+          "return false;", "has lost the withdrawal"),
 ]
 
 
 def planted_source():
     """The callers are compiled again too, because the library may have inlined these functions."""
-    patterns = ["turn/*.cpp", "services/call_queue.cpp", "services/call_schedule.cpp", "activation/loan_table.cpp",
-                "activation/shard_host.cpp", "activation/wakeup_driver.cpp"]
+    patterns = ["turn/*.cpp", "services/call_queue.cpp", "services/call_schedule.cpp", "services/call_withdrawals.cpp",
+                "activation/loan_table.cpp", "activation/shard_host.cpp", "activation/wakeup_driver.cpp"]
     text = "".join(source.read_text() for pattern in patterns for source in sorted(ENTITIES.glob(pattern)))
     for number, fault in enumerate(FAULTS, 1):
         if text.count(fault.function) != 1:

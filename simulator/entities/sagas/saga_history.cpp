@@ -102,6 +102,8 @@ saga_totals saga_history::check(const std::set<row_id>& uninitialized) {
     (job.is_trip ? totals.booked : totals.orders) += count(job, "done");
     totals.compensated += count(job, "compensated");
     totals.reports += job.reports;
+    totals.withdrawn_untried += count(job, "untried");
+    totals.withdrawn_in_doubt += count(job, "in doubt");
     if (job.origin == job_origin::request && count(job, "confirmed") + count(job, "declined") == 0)
       ++waiting_callers;
   }
@@ -131,6 +133,10 @@ void saga_history::check_trip(const saga_job& job) {
   for (std::size_t index = 0; index + 1 < trip_steps.size(); ++index) {
     const std::string step{trip_steps[index]};
     expect(job, "response " + step, is_requested);
+    if (step == "card" && check_withdrawal(job, is_requested)) {
+      is_requested = false;
+      break;
+    }
     is_requested &= step != job.refused_step;
     expect(job, step, is_requested);
     expect(job, "undo " + step, is_requested && !is_booked);
@@ -138,6 +144,23 @@ void saga_history::check_trip(const saga_job& job) {
   }
   expect(job, "expired", is_requested && !is_booked);
   check_caller(job, is_booked);
+}
+
+bool saga_history::check_withdrawal(const saga_job& job, bool is_requested) {
+  const bool is_untried = count(job, "untried") > 0;
+  const bool is_in_doubt = count(job, "in doubt") > 0;
+  if (is_requested && job.withdraws_after == 0 && !is_untried)
+    report(job, "has lost the withdrawal that it has committed with its call");
+  if (!is_untried && !is_in_doubt)
+    return false;
+  expect(job, "withdraw", true);
+  if (is_untried && job.charge_attempts > 0)
+    report(job, "was told that its charge had no attempt");
+  if (count(job, "card") > 1)
+    report(job, "should have 'card' once at most");
+  expect(job, "undo card", is_in_doubt);
+  expect(job, "response undo card", is_in_doubt);
+  return true;
 }
 
 void saga_history::check_order_calls(const saga_job& job) {

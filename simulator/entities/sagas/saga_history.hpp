@@ -57,6 +57,11 @@ struct saga_job {
   /// The receiver of this step refuses it.
   std::string_view refused_step{};
 
+  // Of a trip.
+  /// It withdraws its charge after this many milliseconds. With 0, it does so in the same turn.
+  std::optional<wake_time> withdraws_after{};
+  std::size_t charge_attempts = 0;
+
   // Of an order.
   job_callee callee = job_callee::entity;
   wait_mode mode = wait_mode::then;
@@ -109,6 +114,8 @@ private:
   void add_report(const std::string& key, const detail::work_report& interrupted);
   void expect(const saga_job& job, const std::string& step, bool has_effect);
   void check_trip(const saga_job& job);
+  /// Returns whether the charge was withdrawn.
+  bool check_withdrawal(const saga_job& job, bool is_requested);
   void check_order(const saga_job& job);
   void check_order_calls(const saga_job& job);
   void check_caller(const saga_job& job, bool has_succeeded);

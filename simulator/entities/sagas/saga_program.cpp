@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "caf_gossip/entities/call_queue_key.hpp"
+#include "caf_gossip/entities/turn/durable_calls.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "simulator/entities/sagas/quota_rush.hpp"
 
@@ -13,6 +14,7 @@ namespace caf_gossip::test {
 namespace {
 
 constexpr std::size_t approval_index = trip_steps.size() - 1;
+constexpr std::size_t card_index = approval_index - 1;
 constexpr wake_time approval_timeout_ms = 400;
 constexpr std::uint64_t deadline_ms_max = 300;
 
@@ -51,6 +53,20 @@ public:
       set_job_reminder(self_, job_, "expired", approval_timeout_ms);
   }
 
+  /// It does not ask whether the call is open, so some withdrawals follow their response.
+  void withdraw() {
+    self_.state += job_.entry("withdraw");
+    const auto service =
+        std::string_view{saga_program::service_type}.substr(detail::service_type_prefix.size());
+    for (auto copies = 1 + job_.number % 2; copies > 0; --copies)
+      (void)self_.turn().send(detail::make_withdrawal(std::string{service}, number_of("call ")));
+  }
+
+  void on_withdrawn(bool is_untried) {
+    self_.state += job_.entry("response card") + job_.entry(is_untried ? "untried" : "in doubt");
+    compensate_before(is_untried ? card_index : card_index + 1);
+  }
+
   void on_approval() {
     self_.state += job_.entry("approval");
     if (find_reminder(self_.turn().header(), job_.label("expired")) == nullptr)
@@ -74,6 +90,25 @@ private:
         job_.stock, row_id{self_.id.type, detail::call_queue_key(saga_program::transaction_name)},
         row_id{saga_program::service_type, detail::call_queue_key()}};
     self_.request_durable(receivers.at(index), job_.label(prefix.append(trip_steps.at(index))));
+    if (prefix == "card" && job_.withdraws_after)
+      plan_withdrawal(*job_.withdraws_after);
+  }
+
+  void plan_withdrawal(wake_time delay) {
+    const auto call = detail::last_call_of(self_.turn());
+    if (!call) // The request has failed the turn.
+      return;
+    self_.state += job_.entry("call " + std::to_string(call->second));
+    if (delay == 0)
+      withdraw();
+    else
+      set_job_reminder(self_, job_, "withdraw", delay);
+  }
+
+  /// Reads the number at the end of a journal's entry.
+  [[nodiscard]] detail::call_number number_of(std::string_view step) const {
+    const auto prefix = '[' + job_.label(step);
+    return std::stoull(self_.state.substr(self_.state.find(prefix) + prefix.size()));
   }
 
   void book() { finish("done", job_.label("done")); }
@@ -86,8 +121,7 @@ private:
   }
 
   void finish(std::string_view step, const expected<std::string>& outcome) {
-    const auto prefix = '[' + job_.label("token ");
-    self_.reply(std::stoull(self_.state.substr(self_.state.find(prefix) + prefix.size())), outcome);
+    self_.reply(number_of("token "), outcome);
     self_.state += job_.entry(step);
   }
 
@@ -133,8 +167,13 @@ expected<std::string> saga_program::respond(model_context& self, const saga_job&
                                             const model_message& message) {
   const auto step = saga_history::step_of(message.values);
   const bool is_response = message.kind == model_message::source::response;
+  const auto code = is_response && !message.response ? message.response.error().code : errc::none;
   if (step == "start") {
     self.state += job.entry(is_response && message.response ? "confirmed" : "declined");
+  } else if (code == errc::withdrawn || code == errc::outcome_unknown) {
+    trip_turn{self, job}.on_withdrawn(code == errc::withdrawn);
+  } else if (step == "withdraw") {
+    trip_turn{self, job}.withdraw();
   } else if (is_response) {
     if (message.response != job.response_to(step))
       history_.report(job, "has got a wrong response to '" + step + "'");

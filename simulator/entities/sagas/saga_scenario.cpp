@@ -158,6 +158,9 @@ private:
     job.stock = any_entity("stock ", 3);
     if (job.is_trip) {
       job.refused_step = happens(2) ? trip_steps.at(random.below(trip_steps.size())) : "";
+      if (happens(3))
+        job.withdraws_after =
+            static_cast<wake_time>(happens(4) ? 0 : random.below(happens(2) ? 10 : 1000));
       return job;
     }
     job.refused_step = happens(6) ? order_steps.at(random.below(order_steps.size())) : "";
@@ -263,6 +266,8 @@ private:
       else
         finish(outcome_kind::committed, {});
     };
+    if (saga_history::step_of(label) == "card")
+      ++history_.job_of(label).charge_attempts;
     if (is_service)
       return provider_.call(owner, key, label, on_response);
     // The receipt expires early, because the consumed request has to prevent a repetition.

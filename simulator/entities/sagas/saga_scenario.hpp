@@ -22,6 +22,9 @@ struct saga_totals {
   std::uint64_t provider_attempts = 0;
   /// Attempts of keyed calls that have outlived their continuations.
   std::uint64_t stored_attempts = 0;
+  /// The charges that a withdrawal has refused, before and after their first mark.
+  std::uint64_t withdrawn_untried = 0;
+  std::uint64_t withdrawn_in_doubt = 0;
 };
 
 /// Starts a cluster in an empty simulator, which gets the violations and must not run afterwards.

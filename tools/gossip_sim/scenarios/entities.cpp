@@ -70,6 +70,8 @@ void run_sagas(test::simulator& world, const options& how, outcome& result) {
   result.add("booked trips", static_cast<double>(totals.booked), "", true);
   result.add("compensated trips", static_cast<double>(totals.compensated), "");
   result.add("delayed deadlines", static_cast<double>(totals.delayed_deadlines), "");
+  result.add("withdrawn before an attempt", static_cast<double>(totals.withdrawn_untried), "");
+  result.add("withdrawn in doubt", static_cast<double>(totals.withdrawn_in_doubt), "");
   result.add("finished orders", static_cast<double>(totals.orders), "", true);
   result.add("interrupted orders", static_cast<double>(totals.reports), "");
   result.add("attempts at the provider", static_cast<double>(totals.provider_attempts), "");
