@@ -104,7 +104,7 @@ int caf_main(caf::actor_system& sys, const config& cfg) {
   auto node = caf_gossip::cluster::of(sys);
   const caf_gossip::entity_options options{.store = or_throw(cfg.open_store()), .store_json = true};
   const auto partners = trip::host_partners(
-      node, options, {trip::fake_provider::charge_card, trip::fake_provider::refund});
+      node, options, {trip::fake_provider::charge_card, trip::fake_provider::refund_card});
   const auto version_1 = std::bind_front(trip::book_trip, partners, cfg.approval_seconds * 1s);
   const auto trips = trip::saga::host(node, "trip", {{1, version_1}}, options);
   or_throw(node.start());

@@ -55,7 +55,7 @@ T decode(const stored_value& value) {
 
 // The numbers of these enumerators are stored.
 enum class step_kind : std::uint8_t { call, signal, sleep };
-enum class event_kind : std::uint8_t { response, refusal, signal, timeout, cancellation };
+enum class event_kind : std::uint8_t { response, refusal, signal, timeout, cancellation, doubt };
 
 /// What the function has asked for. Each replay must ask for the same.
 struct command {
@@ -102,7 +102,8 @@ auto inspect(auto& f, journal& x) {
   return fields(f, x, "commands", x.commands, "events", x.events);
 }
 
-/// A call was refused, or a wait has timed out or was cancelled.
+/// A call was refused or withdrawn, or a wait has timed out or was cancelled. The cause `doubt` is
+/// a withdrawn call that may have taken effect.
 struct step_failed : std::runtime_error {
   step_failed(event_kind kind, const std::string& text) : std::runtime_error{text}, cause{kind} {}
   event_kind cause;
@@ -190,7 +191,7 @@ public:
       return nullptr;
     const auto& step = steps_[index];
     const auto& outcome = journal_.events[*step.taken_event];
-    if (outcome.kind == event_kind::refusal)
+    if (outcome.kind == event_kind::refusal || outcome.kind == event_kind::doubt)
       throw step_failed{outcome.kind, step.name + ": " + decode<std::string>(outcome.value)};
     if (outcome.kind == event_kind::cancellation)
       throw step_failed{outcome.kind, step.name + ": cancelled"};

@@ -29,10 +29,14 @@ auto inspect(auto& f, stock& x) { return fields(f, x, "available", x.available, 
 auto inspect(auto& f, restock& x) { return fields(f, x, "count", x.count, "price", x.price); }
 auto inspect(auto& f, reservation& x) { return fields(f, x, "price", x.price); }
 
-// Payments
-struct charge { std::string card; std::int64_t cents = 0; };
+// Payments. The id of the trip is their business key.
+struct charge { std::string trip_id, card; std::int64_t cents = 0; };
+struct refund { std::string trip_id; };
 struct receipt { std::string id; };
-auto inspect(auto& f, charge& x) { return fields(f, x, "card", x.card, "cents", x.cents); }
+auto inspect(auto& f, charge& x) {
+  return fields(f, x, "trip_id", x.trip_id, "card", x.card, "cents", x.cents);
+}
+auto inspect(auto& f, refund& x) { return fields(f, x, "trip_id", x.trip_id); }
 auto inspect(auto& f, receipt& x) { return fields(f, x, "id", x.id); }
 
 // The workflow's input, signal and output
@@ -63,6 +67,7 @@ CAF_ADD_TYPE_ID(trip, (trip::receipt))
 CAF_ADD_TYPE_ID(trip, (trip::itinerary))
 CAF_ADD_TYPE_ID(trip, (trip::approval))
 CAF_ADD_TYPE_ID(trip, (trip::booking))
+CAF_ADD_TYPE_ID(trip, (trip::refund))
 CAF_END_TYPE_ID_BLOCK(trip)
 
 namespace trip {
@@ -71,7 +76,7 @@ using stock_actor = caf::typed_actor<signature<restock, stock>, signature<reserv
                                      signature<release>, signature<show, stock>>;
 using stock_handle = caf_gossip::entities_handle<std::string, stock_actor>;
 using charge_handle = caf_gossip::service_handle<receipt, charge>;
-using refund_handle = caf_gossip::service_handle<receipt, receipt>;
+using refund_handle = caf_gossip::service_handle<receipt, refund>;
 using saga = workflow::definition<itinerary, booking, workflow::responses<reservation, receipt>,
                                   workflow::signals<approval>>;
 
@@ -92,9 +97,11 @@ inline booking book_trip(const partners& to, std::chrono::seconds approval_timeo
     const auto room = flow.call("reserve room", to.stocks, plan.hotel, reserve{}).get();
     undo.add([&] { flow.call("release room", to.stocks, plan.hotel, release{}).get(); });
 
-    const auto total = seat.price + room.price;
-    const auto payment = flow.call("charge", to.charges, charge{plan.card, total}).get();
-    undo.add([&, payment] { flow.call("refund", to.refunds, payment).get(); });
+    const charge total{flow.id(), plan.card, seat.price + room.price};
+    const auto payment = flow.cancellable_call("charge", to.charges, total);
+    if (payment.may_have_taken_effect())
+      undo.add([&] { flow.call("refund", to.refunds, refund{flow.id()}).get(); });
+    payment.get();
 
     const auto approved = flow.signal<approval>("approval", approval_timeout).get();
     return {.is_booked = true, .note = "approved by " + approved.manager};
@@ -122,10 +129,12 @@ inline stock_actor::behavior_type make_stock(stock_actor::stateful_pointer<stock
 
 using payment_result = caf_gossip::service_result<receipt>;
 
-/// Both functions may block, run on several threads, and get a key more than once.
+/// Both functions may block, run on several threads, and get a call more than once. They identify
+/// it by `trip_id`, because `key` changes if a step runs again after a restore of the database. A
+/// refund may find no charge. It must then block that charge, which may still be under way.
 struct payment_provider {
   std::function<payment_result(const std::string& key, const charge&)> charge_card;
-  std::function<payment_result(const std::string& key, const receipt&)> refund;
+  std::function<payment_result(const std::string& key, const refund&)> refund_card;
 };
 
 inline partners host_partners(caf_gossip::cluster node, const caf_gossip::entity_options& options,
@@ -134,7 +143,7 @@ inline partners host_partners(caf_gossip::cluster node, const caf_gossip::entity
   const caf_gossip::service_options calls{.store = options.store};
   return {or_throw(node.entities<std::string>("stock", make_stock, options)),
           or_throw(service<charge_handle>(node, "charge", provider.charge_card, calls)),
-          or_throw(service<refund_handle>(node, "refund", provider.refund, calls))};
+          or_throw(service<refund_handle>(node, "refund", provider.refund_card, calls))};
 }
 
 } // namespace trip

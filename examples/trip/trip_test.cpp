@@ -21,23 +21,32 @@ using context = saga::context;
 
 /// The provider's books, which outlive all hosts.
 struct ledger {
-  std::map<std::string, std::int64_t> entries; // by idempotency key
-  bool loses_responses = false, refuses_refunds = false;
+  /// By the library's keys, which show a repeated step that a business key would hide.
+  std::map<std::string, std::int64_t> entries;
+  /// By trip.
+  std::map<std::string, std::int64_t> charged;
+  bool is_down = false, loses_responses = false, refuses_refunds = false;
 
+  /// The card "silent" is charged, but never gets a response.
   payment_provider provider() {
-    return {[this](const std::string& key, const charge& request) {
-              return record(key, request.cents, request.card == "expired");
+    return {[this](const std::string& key, const charge& request) -> payment_result {
+              if (is_down)
+                return caf_gossip::fail(errc::unreachable, "down");
+              charged[request.trip_id] = request.cents;
+              return record(key, request.cents, request.card == "expired",
+                            request.card == "silent");
             },
-            [this](const std::string& key, const receipt& payment) {
-              return record(key, -entries.at(payment.id), refuses_refunds);
+            [this](const std::string& key, const refund& request) {
+              return record(key, -charged[request.trip_id], refuses_refunds, false);
             }};
   }
 
-  payment_result record(const std::string& key, std::int64_t cents, bool is_declined) {
+  payment_result record(const std::string& key, std::int64_t cents, bool is_declined,
+                        bool is_silent) {
     if (is_declined)
       return caf_gossip::refused{"declined"};
     entries.emplace(key, cents);
-    if (loses_responses)
+    if (loses_responses || is_silent)
       return caf_gossip::fail(errc::timeout, "no response");
     return receipt{key};
   }
@@ -53,6 +62,9 @@ struct ledger {
     return text;
   }
 };
+
+constexpr const char* withdrawn_in_doubt =
+    "charge: the call was withdrawn, but an attempt may have taken effect";
 
 using program = std::function<booking(const partners&, context&, const itinerary&)>;
 
@@ -167,9 +179,19 @@ BOOST_AUTO_TEST_CASE(a_trip_without_an_approval_is_undone) {
 BOOST_AUTO_TEST_CASE(a_cancelled_trip_is_undone) {
   const auto scenario = [](const customer& anna) {
     anna.book();
+    anna.kit.advance(1min);
     anna.cancel();
   };
   sweep(11, scenario, {false, "approval: cancelled"}, "500 -500");
+}
+
+BOOST_AUTO_TEST_CASE(a_withdrawn_charge_without_a_response_is_refunded) {
+  const auto scenario = [](const customer& anna) {
+    anna.book("hotel", "silent");
+    anna.kit.advance(1min);
+    anna.cancel();
+  };
+  sweep(11, scenario, {false, withdrawn_in_doubt}, "500 -500");
 }
 
 BOOST_AUTO_TEST_CASE(a_declined_card_releases_both_reservations) {
@@ -198,14 +220,40 @@ BOOST_AUTO_TEST_CASE(an_early_approval_waits_for_the_end_of_an_outage) {
   BOOST_TEST(books.amounts() == "500");
 }
 
-BOOST_AUTO_TEST_CASE(a_cancellation_ends_no_call_and_beats_a_later_approval) {
-  books.loses_responses = true;
+BOOST_AUTO_TEST_CASE(a_cancellation_during_an_outage_charges_nothing_afterwards) {
+  books.is_down = true;
+  anna.book();
+  cluster.advance(1h);
+  anna.cancel();
+  BOOST_TEST(anna.result() == withdrawn_in_doubt);
+  books.is_down = false;
+  cluster.advance(1h);
+  BOOST_TEST(books.amounts() == "0");
+}
+
+BOOST_AUTO_TEST_CASE(an_early_cancellation_needs_no_refund) {
+  deploy({{1, [](const partners& to, context& flow, const itinerary& plan) {
+             (void)flow.sleep("pause", 1h).succeeds();
+             return standard_trip(to, flow, plan);
+           }}});
   anna.book();
   anna.cancel();
+  BOOST_TEST(anna.result() == "charge: the call was withdrawn before its first attempt");
+  BOOST_TEST(books.amounts() == "");
+  BOOST_TEST(anna.reserved("flight") + anna.reserved("hotel") == 0);
+}
+
+BOOST_AUTO_TEST_CASE(a_cancellation_ends_no_refund_and_beats_a_later_approval) {
+  books.loses_responses = true;
+  anna.book();
+  cluster.run();
+  anna.cancel();
   anna.approve();
-  BOOST_TEST(anna.status() == "running: charge");
+  cluster.advance(1min);
+  BOOST_TEST(anna.status() == "running: refund");
   books.loses_responses = false;
-  BOOST_TEST(anna.result() == "approval: cancelled");
+  cluster.advance(10min);
+  BOOST_TEST(anna.result() == withdrawn_in_doubt);
   BOOST_TEST(books.amounts() == "500 -500");
 }
 
@@ -227,6 +275,7 @@ BOOST_AUTO_TEST_CASE(a_late_approval_or_a_new_price_does_not_change_the_refund) 
 BOOST_AUTO_TEST_CASE(a_refused_refund_holds_the_trip_after_the_other_compensations) {
   books.refuses_refunds = true;
   anna.book();
+  cluster.run();
   anna.cancel();
   BOOST_TEST(anna.status() == "held: uncaught exception: refund: declined");
   BOOST_TEST(anna.reserved("flight") + anna.reserved("hotel") == 0);
@@ -308,7 +357,7 @@ BOOST_AUTO_TEST_SUITE(steps)
 
 BOOST_AUTO_TEST_CASE(calls_run_in_parallel_and_a_race_keeps_its_winner) {
   single_host test{[](const partners& to, context& flow, const itinerary& plan) {
-    const auto payment = flow.call("charge", to.charges, charge{plan.card, 7});
+    const auto payment = flow.call("charge", to.charges, charge{flow.id(), plan.card, 7});
     const auto seat = flow.call("seat", to.stocks, plan.flight, reserve{});
     const auto winner = flow.first(payment, flow.sleep("deadline", 5s));
     return booking{payment.succeeds() && seat.succeeds(), std::to_string(winner)};
@@ -343,7 +392,7 @@ BOOST_AUTO_TEST_CASE(an_unseen_cancellation_survives_a_restart) {
   single_host test{[](const partners& to, context& flow, const itinerary& plan) {
     if (plan.card.empty())
       return booking{false, flow.sleep("pause", 1s).succeeds() ? "slept" : "cancelled"};
-    flow.call("charge", to.charges, charge{plan.card, 7}).get();
+    flow.call("charge", to.charges, charge{flow.id(), plan.card, 7}).get();
     flow.restart({});
   }};
   test.books.loses_responses = true;

@@ -22,6 +22,7 @@
 #include <caf_gossip/entities.hpp>
 #include <caf_gossip/entity_context.hpp>
 #include <caf_gossip/reminders.hpp>
+#include <caf_gossip/withdrawal.hpp>
 
 #include "replay.hpp"
 
@@ -106,6 +107,16 @@ public:
     }
   }
 
+  /// Waits, and tells whether a call has succeeded, or was withdrawn after an attempt.
+  [[nodiscard]] bool may_have_taken_effect() const {
+    try {
+      get();
+      return true;
+    } catch (const step_failed& failure) {
+      return failure.cause == event_kind::doubt;
+    }
+  }
+
   [[nodiscard]] std::size_t index() const { return index_; }
 
 private:
@@ -131,20 +142,23 @@ struct signals : type_set<Types...> {};
 template <class Input, class Responses, class Signals>
 class basic_context {
 public:
-  basic_context(caf::scheduled_actor* self, replay& steps) : self_{self}, replay_{steps} {}
+  /// `cancellable` gets the calls that a cancellation has to withdraw.
+  basic_context(caf::scheduled_actor* self, std::string id, replay& steps,
+                std::vector<caf_gossip::service_call>& cancellable)
+      : self_{self}, id_{std::move(id)}, replay_{steps}, cancellable_{cancellable} {}
+
+  [[nodiscard]] const std::string& id() const { return id_; }
 
   /// Calls the typed handle of an entity type, a transaction or a service, exactly once.
   template <class Target, class... Values>
   auto call(const std::string& name, const Target& target, Values... values) {
-    using result = caf_gossip::durable_result_t<Target, Values...>;
-    static_assert(Responses::template contains<result>,
-                  "the target must be typed, and its result must be in workflow::responses<...>");
-    const command request{step_kind::call, type_name<result>(), {encode(values)...}};
-    const auto send = [self = self_, target,
-                       ... values = std::move(values)](const std::string& step_id) {
-      caf_gossip::request_durable(self, target, std::tuple{call_ended{step_id}}, values...);
-    };
-    return step<result>{replay_, replay_.add_step(name, request, send)};
+    return add_call(name, false, target, std::move(values)...);
+  }
+
+  /// The same for a service, but a cancellation withdraws the call.
+  template <class Service, class... Values>
+  auto cancellable_call(const std::string& name, const Service& service, Values... values) {
+    return add_call(name, true, service, std::move(values)...);
   }
 
   /// Takes the oldest unread signal of this type, which may have arrived before this step.
@@ -173,6 +187,22 @@ public:
   [[nodiscard]] const std::optional<Input>& next_input() const { return next_input_; }
 
 private:
+  template <class Target, class... Values>
+  auto add_call(const std::string& name, bool is_cancellable, const Target& target,
+                Values... values) {
+    using result = caf_gossip::durable_result_t<Target, Values...>;
+    static_assert(Responses::template contains<result>,
+                  "the target must be typed, and its result must be in workflow::responses<...>");
+    const command request{step_kind::call, type_name<result>(), {encode(values)...}};
+    const auto send = [this, is_cancellable, target,
+                       ... values = std::move(values)](const std::string& step_id) {
+      caf_gossip::request_durable(self_, target, std::tuple{call_ended{step_id}}, values...);
+      if (is_cancellable)
+        cancellable_.push_back(caf_gossip::last_service_call(self_));
+    };
+    return step<result>{replay_, replay_.add_step(name, request, send)};
+  }
+
   template <class Result>
   step<Result> add_wait(const std::string& name, step_kind kind, std::chrono::milliseconds delay) {
     const auto set_timer = [self = self_, delay](const std::string& step_id) {
@@ -182,7 +212,9 @@ private:
   }
 
   caf::scheduled_actor* self_;
+  std::string id_;
   replay& replay_;
+  std::vector<caf_gossip::service_call>& cancellable_;
   std::optional<Input> next_input_;
 };
 
@@ -219,12 +251,14 @@ struct instance_state {
   Output output{};
   journal history;
   std::vector<caf_gossip::reply_token<Output>> waiters;
+  std::vector<caf_gossip::service_call> cancellable_calls;
 };
 
 template <class Input, class Output>
 auto inspect(auto& f, instance_state<Input, Output>& x) {
   return fields(f, x, "progress", x.progress, "version", x.version, "input", x.input, "output",
-                x.output, "history", x.history, "waiters", x.waiters);
+                x.output, "history", x.history, "waiters", x.waiters, "cancellable_calls",
+                x.cancellable_calls);
 }
 
 /// One workflow. It keeps nothing outside the entity's state, so it can be passivated at any time.
@@ -234,9 +268,9 @@ class instance {
 public:
   using versions = std::map<std::int32_t, std::function<Output(Context&, const Input&)>>;
 
-  instance(caf::scheduled_actor* self, instance_state<Input, Output>& state,
+  instance(caf::scheduled_actor* self, std::string id, instance_state<Input, Output>& state,
            std::shared_ptr<const versions> functions)
-      : self_{self}, state_{state}, functions_{std::move(functions)} {}
+      : self_{self}, id_{std::move(id)}, state_{state}, functions_{std::move(functions)} {}
 
   caf::result<status> on_start(const Input& input) const {
     if (!has_started()) {
@@ -310,12 +344,20 @@ private:
   }
 
   void advance() const {
+    replay_function();
+    if (!state_.history.is_cancelled())
+      return;
+    for (auto& call : std::exchange(state_.cancellable_calls, {}))
+      caf_gossip::withdraw(self_, call); // It ignores a call that has ended.
+  }
+
+  void replay_function() const {
     caf_gossip::cancel_reminder(self_, "resume");
     const auto function = functions_->find(state_.version);
     if (function == functions_->end())
       return hold("this host lacks version " + std::to_string(state_.version));
     replay steps{state_.history};
-    Context context{self_, steps};
+    Context context{self_, id_, steps, state_.cancellable_calls};
     std::optional<Output> output;
     steps.run([&] { output = function->second(context, state_.input); });
     if (!steps.fault().empty())
@@ -362,9 +404,11 @@ private:
     for (const auto& recorded : state_.history.commands)
       caf_gossip::cancel_reminder(self_, recorded.first);
     state_.history = {};
+    state_.cancellable_calls.clear();
   }
 
   caf::scheduled_actor* self_;
+  std::string id_;
   instance_state<Input, Output>& state_;
   std::shared_ptr<const versions> functions_;
 };
@@ -399,8 +443,8 @@ struct definition<Input, Output, responses<Response...>, signals<Signal...>> {
     if (functions.empty())
       throw std::invalid_argument{"workflow '" + type + "' needs at least one version"};
     const auto shared = std::make_shared<const versions>(std::move(functions));
-    const auto factory = [shared](pointer self, const std::string& /*id*/) {
-      return make_behavior(self, {self, caf_gossip::compat::state_of(self), shared});
+    const auto factory = [shared](pointer self, const std::string& id) {
+      return make_behavior(self, {self, id, caf_gossip::compat::state_of(self), shared});
     };
     return or_throw(node.entities<std::string>(type, factory, options));
   }
@@ -422,7 +466,9 @@ private:
           flow.on_event({event_kind::response, call.step_id, encode(response)});
         }...,
         [flow](const call_ended& call, const refused& refusal) {
-          flow.on_event({event_kind::refusal, call.step_id, encode(refusal.text)});
+          const bool is_in_doubt = refusal.code == errc::outcome_unknown;
+          flow.on_event({is_in_doubt ? event_kind::doubt : event_kind::refusal, call.step_id,
+                         encode(refusal.text)});
         },
         [flow](const timer_fired& timer) {
           flow.on_event({event_kind::timeout, timer.step_id});

@@ -224,13 +224,17 @@ def trip(cluster):
         check(node.execute(f"book {number} flight hotel card-{number}"), "running (reserve seat)")
     victims[0].kill()
     await_status(node, 19, "running (charge)")
-    outage.unlink()
     for number in range(20):
         node.execute(f"approve {number} kim" if number % 2 else f"cancel {number}")
     victims[1].kill()
+    wait_until("the cancelled trips have withdrawn their charges",
+               lambda: {node.execute(f"status {number}") for number in range(0, 20, 2)}
+               <= {"running (refund)", "finished"}, interval=0.1)
+    outage.unlink()
     results = collections.Counter(await_result(node, number) for number in range(20))
     show("booked trips", results["booked (approved by kim)"], 10)
-    show("undone trips", results["undone (approval: cancelled)"], 10)
+    show("undone trips", sum(count for result, count in results.items()
+                             if result.startswith("undone (charge: the call was withdrawn")), 10)
 
     print("One card is declined, and one trip gets no approval, while the only node is killed and restarted.")
     for command in ("book ben flight hotel expired", "book eve flight hotel visa", "status eve"):
@@ -241,8 +245,8 @@ def trip(cluster):
     check(await_result(node, "ben"), "undone (charge: the card was declined)")
     check(await_result(node, "eve"), "undone (approval: timed out)")
     entries = collections.Counter(words[0] for words in payments(cluster))
-    show("charges", entries["charge"], 21)
-    show("refunds", entries["refund"], 11)
+    show("charges", entries["charge"], 11)
+    show("refunds", entries["refund"], 1)
     for item in ("flight", "hotel"):
         show(f"free places of 30: {item}", node.execute(f"stock {item}").split()[0], "20")
     node.process.stdin.close()
