@@ -2,6 +2,7 @@
 
 #include "caf_gossip/entities/effects/message_history.hpp"
 #include "caf_gossip/entities/request_format.hpp"
+#include "simulator/entities/sagas/quota_rush.hpp"
 
 namespace caf_gossip::test {
 
@@ -35,7 +36,8 @@ deadline_check::deadline_check(saga_history& history, group_store& store)
 void deadline_check::note_commit(const entity_change& change) {
   const row_id entity{change.type, change.row.key};
   for (const auto& message : change.sent)
-    if (const auto reply = detail::decode_reply(message.payload))
+    if (const auto reply = detail::decode_reply(message.payload);
+        reply && !reply->context.starts_with(quota_rush::label))
       responses_.push_back({message.receiver, entity, reply->context, store_.time_of_day()});
   for (auto& response : responses_)
     if (response.receiver == entity && response.handled_at == no_wake
