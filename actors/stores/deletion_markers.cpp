@@ -12,6 +12,7 @@
 
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/stores/monitored_call.hpp"
+#include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 #include "caf_gossip/group_support.hpp"
@@ -29,7 +30,7 @@ bool is_new_return(const inbox_message& message) {
 class marker_sweep {
 public:
   marker_sweep(transactional_store& store, inbox_admin& inboxes, const std::string& type,
-               const std::atomic<bool>& is_cancelled, purge_result& outcome)
+               const std::atomic<bool>& is_cancelled, purge_report& outcome)
       : store_(store),
         inboxes_(inboxes),
         type_(type),
@@ -54,7 +55,8 @@ public:
   }
 
 private:
-  using page_step = expected<void> (marker_sweep::*)(const std::vector<inbox_row>&);
+  using page_step = expected<void> (marker_sweep::*)(const std::string&,
+                                                     const std::vector<inbox_row>&);
 
   /// Lets entities use the store, whose locks are not fair.
   static constexpr std::chrono::milliseconds page_pause{2};
@@ -63,7 +65,7 @@ private:
     for (inbox_range range{type}; !is_cancelled_; std::this_thread::sleep_for(page_pause)) {
       auto done = inboxes_.read(range).and_then([&](const inbox_rows& page) {
         range.after = page.next;
-        return (this->*step)(page.rows);
+        return (this->*step)(type, page.rows);
       });
       if (!done || !range.after)
         return done;
@@ -71,18 +73,52 @@ private:
     return {};
   }
 
-  expected<void> find_senders(const std::vector<inbox_row>& rows) {
-    for (const auto& row : rows)
-      if (row.sender.type == type_ && !is_work_report(row.payload))
-        if (const auto marker = is_needed_.find(key_hash(row.sender.key));
-            marker != is_needed_.end()) {
-          marker->second = true;
-          ++outcome_.kept_messages;
-        }
-    return {};
+  expected<void> find_senders(const std::string& type, const std::vector<inbox_row>& rows) {
+    std::vector<inbox_edit> calls;
+    for (const auto& row : rows) {
+      if (row.sender.type != type_ || is_work_report(row.payload))
+        continue;
+      const auto marker = is_needed_.find(key_hash(row.sender.key));
+      if (marker == is_needed_.end())
+        continue;
+      if (type.starts_with(service_type_prefix) && is_request(row.payload))
+        calls.push_back({row, inbox_edit::action::discard});
+      else
+        marker->second = true;
+    }
+    return calls.empty() ? expected<void>{} : withdraw(type, std::move(calls));
   }
 
-  expected<void> discard_returns(const std::vector<inbox_row>& rows) {
+  /// The calls get no response, because that would name the entity again.
+  expected<void> withdraw(const std::string& service, std::vector<inbox_edit> calls) {
+    std::vector<std::string> callers;
+    callers.reserve(calls.size());
+    for (const auto& call : calls)
+      callers.push_back(call.row.sender.key);
+    // After the read, so that a recreated entity keeps its calls.
+    const auto tags = with_count(store_.load_tags(type_, callers), callers.size());
+    if (!tags)
+      return tl::unexpected<error>{tags.error()};
+    std::vector<inbox_edit> edits;
+    for (std::size_t index = 0; index < calls.size(); ++index)
+      if (is_epoch_tag((*tags)[index]))
+        edits.push_back(std::move(calls[index]));
+      else
+        is_needed_[key_hash(callers[index])] = true;
+    if (edits.empty())
+      return {};
+    return inboxes_.edit(service, edits).map([&](const std::vector<bool>& is_applied) {
+      for (std::size_t index = 0; index < edits.size(); ++index)
+        if (is_applied[index]) {
+          ++outcome_.withdrawn_calls;
+          ++outcome_.discarded_messages;
+        } else { // It has got its response meanwhile.
+          is_needed_[key_hash(edits[index].row.sender.key)] = true;
+        }
+    });
+  }
+
+  expected<void> discard_returns(const std::string&, const std::vector<inbox_row>& rows) {
     std::vector<inbox_edit> edits;
     std::optional<std::string> checked_key;
     for (const auto& row : rows) {
@@ -116,7 +152,7 @@ private:
   inbox_admin& inboxes_;
   const std::string& type_;
   const std::atomic<bool>& is_cancelled_;
-  purge_result& outcome_;
+  purge_report& outcome_;
   /// By the key hashes of the markers.
   std::map<std::string, bool> is_needed_;
   /// The last receiver whose returns are discarded.
@@ -193,7 +229,7 @@ expected<void> park_after_deletions(transactional_store& store,
 
 expected<void> purge_markers(transactional_store& store, inbox_admin& inboxes,
                              const std::string& type, const std::atomic<bool>& is_cancelled,
-                             purge_result& outcome) {
+                             purge_report& outcome) {
   for (deletion_marker after; !is_cancelled;) {
     auto markers = inboxes.list_markers(type, after);
     if (!markers || markers->empty())

@@ -350,6 +350,23 @@ WHERE {guarded} AND position {in} (
   WHERE d.is_deletion = 1 AND d.type = ?1 AND d.position > ?2 AND d.position <= ?3 LIMIT ?4))
 RETURNING 1)";
 
+constexpr const char* event_sources_sql = R"(
+SELECT position, key FROM caf_gossip_events WHERE type = ?1 AND {by_type} > ?2
+ORDER BY {by_type} LIMIT ?3)";
+
+// ?3 has one byte for each position from ?2 on, and ?4 is the byte that selects it.
+constexpr const char* erase_selected_sql = R"(
+UPDATE caf_gossip_events SET {blank_key}, payload = NULL, context = NULL, is_deletion = 0
+WHERE {guarded} AND position {in} (
+  SELECT position FROM caf_gossip_events
+  WHERE type = ?1 AND {by_type} >= ?2 AND {by_type} < ?2 + length(?3)
+    AND substr(?3, CAST(position - ?2 + 1 AS integer), 1) = ?4 AND position <= (
+      SELECT coalesce(min(position), 9223372036854775807) FROM caf_gossip_followers
+      WHERE is_dropped = 0 AND coalesce(source_type, ?1) = ?1)))
+RETURNING 1)";
+/// The range of positions in one such statement.
+constexpr std::int64_t selection_span = 1 << 16;
+
 // A follower handles a deletion after all other events of that entity.
 constexpr const char* unread_deletions_sql = R"(
 SELECT count(*) FROM caf_gossip_events WHERE is_deletion = 1 AND type = ?1 AND {now} - time_ms >= ?2
@@ -647,6 +664,55 @@ expected<void> feed_store::erase(const std::string& type, std::chrono::milliseco
           outcome.unread_deletions =
               std::max(outcome.unread_deletions, static_cast<std::size_t>(count[0].integer));
       });
+}
+
+expected<std::vector<searched_row>> feed_store::list_sources(const std::string& type,
+                                                             std::int64_t after) const {
+  return tables_->execute({event_sources_sql, {type, after, feed_rows_max}})
+      .map([&](const feed_result& rows) {
+        std::vector<searched_row> events;
+        for (const auto& row : rows)
+          events.push_back({.owner = row[1].is_null ? row_id{} : row_id{type, row[1].bytes},
+                            .position = row[0].integer});
+        std::ranges::sort(events, {}, &searched_row::position);
+        return events;
+      });
+}
+
+expected<std::vector<searched_row>>
+feed_store::list_follower_entities(const std::string& type) const {
+  return tables_
+      ->execute({"SELECT target_key FROM caf_gossip_followers WHERE target_type = ?1", {type}})
+      .map([&](const feed_result& rows) {
+        std::vector<searched_row> followers;
+        for (const auto& row : rows)
+          followers.push_back({{type, row[0].bytes}});
+        return followers;
+      });
+}
+
+expected<std::size_t> feed_store::erase_passed(const std::string& type,
+                                               std::span<const std::int64_t> positions) const {
+  const auto meta = tables_->execute({"SELECT version FROM caf_gossip_feed_meta"});
+  if (!meta || meta->empty())
+    return meta.map([](const feed_result&) { return std::size_t{0}; });
+  std::size_t erased = 0;
+  for (std::size_t next = 0; next == erased && next < positions.size();) {
+    const auto first = positions[next];
+    std::string selection;
+    for (; next < positions.size() && positions[next] - first < selection_span; ++next) {
+      selection.resize(static_cast<std::size_t>(positions[next] - first), '-');
+      selection += 'x';
+    }
+    const auto rows = tables_->execute({erase_selected_sql,
+                                        {type, first, selection, "x", meta->front()[0].integer},
+                                        feed_access::long_write,
+                                        erase_events_guard});
+    if (!rows)
+      return tl::unexpected<error>{rows.error()};
+    erased += rows->size();
+  }
+  return erased;
 }
 
 } // namespace caf_gossip::detail

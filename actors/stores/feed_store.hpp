@@ -7,11 +7,13 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/effects/erasure_search.hpp"
 #include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
@@ -133,6 +135,17 @@ public:
   /// For the purge: blanks the events of the entities that were deleted at least `grace` ago.
   expected<void> erase(const std::string& type, std::chrono::milliseconds grace,
                        const std::atomic<bool>& is_cancelled, purge_result& outcome) const;
+
+  // For the `erasure_search`, which finds the entities whose deletion has added no event.
+
+  /// Returns the type's next `rows_max` events, without payloads. An erased event has no source.
+  expected<std::vector<searched_row>> list_sources(const std::string& type,
+                                                   std::int64_t after) const;
+  /// Also those that are dropped.
+  expected<std::vector<searched_row>> list_follower_entities(const std::string& type) const;
+  /// See `erasure_source::erase_events`. The positions ascend.
+  expected<std::size_t> erase_passed(const std::string& type,
+                                     std::span<const std::int64_t> positions) const;
 
 private:
   feed_store(transactional_store& store, std::shared_ptr<feed_tables> tables);

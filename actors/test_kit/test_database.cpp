@@ -163,6 +163,10 @@ public:
                                                const std::atomic<bool>& is_cancelled) override {
     return is_down() ? outage() : store_->purge_until_cancelled(type, grace, is_cancelled);
   }
+  expected<std::shared_ptr<erasure_tables>> begin_purge(const std::string& type,
+                                                        std::chrono::milliseconds grace) override {
+    return is_down() ? outage() : store_->begin_purge(type, grace);
+  }
   expected<std::vector<stored_state>> load_batch(std::span<const typed_rows<std::string>> parts,
                                                  bool with_states) override {
     return is_down() ? outage() : store_->load_batch(parts, with_states);

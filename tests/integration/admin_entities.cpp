@@ -396,12 +396,15 @@ BOOST_AUTO_TEST_CASE(are_purged_on_a_host) {
   BOOST_TEST(mentions(purge("", 1), "confirm with --irreversible"));
   for (const std::string grace : {"12", "-1s", "99999d", "077777d"})
     purge("--irreversible " + grace, 2);
-  BOOST_TEST(mentions(purge("--irreversible", 0), "deleted 0 "));
+  const auto first = purge("--irreversible", 0);
+  BOOST_TEST((mentions(first, "deleted 0 ") && mentions(first, "\"order\": 1 tombstone (")), first);
   BOOST_TEST(mentions(purge("--irreversible", 1), "skipped"));
   for (const std::string grace : {"1h", "08h", "0090min"})
     BOOST_TEST(mentions(purge(grace + " --irreversible", 1), "skipped"));
-  for (const int deleted : {0, 1})
-    BOOST_TEST(json::parse(purge("0s --irreversible --json", 0))["deleted"] == deleted);
+  for (const unsigned deleted : {0U, 1U}) {
+    const auto result = json::parse(purge("0s --irreversible --json", 0));
+    BOOST_TEST((result["deleted"] == deleted && result["remains"].size() == 1 - deleted), result);
+  }
   BOOST_TEST(value_or_throw(node.facade().list_entities<int>("order")).ids.size() == 1U);
   operator_console console{node, false};
   BOOST_TEST(eventually([&] {

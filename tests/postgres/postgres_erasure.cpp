@@ -15,6 +15,7 @@
 #include "tests/support/inbox_admin_checks.hpp"
 #include "tests/support/postgres/primary_server.hpp"
 #include "tests/support/postgres/servers.hpp"
+#include "tests/support/remnant_checks.hpp"
 #include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
@@ -100,6 +101,27 @@ BOOST_AUTO_TEST_CASE(a_purge_rejects_exactly_the_stale_writers) {
   check_purges(open_probe(pooler.connection_string()).other_type());
 }
 
+BOOST_AUTO_TEST_CASE(a_tombstone_stays_until_no_row_names_its_entity) {
+  check_remnants(probe);
+}
+
+BOOST_AUTO_TEST_CASE(the_rows_of_an_entity_that_0_6_0_has_purged_are_found) {
+  check_rows_without_tombstone(probe, [&] {
+    server.sql("DELETE FROM caf_gossip_states WHERE NOT is_live AND key_hash <> ''");
+  });
+}
+
+BOOST_AUTO_TEST_CASE(a_role_that_cannot_search_removes_no_tombstone) {
+  enable_erasure(probe);
+  BOOST_REQUIRE(probe.transactional().prepare_groups());
+  probe.put("a", "", no_row);
+  server.sql("CREATE ROLE purger LOGIN; GRANT SELECT, UPDATE, DELETE ON caf_gossip_states TO "
+             "purger; GRANT SELECT ON caf_gossip_meta TO purger");
+  const auto purger = open_probe(server.connection_string("user=purger"));
+  BOOST_TEST(remains(purger, 3) == "1 tombstone;1 unsearched_table;");
+  BOOST_TEST(remains(probe) == "");
+}
+
 BOOST_AUTO_TEST_CASE(the_statements_for_erasure_conform) {
   enable_erasure(probe);
   for (const auto& failure :
@@ -171,8 +193,9 @@ BOOST_AUTO_TEST_CASE(a_tombstone_that_vanishes_during_a_write_still_fences_it) {
 
 BOOST_AUTO_TEST_CASE(purges_wait_for_a_stalled_write_of_another_role) {
   enable_erasure(probe);
-  server.sql("CREATE ROLE purger LOGIN; GRANT SELECT, UPDATE, DELETE ON caf_gossip_states TO "
-             "purger; GRANT SELECT ON caf_gossip_meta TO purger");
+  BOOST_REQUIRE(probe.transactional().prepare_groups());
+  server.sql("CREATE ROLE purger LOGIN; GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN "
+             "SCHEMA public TO purger");
   const auto purger = open_probe(server.connection_string("user=purger"));
   const auto results = write_slowly({probe.change("a").row, probe.change("b").row}, [&] {
     probe.put("b", "", probe.put("b", "1", no_row));
@@ -187,7 +210,8 @@ BOOST_AUTO_TEST_CASE(the_standby_confirms_a_receipt_without_its_tombstone) {
   enable_erasure(probe);
   probe.apply(probe.change_with_effects("a"));
   probe.apply(probe.change("a", ""));
-  BOOST_TEST(purge(probe, 3) == 1U);
+  BOOST_TEST(purge(probe, 3) == 0U);
+  server.sql("DELETE FROM caf_gossip_states WHERE key_hash = sha256('a')"); // As 0.6.0 did.
   const postgres_server standby{&server};
   require_standby("*");
   BOOST_TEST(probe.receipt("a", "state").has_value());

@@ -18,6 +18,7 @@
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/erasure_checks.hpp"
 #include "tests/support/inbox_admin_checks.hpp"
+#include "tests/support/remnant_checks.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -87,6 +88,14 @@ BOOST_AUTO_TEST_CASE(a_purge_rejects_exactly_the_stale_writers) {
   check_purges(probe);
 }
 
+BOOST_AUTO_TEST_CASE(a_tombstone_stays_until_no_row_names_its_entity) {
+  check_remnants(probe);
+}
+
+BOOST_AUTO_TEST_CASE(the_rows_of_an_entity_that_0_6_0_has_purged_are_found) {
+  check_rows_without_tombstone(probe, [&] { sql.run("DELETE FROM caf_gossip_tombstones"); });
+}
+
 BOOST_AUTO_TEST_CASE(a_purge_spares_the_returns_of_an_entity_that_is_recreated_meanwhile) {
   enable_erasure(probe);
   purge(probe, 3);
@@ -98,7 +107,7 @@ BOOST_AUTO_TEST_CASE(a_purge_spares_the_returns_of_an_entity_that_is_recreated_m
   inboxes.real = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
   inboxes.after_edit = [this] { probe.apply(probe.change("payer")); };
   BOOST_TEST(error_text(inboxes.add_marker({"user", "payer"})) == "");
-  purge_result result;
+  purge_report result;
   BOOST_TEST(
       error_text(purge_markers(probe.transactional(), inboxes, "user", std::atomic{false}, result))
       == "");

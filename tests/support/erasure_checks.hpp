@@ -71,9 +71,9 @@ inline void check_erased_ids(const conformance::group_probe& probe,
   BOOST_TEST((is_stored("earlier-id") && !is_stored("keyed-id")));
   BOOST_TEST(purge(probe) == 0U);
   BOOST_TEST((!is_stored("earlier-id") && is_stored("other-id")));
-  BOOST_TEST(purge(probe, 2) == 5U);
+  BOOST_TEST(purge(probe, 2) == 4U);
   keyed.row = probe.change("keyed-id").row;
-  BOOST_TEST(probe.commit({{keyed}}) == "c"); // The receipt has outlived the tombstone.
+  BOOST_TEST(probe.commit({{keyed}}) == "c"); // The receipt stays, and so did its tombstone.
   BOOST_CHECK(probe.store->save(probe.type, "keyed-id", "imported"));
   BOOST_TEST(probe.row("keyed-id").state == "imported");
   BOOST_CHECK(probe.other_type().row("absent") == stored_state{});
@@ -192,8 +192,8 @@ inline void check_purged_returns(const conformance::group_probe& probe) {
     refusal.consumed.insert(payees.inbox("payee").back().id);
     refusal.sent.push_back({{probe.type, key}, 0, "returned"});
   }
-  BOOST_TEST(purge(probe, 3) == 3U);
-  BOOST_TEST(store.purge_tombstones(probe.type, {}).value().kept_messages == 2U);
+  BOOST_TEST(purge(probe, 3) == 0U);
+  BOOST_TEST(store.purge_tombstones(probe.type, {}).value().kept_messages == 3U);
   probe.apply(probe.change("recreated"));
   refusal.sent.push_back({{probe.type, "deleted"}, 0, "value"});
   payees.apply(refusal);

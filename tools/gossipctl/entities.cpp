@@ -140,6 +140,38 @@ void print_id(const json& entity) {
   std::cout << '\n';
 }
 
+/// Tombstones remain after most purges, so they are no warning.
+void print_remains(const json& remains, bool as_json) {
+  for (const auto& remnant : remains) {
+    const auto kind = remnant.at("kind").get<std::string>();
+    const auto line = "remains in " + remnant.at("type").dump() + ": " + remnant.at("count").dump()
+                      + ' ' + kind + " (" + remnant.at("reason").get<std::string>() + ")\n";
+    if (kind != "tombstone")
+      std::cerr << "gossipctl: " << line;
+    else if (!as_json)
+      std::cout << line;
+  }
+}
+
+/// For a host of 0.6.0 or earlier.
+void print_kept_sums(const json& purge) {
+  if (purge.value("unread_deletions", 0) > 0)
+    std::cerr
+        << "gossipctl: followers have not handled " << purge["unread_deletions"]
+        << " or more deletions, so the events of those entities remain; see `gossipctl feed`\n";
+  if (purge.value("kept_receipts", 0) > 0)
+    std::cerr << "gossipctl: " << purge["kept_receipts"]
+              << " or more empty receipts keep the hash of an id until they expire\n";
+  if (purge.value("kept_messages", 0) > 0)
+    std::cerr
+        << "gossipctl: " << purge["kept_messages"]
+        << " or more durable messages to or from deleted entities remain; see `gossipctl messages "
+           "list`, and retry or discard them\n";
+  if (purge.value("skipped_effects", false))
+    std::cerr << "gossipctl: any items, messages and stored responses remain, because the role "
+                 "lacks privileges on the tables for groups\n";
+}
+
 } // namespace
 
 void list_entities(const node& at, const entity_arguments& arguments) {
@@ -241,24 +273,19 @@ void purge_entities(const node& at, const entity_arguments& arguments) {
               << " tombstones; the third purge after a deletion removes its tombstone\n";
   if (!at.as_json && purge.value("erased_events", 0) > 0)
     std::cout << "erased " << purge["erased_events"] << " events\n";
-  if (purge.value("unread_deletions", 0) > 0)
+  const auto withdrawn = purge.value("withdrawn_calls", std::size_t{0});
+  if (withdrawn > 0)
     std::cerr
-        << "gossipctl: followers have not handled " << purge["unread_deletions"]
-        << " or more deletions, so the events of those entities remain; see `gossipctl feed`\n";
-  if (purge.value("discarded_messages", 0) > 0)
-    std::cerr << "gossipctl: discarded " << purge["discarded_messages"]
+        << "gossipctl: withdrew " << withdrawn
+        << " open service calls of deleted entities; an earlier attempt may have taken effect\n";
+  if (const auto returns = purge.value("discarded_messages", std::size_t{0}) - withdrawn;
+      returns > 0)
+    std::cerr << "gossipctl: discarded " << returns
               << " durable messages that had returned to deleted entities\n";
-  if (purge.value("kept_receipts", 0) > 0)
-    std::cerr << "gossipctl: " << purge["kept_receipts"]
-              << " or more empty receipts keep the hash of an id until they expire\n";
-  if (purge.value("kept_messages", 0) > 0)
-    std::cerr
-        << "gossipctl: " << purge["kept_messages"]
-        << " or more durable messages to or from deleted entities remain; see `gossipctl messages "
-           "list`, and retry or discard them\n";
-  if (purge.value("skipped_effects", false))
-    std::cerr << "gossipctl: any items, messages and stored responses remain, because the role "
-                 "lacks privileges on the tables for groups\n";
+  if (purge.contains("remains"))
+    print_remains(purge["remains"], at.as_json);
+  else
+    print_kept_sums(purge);
 }
 
 void list_parked(const node& at) {

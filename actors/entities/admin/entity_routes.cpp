@@ -125,6 +125,9 @@ http_response show_purge(entity_route_context& at, const admin_request& request)
   const auto& result = *outcome;
   if (!result)
     return json_answer({{"status", "running"}});
+  auto remains = nlohmann::json::array();
+  for (const auto& [kind, type, count, reason] : result->remains)
+    remains.push_back({{"kind", kind}, {"type", type}, {"count", count}, {"reason", reason}});
   return json_answer({{"status", result->has_run ? "done" : "skipped"},
                       {"deleted", result->deleted},
                       {"kept_messages", result->kept_messages},
@@ -132,7 +135,9 @@ http_response show_purge(entity_route_context& at, const admin_request& request)
                       {"erased_events", result->erased_events},
                       {"unread_deletions", result->unread_deletions},
                       {"kept_receipts", result->kept_receipts},
-                      {"skipped_effects", result->has_skipped_effects}});
+                      {"skipped_effects", result->has_skipped_effects},
+                      {"withdrawn_calls", result->withdrawn_calls},
+                      {"remains", std::move(remains)}});
 }
 
 http_response top(entity_route_context& at, const admin_request& request) {

@@ -5,20 +5,21 @@
 #include <set>
 #include <utility>
 
+#include "actors/entities/calls/event_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
+#include "actors/stores/purge_run.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
-#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
 
-bool is_purging(const std::shared_future<expected<purge_result>>& purge) {
+bool is_purging(const std::shared_future<expected<purge_report>>& purge) {
   return purge.wait_for(std::chrono::seconds{0}) != std::future_status::ready;
 }
 
@@ -50,16 +51,12 @@ expected<void> refuse_unhosted_purge(const cluster& node, const std::string& typ
                                        + in_quotes(hosts->front().member));
 }
 
-expected<purge_result> erase_and_purge(transactional_store& store, const std::string& type,
-                                       std::chrono::seconds grace,
+expected<purge_report> erase_and_purge(transactional_store& store, const purge_request& request,
                                        const std::atomic<bool>& is_cancelled) {
-  const auto purge = [&] {
-    auto* built_in = store_traits::of(&store).batching;
-    return built_in != nullptr ? built_in->purge_until_cancelled(type, grace, is_cancelled)
-                               : store.purge_tombstones(type, grace);
-  };
-  expected<purge_result> result;
-  if (const auto thrown = thrown_by([&] { result = store.enable_erasure(type).and_then(purge); }))
+  const auto purge = [&] { return run_purge(store, request, is_cancelled); };
+  expected<purge_report> result;
+  if (const auto thrown =
+          thrown_by([&] { result = store.enable_erasure(request.type).and_then(purge); }))
     return fail(errc::invalid_state, "the store has thrown: " + *thrown);
   return result;
 }
@@ -88,10 +85,12 @@ expected<void> tombstone_purger::start(const cluster& node, const entity_types& 
                     + in_quotes(type) + "; pass a longer one");
   if (auto allowed = require_hosts_with_erasure(node); !allowed)
     return allowed;
-  auto run = [this, store = std::move(store), name = type,
-              period = grace.value_or(default_grace)]() mutable {
+  purge_request request{type, grace.value_or(default_grace)};
+  // If the program's state cannot be constructed, the store's evidence decides.
+  (void)thrown_by([&] { request.has_state = !has_empty_state(*region->type().schema); });
+  auto run = [this, store = std::move(store), request = std::move(request)]() mutable {
     // The future keeps this function after the purge.
-    return erase_and_purge(*std::exchange(store, nullptr), name, period, is_cancelled_);
+    return erase_and_purge(*std::exchange(store, nullptr), request, is_cancelled_);
   };
   if (const auto thrown = thrown_by([&] {
         purges_.insert_or_assign(type, std::async(std::launch::async, std::move(run)).share());
@@ -100,14 +99,14 @@ expected<void> tombstone_purger::start(const cluster& node, const entity_types& 
   return {};
 }
 
-expected<std::optional<purge_result>> tombstone_purger::outcome(const std::string& type) const {
+expected<std::optional<purge_report>> tombstone_purger::outcome(const std::string& type) const {
   const auto found = purges_.find(type);
   if (found == purges_.end())
     return fail(errc::state_not_found,
                 "this node has not purged " + in_quotes(type) + " since it started");
   if (is_purging(found->second))
-    return std::optional<purge_result>{};
-  return found->second.get().map([](purge_result result) { return std::optional{result}; });
+    return std::optional<purge_report>{};
+  return found->second.get().map([](const purge_report& result) { return std::optional{result}; });
 }
 
 } // namespace caf_gossip::detail

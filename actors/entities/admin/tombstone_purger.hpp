@@ -9,7 +9,7 @@
 #include <string>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/transactional_store.hpp"
+#include "caf_gossip/erasure.hpp"
 
 namespace caf_gossip {
 class cluster;
@@ -37,12 +37,12 @@ public:
 
   /// Returns the outcome of the type's last purge, or nothing while that runs. Errors:
   /// state_not_found, and those of the store.
-  [[nodiscard]] expected<std::optional<purge_result>> outcome(const std::string& type) const;
+  [[nodiscard]] expected<std::optional<purge_report>> outcome(const std::string& type) const;
 
 private:
   std::atomic<bool> is_cancelled_ = false;
   /// At most one for each hosted type. Declared last, because its destructor joins the thread.
-  std::map<std::string, std::shared_future<expected<purge_result>>> purges_;
+  std::map<std::string, std::shared_future<expected<purge_report>>> purges_;
 };
 
 } // namespace caf_gossip::detail

@@ -16,6 +16,7 @@
 
 namespace caf_gossip::detail {
 
+class erasure_tables;
 class feed_tables;
 class inbox_admin;
 
@@ -60,6 +61,9 @@ public:
   virtual expected<purge_result> purge_until_cancelled(const std::string& type,
                                                        std::chrono::milliseconds grace,
                                                        const std::atomic<bool>& is_cancelled) = 0;
+  /// Advances the type's epoch. Returns null if the purge comes too early.
+  virtual expected<std::shared_ptr<erasure_tables>>
+  begin_purge(const std::string& type, std::chrono::milliseconds grace) = 0;
 
   /// Returns the access for operators, or null. The result must not outlive this store.
   [[nodiscard]] virtual std::shared_ptr<inbox_admin> inboxes() { return nullptr; }

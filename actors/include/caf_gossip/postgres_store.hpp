@@ -117,6 +117,8 @@ public:
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled) override;
+  expected<std::shared_ptr<detail::erasure_tables>>
+  begin_purge(const std::string& type, std::chrono::milliseconds grace) override;
 
   // For `entity_options::store_json`; see `detail::json_store`.
 

@@ -137,6 +137,8 @@ public:
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled) override;
+  expected<std::shared_ptr<detail::erasure_tables>>
+  begin_purge(const std::string& type, std::chrono::milliseconds grace) override;
   [[nodiscard]] std::size_t concurrent_calls_max() const override;
   expected<std::vector<stored_state>>
   load_batch(std::span<const detail::typed_rows<std::string>> parts, bool with_states) override;

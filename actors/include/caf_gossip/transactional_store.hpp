@@ -16,22 +16,23 @@
 
 namespace caf_gossip {
 
+/// `purge_deleted` in erasure.hpp also lists what remains, and why.
 struct purge_result {
   /// False if the purge came too early, and has changed nothing.
   bool has_run = false;
   std::size_t deleted = 0;
-  /// At least so many durable messages remain that name a deleted entity. They may belong to a live
-  /// entity: their receiver, which has a tombstone too if it has no state.
+  /// At least so many durable messages, open calls and reply tokens name a deleted entity. An
+  /// entity in use counts as deleted if it has no state.
   std::size_t kept_messages = 0;
-  /// The role lacks privileges on the tables for groups, so items and responses remain.
+  /// The role lacks privileges on the tables for groups, so items, responses and tombstones remain.
   bool has_skipped_effects = false;
-  /// Returned messages that were parked at entities which an operator has deleted.
+  /// Parked returns and open service calls of entities that an operator has deleted.
   std::size_t discarded_messages = 0;
-  /// At least so many receipts of those tombstones remain until they expire, without responses.
+  /// At least so many receipts of deleted entities remain until they expire, without responses.
   std::size_t kept_receipts = 0;
   /// Events of deleted entities that the purge has blanked in the feed.
   std::size_t erased_events = 0;
-  /// Deletions that a follower has not handled yet. Their entities still have events.
+  /// At least so many deleted entities still have events, as when a follower lags.
   std::size_t unread_deletions = 0;
 };
 
@@ -92,9 +93,9 @@ public:
   }
 
   /// Runs only if the type's last purge ended at least `grace` ago. The third purge after a
-  /// deletion removes its tombstone. A write that is based on a load older than `grace` may
-  /// conflict. Needs `enable_erasure`. It uses many short transactions, and has no overall
-  /// deadline.
+  /// deletion removes its tombstone, unless another row names the entity. A write that is based on
+  /// a load older than `grace` may conflict. Needs `enable_erasure`. It uses many short
+  /// transactions, and has no overall deadline.
   virtual expected<purge_result>
   purge_tombstones(const std::string& type, [[maybe_unused]] std::chrono::milliseconds grace) {
     return fail(errc::invalid_argument, description() + " cannot purge the tombstones of " + type);

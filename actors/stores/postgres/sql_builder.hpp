@@ -19,7 +19,7 @@ struct sql_features {
   bool details = false;
   // Behind a pooler the server plans each statement anew, so writes leave out what they do not
   // need.
-  /// The commit sends or consumes messages.
+  /// The commit sends or consumes messages, or a purge can read their tables.
   bool messages = false;
   /// A write creates or deletes an entity, which depends on the type's epoch.
   bool erasure = false;

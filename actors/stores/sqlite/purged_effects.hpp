@@ -1,5 +1,5 @@
-/// Erases what the tables for groups hold of the entities whose tombstones a purge is about to
-/// remove: items and the responses in receipts. Counts what remains. Internal to `sqlite_store`.
+/// Erases what the tables for groups hold of the entities whose tombstones are due: items and
+/// the responses in receipts. Counts the receipts. Internal to `sqlite_store`.
 #pragma once
 
 #include <array>
@@ -13,58 +13,49 @@
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/tombstones.hpp"
 #include "caf_gossip/group_support.hpp"
-#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip::sqlite_impl {
 
 /// A tombstone has only the hash of its key, so this walks the keys of each table.
 class purged_effects {
 public:
-  purged_effects(connection& database, std::string_view type, purge_result& outcome)
-      : database_(database), type_(type), outcome_(outcome) {}
+  purged_effects(connection& database, std::string_view type) : database_(database), type_(type) {}
 
   [[nodiscard]] bool is_done() const { return table_ == tables.size(); }
 
   /// Must be inside a transaction. The tables must exist.
-  result<void> purge_page() {
+  result<void> purge_page(std::size_t& receipts) {
     result<void> done;
-    for (rows_left_ = page_rows; done && rows_left_ > 0 && !is_done(); --rows_left_)
-      done = purge_next_key();
+    for (rows_left_ = tombstones::page_rows; done && rows_left_ > 0 && !is_done(); --rows_left_)
+      done = purge_next_key(receipts);
     return done;
   }
 
 private:
-  static constexpr std::int64_t page_rows = 1024;
-
   struct table_statements {
     const char* next_key;
     /// Gets the type, the key and a limit.
     const char* erase_or_count;
     bool has_hashes;
-    /// Null if the statement erases.
-    std::size_t purge_result::*counter;
+    bool counts;
   };
 
-  static constexpr std::array<table_statements, 4> tables{{
-      {"SELECT min(key) FROM caf_gossip_inbox WHERE type = ?1 AND key >= ?2",
-       "SELECT count(*) FROM (SELECT 1 FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 LIMIT "
-       "?3)",
-       false, &purge_result::kept_messages},
+  static constexpr std::array<table_statements, 3> tables{{
       {"SELECT min(key) FROM caf_gossip_items WHERE type = ?1 AND key >= ?2",
        "DELETE FROM caf_gossip_items WHERE rowid IN (SELECT rowid FROM caf_gossip_items WHERE type "
        "= ?1 AND key = ?2 LIMIT ?3)",
-       false, nullptr},
+       false, false},
       {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
        "UPDATE caf_gossip_receipts SET value = x'' WHERE rowid IN (SELECT rowid FROM "
        "caf_gossip_receipts WHERE type = ?1 AND key_hash = ?2 AND length(value) > 0 LIMIT ?3)",
-       true, nullptr},
+       true, false},
       {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
        "SELECT count(*) FROM (SELECT 1 FROM caf_gossip_receipts WHERE type = ?1 AND key_hash = ?2 "
        "LIMIT ?3)",
-       true, &purge_result::kept_receipts},
+       true, true},
   }};
 
-  result<void> purge_next_key() {
+  result<void> purge_next_key(std::size_t& receipts) {
     const auto& table = tables[table_];
     const auto next = database_.query(table.next_key, {type_, first_key_after(after_)});
     if (!next || next->front().is_null) {
@@ -78,10 +69,10 @@ private:
         tombstones{database_, type_}.is_due(table.has_hashes ? key : detail::key_hash(key));
     if (!is_due.value_or(false))
       return is_due.map([](bool) {});
-    if (table.counter != nullptr)
+    if (table.counts)
       return database_.query(table.erase_or_count, {type_, key, rows_left_})
           .map([&](const row& count) {
-            outcome_.*table.counter += static_cast<std::size_t>(count.front().integer);
+            receipts += static_cast<std::size_t>(count.front().integer);
             rows_left_ -= count.front().integer;
           });
     return database_.execute(table.erase_or_count, {type_, key, rows_left_}).map([&] {
@@ -93,7 +84,6 @@ private:
 
   connection& database_;
   const std::string_view type_;
-  purge_result& outcome_;
   std::size_t table_ = 0;
   std::optional<std::string> after_;
   std::int64_t rows_left_ = 0;

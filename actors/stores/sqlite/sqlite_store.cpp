@@ -1,10 +1,7 @@
 #include "caf_gossip/sqlite_store.hpp"
 
-#include <thread>
 #include <utility>
 
-#include "actors/stores/deletion_markers.hpp"
-#include "actors/stores/feed_store.hpp"
 #include "actors/stores/inbox_paging.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/entity_rows.hpp"
@@ -13,9 +10,7 @@
 #include "actors/stores/sqlite/json_rows.hpp"
 #include "actors/stores/sqlite/leases.hpp"
 #include "actors/stores/sqlite/path_check.hpp"
-#include "actors/stores/sqlite/purged_effects.hpp"
 #include "actors/stores/sqlite/session.hpp"
-#include "actors/stores/sqlite/tombstones.hpp"
 #include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/group_support.hpp"
 
@@ -25,9 +20,6 @@ namespace {
 
 using sqlite_impl::begin_read;
 using sqlite_impl::begin_write;
-
-/// Between the pages of a purge. Waiting writers poll the lock several times meanwhile.
-constexpr std::chrono::milliseconds purge_pause{2};
 
 } // namespace
 
@@ -216,54 +208,6 @@ expected<std::vector<stored_entity>> sqlite_store::load_entities(std::span<const
               return session_->effects().read_items(id, entity.items);
             });
       });
-}
-
-expected<void> sqlite_store::enable_erasure(const std::string& type) {
-  if (session_->is_utf16()) // Types share rows there, and `caf_gossip_utf16_owners` must keep their
-                            // keys.
-    return fail(errc::invalid_argument, description() + ": erasure needs a file in UTF-8");
-  return session_->transact(begin_write, [&] {
-    return sqlite_impl::tombstones{session_->database(), type}.enable();
-  });
-}
-
-expected<purge_result> sqlite_store::purge_tombstones(const std::string& type,
-                                                      std::chrono::milliseconds grace) {
-  return purge_until_cancelled(type, grace, std::atomic<bool>{false});
-}
-
-expected<purge_result> sqlite_store::purge_until_cancelled(const std::string& type,
-                                                           std::chrono::milliseconds grace,
-                                                           const std::atomic<bool>& is_cancelled) {
-  sqlite_impl::tombstones rows{session_->database(), type};
-  purge_result outcome;
-  auto done = session_->read_flag([&] { return rows.is_enabled(); })
-                  .and_then([&](bool is_enabled) -> expected<void> {
-                    if (!is_enabled)
-                      return fail(errc::invalid_argument, detail::erasure_disabled_error(type));
-                    return session_->transact(
-                        begin_write, [&] { return rows.advance_epoch(grace, outcome.has_run); });
-                  });
-  const auto has_effects = done.and_then([&] { return session_->prepare_existing_groups(); });
-  if (!has_effects)
-    return tl::unexpected<error>{has_effects.error()};
-  if (outcome.has_run)
-    done = detail::purge_markers(*this, *inboxes(), type, is_cancelled, outcome);
-  sqlite_impl::purged_effects effects{session_->database(), type, outcome};
-  sqlite_impl::connection::clock::duration page_time{};
-  for (sqlite_impl::tombstones::cursor position;
-       done && outcome.has_run && !position.is_done && !is_cancelled;) {
-    std::this_thread::sleep_for(purge_pause + page_time); // Entities get half of the time.
-    const auto begun = sqlite_impl::connection::clock::now();
-    done = session_->transact(begin_write, [&] {
-      return *has_effects && !effects.is_done() ? effects.purge_page() : rows.purge_page(position);
-    });
-    page_time = sqlite_impl::connection::clock::now() - begun;
-    outcome.deleted = position.deleted;
-  }
-  if (done && outcome.has_run && *has_effects)
-    done = detail::feed_store::of(this)->erase(type, grace, is_cancelled, outcome);
-  return done.map([&] { return outcome; });
 }
 
 std::size_t sqlite_store::concurrent_calls_max() const {

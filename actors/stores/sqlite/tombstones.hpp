@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "actors/stores/sqlite/connection.hpp"
+#include "caf_gossip/entities/effects/erasure_search.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/group_support.hpp"
 
@@ -43,10 +44,12 @@ struct erased_key {
 /// `caf_gossip_leases`, because each file has that table.
 class tombstones {
 public:
-  /// How far a purge has come.
+  /// A page holds the write lock for some milliseconds.
+  static constexpr std::int64_t page_rows = 1024;
+
+  /// How far the stamping has come.
   struct cursor {
     std::optional<std::string> after_key{};
-    std::size_t deleted = 0;
     bool is_done = false;
   };
 
@@ -88,47 +91,59 @@ public:
   }
 
   result<void> remove(std::string_view key) {
-    return database_.execute("DELETE FROM caf_gossip_tombstones WHERE type = ?1 AND key_hash = ?2",
-                             {type_, detail::key_hash(key)});
+    return database_.execute(remove_sql, {type_, detail::key_hash(key)});
   }
 
-  result<void> advance_epoch(std::chrono::milliseconds grace, bool& has_advanced) {
+  /// Leaves `epoch` unchanged if it is too early.
+  result<void> advance_epoch(std::chrono::milliseconds grace, std::int64_t& epoch) {
     return database_
-        .execute("UPDATE caf_gossip_leases SET token = token + 1, expires_us = ?2 WHERE name = ?1 "
-                 "AND (?2 - expires_us) / 1000 >= ?3",
-                 {epoch_name(), now_us(), std::int64_t{grace.count()}})
-        .map([&] { has_advanced = database_.changes() == 1; });
+        .query("UPDATE caf_gossip_leases SET token = token + 1, expires_us = ?2 WHERE name = ?1 "
+               "AND (?2 - expires_us) / 1000 >= ?3 RETURNING token",
+               {epoch_name(), now_us(), std::int64_t{grace.count()}})
+        .map([&](const row& advanced) { epoch = advanced.empty() ? epoch : advanced[0].integer; });
   }
 
-  /// Whether `purge_page` removes a tombstone with this hash.
+  result<detail::row_status> status_of(std::string_view key, std::int64_t epoch) {
+    return database_.query(status_sql, {type_, key, detail::key_hash(key), epoch})
+        .map([](const row& found) { return static_cast<detail::row_status>(found[0].integer); });
+  }
+
   result<bool> is_due(std::string_view key_hash) {
     return database_.has_row("SELECT 1 FROM caf_gossip_tombstones, caf_gossip_leases WHERE type = "
                              "?1 AND key_hash = ?2 AND name = ?3 AND stamp > 0 AND stamp < token",
                              {type_, key_hash, epoch_name()});
   }
 
-  result<void> purge_page(cursor& position) {
-    const auto epoch = database_.query(
-        "UPDATE caf_gossip_leases SET expires_us = ?2 WHERE name = ?1 RETURNING token",
-        {epoch_name(), now_us()});
+  result<void> stamp_page(cursor& position) {
+    const auto epoch = extend_purge();
     position.is_done = true;
     if (!epoch || epoch->empty())
       return epoch.map([](const row&) {});
-    const auto run = [&](const char* sql) {
-      return database_.execute(sql, {type_, (*epoch)[0].integer, page_rows}).map([&] {
-        position.is_done = position.is_done && database_.changes() < page_rows;
-      });
-    };
     return erase_earlier_keys(position)
-        .and_then([&] { return run(stamp_sql); })
-        .and_then([&] { return run(delete_sql); })
-        .map([&] { position.deleted += static_cast<std::size_t>(database_.changes()); });
+        .and_then([&] {
+          return database_.execute(stamp_sql, {type_, (*epoch)[0].integer, page_rows});
+        })
+        .map([&] { position.is_done = position.is_done && database_.changes() < page_rows; });
+  }
+
+  /// Appends the hash of each tombstone, and whether it is due in `epoch`.
+  result<void> list_page(std::string_view after_hash, std::int64_t epoch, std::vector<row>& page) {
+    return extend_purge().and_then([&](const row&) {
+      return database_.scan(list_sql, {type_, after_hash, epoch, page_rows}, [&](row&& found) {
+        page.push_back(std::move(found));
+        return true;
+      });
+    });
+  }
+
+  /// Returns false if the entity has a receipt.
+  result<bool> remove_due(std::string_view key_hash, bool has_receipt_table) {
+    return database_
+        .execute(has_receipt_table ? remove_without_receipts_sql : remove_sql, {type_, key_hash})
+        .map([&] { return database_.changes() == 1; });
   }
 
 private:
-  /// A page holds the write lock for some milliseconds.
-  static constexpr std::int64_t page_rows = 1024;
-
   /// Earlier releases would take an erased key for one that was never written. `entity_rows` passes
   /// the triggers by adding a tag row with the tag 0 first.
   static constexpr const char* create_sql = R"(
@@ -150,9 +165,21 @@ END;
   static constexpr const char* stamp_sql = R"(
 UPDATE caf_gossip_tombstones SET stamp = ?2 + 1 WHERE type = ?1 AND key_hash IN (
   SELECT key_hash FROM caf_gossip_tombstones WHERE type = ?1 AND stamp = 0 LIMIT ?3))";
-  static constexpr const char* delete_sql = R"(
-DELETE FROM caf_gossip_tombstones WHERE type = ?1 AND key_hash IN (
-  SELECT key_hash FROM caf_gossip_tombstones WHERE type = ?1 AND stamp > 0 AND stamp < ?2 LIMIT ?3))";
+  static constexpr const char* list_sql = R"(
+SELECT key_hash, stamp > 0 AND stamp < ?3 FROM caf_gossip_tombstones
+WHERE type = ?1 AND key_hash > ?2 ORDER BY key_hash LIMIT ?4)";
+  static constexpr const char* remove_sql =
+      "DELETE FROM caf_gossip_tombstones WHERE type = ?1 AND key_hash = ?2";
+  static constexpr const char* remove_without_receipts_sql = R"(
+DELETE FROM caf_gossip_tombstones WHERE type = ?1 AND key_hash = ?2
+  AND NOT EXISTS (SELECT 1 FROM caf_gossip_receipts WHERE type = ?1 AND key_hash = ?2))";
+  /// A tag without a state is a tombstone from before `enable`.
+  static constexpr const char* status_sql = R"(
+SELECT coalesce(
+  (SELECT 1 FROM caf_gossip_entities WHERE kind = CAST(?1 AS TEXT) AND key = ?2),
+  (SELECT iif(length(header) = 0, 2, 1) FROM caf_gossip_tags WHERE kind = CAST(?1 AS TEXT) AND key = ?2),
+  (SELECT iif(stamp BETWEEN 1 AND ?4, 3, 2) FROM caf_gossip_tombstones WHERE type = ?1 AND key_hash = ?3),
+  0))";
   static constexpr const char* tags_sql = R"(
 SELECT key, tag, length(header) = 0
   AND NOT EXISTS (SELECT 1 FROM caf_gossip_entities WHERE kind = t.kind AND key = t.key)
@@ -165,6 +192,13 @@ FROM caf_gossip_tags t WHERE kind = CAST(?1 AS TEXT) AND key >= ?2 ORDER BY key 
   }
 
   [[nodiscard]] std::string epoch_name() const { return "caf.epoch\t" + std::string{type_}; }
+
+  /// The next grace period starts now. Returns the present epoch.
+  result<row> extend_purge() {
+    return database_.query(
+        "UPDATE caf_gossip_leases SET expires_us = ?2 WHERE name = ?1 RETURNING token",
+        {epoch_name(), now_us()});
+  }
 
   /// Finds the tombstones from before `enable` in the next page of tags.
   result<void> erase_earlier_keys(cursor& position) {

@@ -1,0 +1,26 @@
+/// Runs the steps of a purge, and reports what remains. Docs: operate/erasure.md.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <string>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/erasure.hpp"
+#include "caf_gossip/transactional_store.hpp"
+
+namespace caf_gossip::detail {
+
+struct purge_request {
+  std::string type;
+  std::chrono::milliseconds grace{};
+  /// A host knows it. Otherwise it holds if the store has a state of the type.
+  bool has_state = false;
+};
+
+/// Blocks. With a built-in store, it starts no further page once `is_cancelled` is set.
+[[nodiscard]] expected<purge_report> run_purge(transactional_store& store,
+                                               const purge_request& request,
+                                               const std::atomic<bool>& is_cancelled);
+
+} // namespace caf_gossip::detail
