@@ -56,13 +56,18 @@ FAULTS = [
           " response_to(call.payload, encode_refusal({errc::withdrawn, {}}))});", "its charge had no attempt"),
     Fault("an ignored withdrawal", "bool call_withdrawals::maybe_refuse(",
           "return false;", "has lost the withdrawal"),
+    Fault("a purge that removes each due tombstone, as in 0.6.0", "bool erasure_search::may_remove(",
+          "return true;", "a finished purge has left the id"),
+    Fault("a purge that overlooks reply tokens", " erasure_search::add_record(",
+          "return {};", "in the record of porter"),
 ]
 
 
 def planted_source():
     """The callers are compiled again too, because the library may have inlined these functions."""
     patterns = ["turn/*.cpp", "services/call_queue.cpp", "services/call_schedule.cpp", "services/call_withdrawals.cpp",
-                "activation/loan_table.cpp", "activation/shard_host.cpp", "activation/wakeup_driver.cpp"]
+                "activation/loan_table.cpp", "activation/shard_host.cpp", "activation/wakeup_driver.cpp",
+                "effects/erasure_search.cpp"]
     text = "".join(source.read_text() for pattern in patterns for source in sorted(ENTITIES.glob(pattern)))
     for number, fault in enumerate(FAULTS, 1):
         if text.count(fault.function) != 1:

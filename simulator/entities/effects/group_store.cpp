@@ -48,18 +48,51 @@ bool group_store::accepts(const row_id& entity, write_tag expected_tag) {
   return stamps_.contains(entity) && stamps_[entity] <= loaded_in;
 }
 
-void group_store::purge() {
+std::uint64_t group_store::advance_epoch() {
   ++epoch_;
-  for (auto& [id, entity] : entities) {
-    if (entity.row.tag == no_row || !entity.row.state.empty()
-        || stamps_.try_emplace(id, epoch_ + 1).first->second >= epoch_)
-      continue;
-    entity = {};
-    stamps_.erase(id);
-    ++purged;
-    for (const auto& group : std::exchange(first_writes_[id], {}))
-      try_commit(group);
-  }
+  for (const auto& [id, entity] : entities)
+    if (entity.row.tag != no_row && entity.row.state.empty())
+      stamps_.try_emplace(id, epoch_ + 1);
+  return epoch_;
+}
+
+detail::row_status group_store::status_of(const row_id& entity, std::uint64_t epoch) const {
+  const auto found = entities.find(entity);
+  if (found == entities.end() || found->second.row.tag == no_row)
+    return detail::row_status::absent;
+  if (!found->second.row.state.empty())
+    return detail::row_status::live;
+  const bool is_old = stamps_.contains(entity) && stamps_.at(entity) <= epoch;
+  return is_old ? detail::row_status::old_tombstone : detail::row_status::new_tombstone;
+}
+
+std::vector<row_id> group_store::due_tombstones(std::uint64_t epoch) const {
+  std::vector<row_id> due;
+  for (const auto& [entity, stamp] : stamps_)
+    if (stamp < epoch)
+      due.push_back(entity);
+  return due;
+}
+
+bool group_store::has_receipt(const row_id& entity) const {
+  const auto first = receipts.lower_bound({entity, ""});
+  return first != receipts.end() && first->first.first == entity;
+}
+
+void group_store::remove_tombstone(const row_id& entity) {
+  if (stamps_.erase(entity) == 0) // A duplicate has written it meanwhile.
+    return;
+  entities[entity] = {};
+  ++purged;
+  for (const auto& group : std::exchange(first_writes_[entity], {}))
+    try_commit(group);
+}
+
+void group_store::purge() {
+  advance_epoch();
+  if (purges_blindly)
+    for (const auto& entity : due_tombstones(epoch_))
+      remove_tombstone(entity);
 }
 
 void group_store::begin_commit(const commit_group& group, time_point until) {

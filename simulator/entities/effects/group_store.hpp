@@ -11,6 +11,7 @@
 
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/effect_query.hpp"
+#include "caf_gossip/entities/effects/erasure_search.hpp"
 #include "simulator/entities/effects/inbox_model.hpp"
 #include "simulator/entities/effects/store_meter.hpp"
 #include "simulator/entities/scheduled_store.hpp"
@@ -39,12 +40,23 @@ public:
     inboxes.insert(sender, 1, message, clock_());
   }
 
+  // The steps of a purge, for all types.
+
+  /// Stamps the new tombstones, and returns the epoch.
+  std::uint64_t advance_epoch();
+  [[nodiscard]] detail::row_status status_of(const row_id& entity, std::uint64_t epoch) const;
+  [[nodiscard]] std::vector<row_id> due_tombstones(std::uint64_t epoch) const;
+  [[nodiscard]] bool has_receipt(const row_id& entity) const;
+  void remove_tombstone(const row_id& entity);
+
   store_meter meter;
   inbox_model inboxes;
   /// Otherwise every call succeeds.
   bool has_faults = true;
   /// Purges run while there are faults, without a grace period.
   bool has_purges = false;
+  /// These purges search nothing, like those of 0.6.0. Otherwise they end before any removal.
+  bool purges_blindly = true;
   std::uint64_t purged = 0;
   /// Called after a group or a plain write has changed the tables.
   std::function<void(const commit_group&)> on_commit;

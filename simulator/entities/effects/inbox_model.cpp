@@ -49,6 +49,14 @@ std::vector<inbox_message> inbox_model::all() const {
   return messages;
 }
 
+std::vector<row_id> inbox_model::receivers() const {
+  std::vector<row_id> receivers;
+  receivers.reserve(inboxes_.size());
+  for (const auto& [receiver, content] : inboxes_)
+    receivers.push_back(receiver);
+  return receivers;
+}
+
 void inbox_model::erase(const row_id& receiver, inbox_id id) {
   auto& messages = inboxes_.at(receiver).messages;
   messages.erase(id.position);

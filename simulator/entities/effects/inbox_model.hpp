@@ -19,6 +19,9 @@ namespace caf_gossip::test {
 
 class inbox_model {
 public:
+  /// By position.
+  using message_map = std::map<std::int64_t, inbox_message>;
+
   /// Of each type. A turn names one of the production shards, of which this is a divisor.
   static constexpr std::size_t shards = 8;
   static_assert(shard_count % shards == 0);
@@ -45,6 +48,8 @@ public:
   /// For checks, so it costs no time.
   [[nodiscard]] inbox_size size_of(const row_id& receiver) const;
   [[nodiscard]] std::vector<inbox_message> all() const;
+  [[nodiscard]] std::vector<row_id> receivers() const;
+  [[nodiscard]] const message_map& messages_of(const row_id& receiver) const;
 
   /// Otherwise it has no cursors and stores no failures, like a user's own store.
   bool has_details = true;
@@ -55,8 +60,6 @@ public:
   std::function<void(const row_id& receiver, const inbox_message&)> on_marked;
 
 private:
-  /// By position.
-  using message_map = std::map<std::int64_t, inbox_message>;
   struct inbox {
     /// As the senders have named it.
     std::uint16_t shard = 0;
@@ -68,7 +71,6 @@ private:
     time_point until{};
   };
 
-  [[nodiscard]] const message_map& messages_of(const row_id& receiver) const;
   [[nodiscard]] std::int64_t position_of(inbox_cursor cursor) const;
   /// No further message commits up to here.
   [[nodiscard]] inbox_cursor settled();

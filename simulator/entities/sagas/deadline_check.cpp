@@ -2,7 +2,6 @@
 
 #include "caf_gossip/entities/effects/message_history.hpp"
 #include "caf_gossip/entities/request_format.hpp"
-#include "simulator/entities/sagas/quota_rush.hpp"
 
 namespace caf_gossip::test {
 
@@ -37,7 +36,7 @@ void deadline_check::note_commit(const entity_change& change) {
   const row_id entity{change.type, change.row.key};
   for (const auto& message : change.sent)
     if (const auto reply = detail::decode_reply(message.payload);
-        reply && !reply->context.starts_with(quota_rush::label))
+        reply && saga_history::is_label(reply->context))
       responses_.push_back({message.receiver, entity, reply->context, store_.time_of_day()});
   for (auto& response : responses_)
     if (response.receiver == entity && response.handled_at == no_wake

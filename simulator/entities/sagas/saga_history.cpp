@@ -5,6 +5,7 @@
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/stored_call.hpp"
 #include "caf_gossip/entities/work_report.hpp"
+#include "simulator/entities/sagas/saga_erasure.hpp"
 
 namespace caf_gossip::test {
 
@@ -18,6 +19,8 @@ saga_history::saga_history(simulator& world, group_store& store) : world_(world)
 }
 
 void saga_history::add_report(const std::string& key, const detail::work_report& interrupted) {
+  if (saga_erasure::is_guest(key)) // Its response has come after its deletion.
+    return;
   auto label = interrupted.work.message;
   if (const auto request = detail::decode_request(label))
     label = std::string{request->values};

@@ -87,6 +87,10 @@ public:
   /// Both must outlive this object.
   saga_history(simulator& world, group_store& store);
 
+  /// Other workloads share the store with the jobs.
+  [[nodiscard]] static bool is_label(std::string_view text) {
+    return text.find_first_of("0123456789") == 0;
+  }
   /// These take a `saga_job::label`.
   [[nodiscard]] saga_job& job_of(const std::string& label) { return jobs.at(std::stoul(label)); }
   [[nodiscard]] static std::string step_of(const std::string& label) {

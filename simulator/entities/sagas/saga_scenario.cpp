@@ -13,6 +13,7 @@
 #include "caf_gossip/entities/stored_call.hpp"
 #include "simulator/entities/entity_schedules.hpp"
 #include "simulator/entities/sagas/quota_rush.hpp"
+#include "simulator/entities/sagas/saga_erasure.hpp"
 #include "simulator/entities/sagas/saga_program.hpp"
 
 namespace caf_gossip::test {
@@ -36,6 +37,8 @@ public:
 
   /// Each fault hits jobs that have just begun, and the jobs that earlier faults have delayed.
   void run_round() {
+    if (const auto from = any(); store.has_purges)
+      wires_.later(from, {}, [this, from] { callers.start(from, erasure_.next_guest()); });
     for (auto left = 2 + world_.random().below(3); left > 0; --left) {
       send_any(any());
       world_.run_for(up_to(40ms));
@@ -44,6 +47,8 @@ public:
     inject_fault(host_of(history_.jobs.back().desk).value_or(any()));
     world_.run_for(up_to(400ms));
     repeat_lost_calls();
+    for (int run = 0; store.has_purges && run < 3; ++run)
+      erasure_.purge();
   }
 
   saga_totals finish() {
@@ -60,6 +65,9 @@ public:
     world_.run_for(2 * model_provider::timeout); // for the provider's last late call
     auto totals = history_.check(uninitialized);
     totals.delayed_deadlines = program_.deadlines().check();
+    if (store.has_purges)
+      erasure_.check_completion();
+    totals.purged = store.purged;
     totals.provider_attempts = provider_.attempts;
     totals.stored_attempts = stored_attempts_;
     return totals;
@@ -99,7 +107,7 @@ private:
     time_point repeats_at{};
   };
 
-  durable_program& program() override { return program_; }
+  durable_program& program() override { return erasure_; }
 
   [[nodiscard]] std::string unfinished() const {
     if (!clients_.empty())
@@ -283,6 +291,7 @@ private:
   model_provider provider_;
   saga_program program_;
   quota_rush rush_{world_};
+  saga_erasure erasure_{world_, *this, program_, saga_program::entity_type};
   /// The calls without an outcome, by their values.
   std::map<std::string, client_call> clients_;
   /// The end of the last partition or pause.
@@ -312,6 +321,7 @@ saga_totals run_sagas(simulator& nodes, std::uint32_t hosts) {
   if (!has_started)
     all.report("the cluster does not start");
   all.store.has_purges = random.below(2) == 0;
+  all.store.purges_blindly = false;
   all.store.meter.profile.latency_max = random.below(4) == 0 ? 40ms : 4ms;
   for (int round = 0; round < 4; ++round)
     all.run_round();

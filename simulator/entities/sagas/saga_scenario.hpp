@@ -25,6 +25,8 @@ struct saga_totals {
   /// The charges that a withdrawal has refused, before and after their first mark.
   std::uint64_t withdrawn_untried = 0;
   std::uint64_t withdrawn_in_doubt = 0;
+  /// Removed tombstones.
+  std::uint64_t purged = 0;
 };
 
 /// Starts a cluster in an empty simulator, which gets the violations and must not run afterwards.

@@ -76,6 +76,7 @@ void run_sagas(test::simulator& world, const options& how, outcome& result) {
   result.add("interrupted orders", static_cast<double>(totals.reports), "");
   result.add("attempts at the provider", static_cast<double>(totals.provider_attempts), "");
   result.add("attempts of stored calls", static_cast<double>(totals.stored_attempts), "");
+  result.add("tombstones purged", static_cast<double>(totals.purged), "");
 }
 
 void run_backlog(test::simulator& world, const options& how, outcome& result) {
