@@ -702,15 +702,15 @@ BOOST_AUTO_TEST_CASE(a_withdrawal_waits_for_a_call_that_the_pass_has_missed) {
 }
 
 BOOST_AUTO_TEST_CASE(withdrawals_outlast_failed_commits) {
-  for (bool* const fault : {&refuses_commits, &loses_acknowledgments}) {
-    *fault = true;
-    withdraw(add_request("ok"));
-    withdraw(0);
-    pass(10s);
-    *fault = false;
-    pass(1min);
-    BOOST_TEST(stored.empty());
-  }
+  for (bool* const fault : {&refuses_commits, &loses_acknowledgments})
+    for (const bool has_call : {true, false}) {
+      *fault = true;
+      withdraw(has_call ? add_request("ok") : 0);
+      pass(10s);
+      *fault = false;
+      pass(1min);
+      BOOST_TEST(stored.empty());
+    }
   BOOST_TEST((refusals == refusal_counts{{errc::withdrawn, 2}} && starts.empty()));
 }
 
