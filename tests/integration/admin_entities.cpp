@@ -63,6 +63,13 @@ struct booking {
 
 CAF_GOSSIP_TEST_FIELDS(booking, x.total)
 
+/// It stores nothing, and has no default constructor.
+struct emitter_state {
+  explicit emitter_state(caf::event_based_actor*) {}
+};
+
+CAF_GOSSIP_TEST_FIELDS(emitter_state)
+
 template <class Key>
 caf::behavior make_booking(caf::stateful_actor<booking>* self, const Key&) {
   return {[self](int amount) {
@@ -410,6 +417,23 @@ BOOST_AUTO_TEST_CASE(are_purged_on_a_host) {
   BOOST_TEST(eventually([&] {
     return mentions(console.run("entities purge order --irreversible", 1), "such as 'host'");
   }));
+}
+
+BOOST_AUTO_TEST_CASE(keep_their_events_in_a_purge_if_their_state_may_be_empty) {
+  const auto make = [](caf::stateful_actor<emitter_state>* entity, int) -> caf::behavior {
+    return {[entity](int value) { return add_event(entity, value).has_value(); }};
+  };
+  const auto emitters = value_or_throw(node.facade().entities<int>(
+      "emitter", make, {.wait = patience, .store = store, .events = true}));
+  caf::scoped_actor self{node.sys()};
+  BOOST_REQUIRE(compat::call<bool>(self, emitters, patience, 7, 1));
+  BOOST_REQUIRE(eventually([&] { return node.facade().is_ready(); }));
+  for (int run = 0; run < 3; ++run) {
+    const auto output = operator_console::run_at(node.facade().admin_address().value(),
+                                                 "entities purge emitter 0s --irreversible", 0);
+    BOOST_TEST((!mentions(output, "erased ") && (run == 0 || mentions(output, "stateless_event"))),
+               output);
+  }
 }
 
 BOOST_AUTO_TEST_CASE(are_diagnosed_by_a_gossipd_without_actors) {

@@ -87,7 +87,9 @@ expected<void> tombstone_purger::start(const cluster& node, const entity_types& 
     return allowed;
   purge_request request{type, grace.value_or(default_grace)};
   // If the program's state cannot be constructed, the store's evidence decides.
-  (void)thrown_by([&] { request.has_state = !has_empty_state(*region->type().schema); });
+  (void)thrown_by([&, &schema = *region->type().schema] {
+    request.has_state = schema.format().construct().value_or(nullptr) && !has_empty_state(schema);
+  });
   auto run = [this, store = std::move(store), request = std::move(request)]() mutable {
     // The future keeps this function after the purge.
     return erase_and_purge(*std::exchange(store, nullptr), request, is_cancelled_);
