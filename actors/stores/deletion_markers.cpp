@@ -81,7 +81,9 @@ private:
       const auto marker = is_needed_.find(key_hash(row.sender.key));
       if (marker == is_needed_.end())
         continue;
-      if (type.starts_with(service_type_prefix) && is_request(row.payload))
+      // Only a host of the service would consume the withdrawal of a discarded call.
+      const bool belongs_to_call = is_request(row.payload) || is_withdrawal(row.payload);
+      if (type.starts_with(service_type_prefix) && belongs_to_call)
         calls.push_back({row, inbox_edit::action::discard});
       else
         marker->second = true;
@@ -109,11 +111,11 @@ private:
       return {};
     return inboxes_.edit(service, edits).map([&](const std::vector<bool>& is_applied) {
       for (std::size_t index = 0; index < edits.size(); ++index)
-        if (is_applied[index]) {
+        if (!is_applied[index]) { // It has got its response meanwhile.
+          is_needed_[key_hash(edits[index].row.sender.key)] = true;
+        } else if (is_request(edits[index].row.payload)) {
           ++outcome_.withdrawn_calls;
           ++outcome_.discarded_messages;
-        } else { // It has got its response meanwhile.
-          is_needed_[key_hash(edits[index].row.sender.key)] = true;
         }
     });
   }

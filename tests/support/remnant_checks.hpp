@@ -174,11 +174,33 @@ inline void check_withdrawn_calls(const conformance::group_probe& probe) {
   BOOST_TEST((calls[0].sender.key == "recreated" && calls[1].sender.key == "quit"));
 }
 
+/// No host runs the service, so nothing else consumes the withdrawals.
+inline void check_withdrawal_rows(const conformance::group_probe& probe) {
+  const auto inboxes = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
+  auto service = probe;
+  service.type.insert(0, detail::service_type_prefix);
+  for (const std::string key : {"deleted", "recreated"}) {
+    auto turn = probe.change(key, "");
+    for (const auto& payload : {detail::encode_request({}), detail::encode_withdrawal(0)})
+      turn.sent.push_back({{service.type, detail::call_queue_key()}, 0, payload});
+    probe.apply(turn);
+    BOOST_REQUIRE(inboxes->add_marker({probe.type, key}));
+  }
+  probe.apply(probe.change("recreated"));
+  purge(probe, 1);
+  const auto report = value_or_throw(purge_deleted(probe.transactional(), probe.type, {}));
+  BOOST_TEST((report.withdrawn_calls == 1 && report.discarded_messages == 1));
+  BOOST_TEST(remains(probe) == "");
+  const auto rows = service.inbox(detail::call_queue_key());
+  BOOST_TEST_REQUIRE(rows.size() == 2U);
+  BOOST_TEST((rows[0].sender.key == "recreated" && rows[1].sender.key == "recreated"));
+}
+
 inline void check_remnants(conformance::group_probe probe) {
   BOOST_REQUIRE(probe.transactional().prepare_groups());
-  for (const auto check :
-       {check_message_remnants, check_token_remnants, check_receipt_remnants,
-        check_events_without_deletion, check_events_without_state, check_withdrawn_calls}) {
+  for (const auto check : {check_message_remnants, check_token_remnants, check_receipt_remnants,
+                           check_events_without_deletion, check_events_without_state,
+                           check_withdrawn_calls, check_withdrawal_rows}) {
     probe.type += 's';
     enable_erasure(probe);
     check(probe);
