@@ -65,6 +65,9 @@ void call_queue::reread() {
   is_released_ = false;
   held_until_.clear();
   finder_.rewind();
+  // The rejected call may be withdrawn or refused, and then no row shows an operator's retry.
+  if (schedule_.failing() == 0)
+    pacer_.resume();
 }
 
 std::optional<std::int64_t> call_queue::hold(std::span<const std::int64_t> positions,

@@ -742,6 +742,20 @@ BOOST_AUTO_TEST_CASE(a_pause_delays_no_withdrawal) {
   BOOST_TEST((refusals == refusal_counts{{errc::withdrawn, 1}, {errc::outcome_unknown, 1}}));
 }
 
+BOOST_AUTO_TEST_CASE(an_operator_ends_a_pause_whose_call_is_withdrawn) {
+  add_request("hang");
+  pass(1s);
+  withdraw(1);
+  pass(1s);
+  queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1h}, now);
+  const auto next = add("ok");
+  pass(1min);
+  BOOST_TEST((responses == std::set<std::int64_t>{1}));
+  queue().reread();
+  pass(1s);
+  BOOST_TEST(responses.contains(next));
+}
+
 BOOST_AUTO_TEST_CASE(withdrawals_beyond_the_limit_wait_for_the_next_generation) {
   config.service->calls_max = 4;
   restart();
