@@ -192,7 +192,8 @@ void call_queue::throttle(const call_attempt& attempt, const attempt_outcome& ou
 void call_queue::fail(inbox_id call, const std::string& text, bool is_crash, time_point now) {
   ++report_.failed_attempts;
   const auto due = schedule_.end_of_backoff(call, context_.random.fraction(), now);
-  schedule_.fail(call, text, is_crash, due, now);
+  // An operator's retry skips a call without a last error.
+  schedule_.fail(call, text.empty() ? "an error without a text" : text, is_crash, due, now);
   store(call, false);
   withdrawals_.maybe_refuse(call);
 }

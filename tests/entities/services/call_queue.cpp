@@ -444,6 +444,14 @@ BOOST_AUTO_TEST_CASE(an_operator_ends_a_backoff_or_removes_a_call) {
   BOOST_TEST((responses == std::set<std::int64_t>{2} && report().oldest_position == 3));
 }
 
+BOOST_AUTO_TEST_CASE(a_failure_without_a_text_leaves_a_last_error) {
+  add("hang");
+  pass(1s);
+  queue().finish(hanging.at(0), {outcome::failure, ""}, now);
+  pass(100ms);
+  BOOST_TEST(stored[1].last_error == "an error without a text");
+}
+
 BOOST_AUTO_TEST_CASE(an_outdated_page_reopens_no_call) {
   add("hang");
   pass(1s);
