@@ -68,7 +68,8 @@ transactional_store::read_inboxes(std::span<const inbox_query> queries, inbox_li
           for (auto& message : inboxes[index])
             if (filler.reserve(message.payload.size()))
               pages[index].messages.push_back(std::move(message));
-          pages[index].has_more = !inboxes[index].empty(); // The limit on bytes can end any page.
+          if (!queries[index].from_position) // The limit on bytes can end any other page.
+            pages[index].has_more = !inboxes[index].empty();
         }
         return pages;
       });

@@ -391,6 +391,21 @@ BOOST_AUTO_TEST_CASE(a_store_without_the_bounded_inbox_calls_passes_their_checks
         check);
 }
 
+BOOST_AUTO_TEST_CASE(a_store_without_the_bounded_inbox_calls_reports_the_end_of_an_inbox) {
+  const temporary_folder folder;
+  const auto store = std::make_shared<faulty_group_store>(
+      as_conditional(sqlite_store::open(folder.file("db"))), altering([](auto&) {}));
+  BOOST_REQUIRE(store->prepare_groups());
+  const conformance::group_probe probe{{store, "type", patience}};
+  probe.send("sender", "a", {"1", "2", "3"});
+  inbox_query query{.receiver = {"type", "a"}, .rows_max = 2, .from_position = 1};
+  const auto first = probe.page(query);
+  BOOST_TEST_REQUIRE((first.messages.size() == 2 && first.has_more));
+  query.from_position = first.messages.back().id.position + 1;
+  const auto last = probe.page(query);
+  BOOST_TEST((last.messages.size() == 1 && !last.has_more));
+}
+
 BOOST_AUTO_TEST_CASE(finds_a_lease_that_expires_early) {
   // A stall of the machine hides the defect, so this allows several attempts.
   bool is_found = false;
