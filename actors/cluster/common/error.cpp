@@ -45,7 +45,8 @@ bool has_rollback_suffix(const std::string& text) {
 
 /// Keeps the other values of the context.
 caf::error with_text(const caf::error& failure, const std::string& text) {
-  if (text == text_of(failure) || !failure.context().match_element<std::string>(0))
+  if (text == text_of(failure) || failure.context().empty()
+      || !failure.context().match_element<std::string>(0))
     return failure;
   auto context = failure.context();
   context.get_mutable_as<std::string>(0) = text;

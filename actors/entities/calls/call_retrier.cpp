@@ -39,6 +39,9 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
 detail::call_end call_end_of(const retried_call& call, const caf::error& failure) {
   if (call.schedule.is_in_doubt())
     return detail::call_end::unknown;
+  // A coordinator that cannot read the arguments has not looked for the receipt of an earlier run.
+  if (!call.region && from_caf(failure).text.ends_with(rollout_hint))
+    return detail::call_end::shed;
   const auto kind = classify_attempt(failure);
   const bool is_final =
       kind == detail::attempt_failure::permanent || kind == detail::attempt_failure::overload;

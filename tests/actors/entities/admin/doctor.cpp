@@ -10,6 +10,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/cluster/common/error.hpp"
 #include "actors/entities/admin/entity_findings.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/durable_messages.hpp"
@@ -17,6 +18,7 @@
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/service.hpp"
 #include "caf_gossip/test_kit.hpp"
+#include "seam/sending.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/test_kit/failure_text.hpp"
 
@@ -82,6 +84,8 @@ struct billing_cluster {
                 return to_caf({errc::application_error, "sold out"});
               if (command == "poison" || command == "work")
                 (void)send_durable(self, entities_handle_of(self), id + 1, command == "poison");
+              if (command == "redeem")
+                (void)send_durable(self, entities_handle_of(self), id, 0.5F);
               if (command == "work")
                 set_reminder(self, "due", 2s, false);
               if (command == "work" || command == "decline")
@@ -95,7 +99,17 @@ struct billing_cluster {
                 throw std::runtime_error{problem};
               ++compat::state_of(self);
             },
-            [](const coupon& given) { return given.percent; }, [](double, int) {},
+            [this, self](float) {
+              const auto redeem = transaction(cluster::of(self->system()), "redeem").value();
+              compat::mail(self, 1, coupon{7, 20})
+                  .request(redeem, 1min)
+                  .then(
+                      [](int) {},
+                      [this](const caf::error& failure) { refusal_text = from_caf(failure).text; });
+              is_earlier_release = true;
+            },
+            [](const coupon& given) { return given.percent; },
+            [](double, int) {},
             [this](double, const refused& refusal) { refusal_text = refusal.text; }};
   }
 
@@ -274,6 +288,17 @@ BOOST_AUTO_TEST_CASE(a_keyed_request_that_its_host_does_not_know_can_be_repeated
   const auto without_handler = nodes.request<int>(once(invoices), 1, 2, 3).error();
   check_temporary(without_handler);
   BOOST_CHECK(without_handler == caf::sec::unexpected_message);
+}
+
+BOOST_AUTO_TEST_CASE(an_unreadable_transaction_of_a_durable_message_has_an_unknown_outcome) {
+  nodes.send(invoices, 1, "redeem"s);
+  nodes.advance(1s);
+  is_earlier_release = false;
+  check_contains(refusal_text, "the outcome is unknown");
+}
+
+BOOST_AUTO_TEST_CASE(an_error_without_a_text_gets_no_rollout_hint) {
+  BOOST_TEST(with_rollout_hint(caf::make_error(caf::sec::unexpected_message)).context().empty());
 }
 
 BOOST_AUTO_TEST_SUITE_END()
