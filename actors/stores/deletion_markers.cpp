@@ -40,8 +40,10 @@ public:
   /// The pages are no snapshot. But a message that the search for senders misses has been consumed,
   /// so the later search for returns finds its return.
   expected<void> run(std::vector<deletion_marker> markers) {
-    for (const auto& marker : markers)
+    for (const auto& marker : markers) {
       is_needed_[marker.key_hash] = false;
+      deleted_at_[marker.key_hash] = marker.deleted_at();
+    }
     const auto types = inboxes_.list_types({}, std::numeric_limits<int>::max());
     if (!types)
       return tl::unexpected<error>{types.error()};
@@ -83,7 +85,9 @@ private:
         continue;
       // Only a host of the service would consume the withdrawal of a discarded call.
       const bool belongs_to_call = is_request(row.payload) || is_withdrawal(row.payload);
-      if (type.starts_with(service_type_prefix) && belongs_to_call)
+      // A later call is of a recreated entity, which may have quit since.
+      const bool precedes_deletion = row.sent_at <= deleted_at_.at(marker->first);
+      if (type.starts_with(service_type_prefix) && belongs_to_call && precedes_deletion)
         calls.push_back({row, inbox_edit::action::discard});
       else
         marker->second = true;
@@ -157,6 +161,7 @@ private:
   purge_report& outcome_;
   /// By the key hashes of the markers.
   std::map<std::string, bool> is_needed_;
+  std::map<std::string, std::int64_t> deleted_at_;
   /// The last receiver whose returns are discarded.
   std::optional<std::string> purged_key_;
 };

@@ -47,6 +47,8 @@ struct inbox_row {
   std::optional<std::int64_t> age_ms{};
   std::uint32_t attempts = 0;
   std::string last_error{};
+  /// As in `inbox_message`.
+  std::int64_t sent_at = 0;
 };
 
 /// Both times are milliseconds of the database's clock. A `sent_at` of 0 is unknown.
@@ -107,9 +109,12 @@ struct deletion_marker {
   /// Markers for which a purge reads all messages once.
   static constexpr std::int64_t page_size = 8192;
 
-  /// The receipt's expiry. Each deletion raises it.
+  /// The receipt's expiry. The first deletion adds its time, and each further deletion 1.
   std::int64_t version = first_version;
   std::string key_hash{};
+
+  /// Comparable to `inbox_row::sent_at`.
+  [[nodiscard]] std::int64_t deleted_at() const { return version - first_version; }
 };
 
 /// Entries that a store has dropped from its full in-memory tables.

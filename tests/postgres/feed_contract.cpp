@@ -34,7 +34,7 @@ const row_id order{"order", "anna"};
 const detail::feed_follower totals{"totals", "account", {"sum", "all"}};
 
 std::size_t delivered(const feed_probe& probe, std::size_t inbox_max = 100'000) {
-  return value_or_throw(probe.feed.deliver(totals.name, inbox_max)).events;
+  return test::value_or_throw(probe.feed.deliver(totals.name, inbox_max)).events;
 }
 
 purge_result purged(const feed_probe& probe, std::chrono::milliseconds grace = 0ms) {
@@ -44,19 +44,20 @@ purge_result purged(const feed_probe& probe, std::chrono::milliseconds grace = 0
 }
 
 void check_first_use(const feed_probe& probe) {
-  BOOST_TEST(value_or_throw(probe.feed.number()).events == 0U);
-  BOOST_TEST(value_or_throw(probe.feed.expire(0ms)).events + purged(probe).erased_events == 0U);
+  BOOST_TEST(test::value_or_throw(probe.feed.number()).events == 0U);
+  BOOST_TEST(test::value_or_throw(probe.feed.expire(0ms)).events + purged(probe).erased_events
+             == 0U);
   auto stale = probe.change(bob, "r");
   stale.row.expected_tag = first_write_tag;
   BOOST_TEST(initials({commit_once(*probe.store, {probe.change(anna, "r"), stale})}) == "c");
   probe.commit({probe.change(anna, "aX")});
   BOOST_TEST((probe.pages().empty() && !probe.status().exists));
   const auto inboxes = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
-  BOOST_TEST(value_or_throw(inboxes->list_types({}, 9)).empty());
+  BOOST_TEST(test::value_or_throw(inboxes->list_types({}, 9)).empty());
   const auto unnumbered =
       probe.sql(std::string{"SELECT max(position) FROM caf_gossip_inbox WHERE type = "}
                 + (mentions(probe.store->description(), "SQLite") ? "x'" : "'\\x") + "0166656564'");
-  BOOST_TEST(value_or_throw(probe.feed.number()).events == 2U);
+  BOOST_TEST(test::value_or_throw(probe.feed.number()).events == 2U);
   BOOST_TEST(probe.sql("SELECT name FROM caf_gossip_feed WHERE inbox_position = " + unnumbered)
              == "X");
   BOOST_TEST(probe.sql("SELECT type || id || name || CAST(data AS TEXT) || position || batch_end "
@@ -80,8 +81,8 @@ void check_pages(const feed_probe& probe) {
   BOOST_TEST(probe.pages({}, 2, first) == "de f");
   BOOST_TEST(probe.pages({"account"}, 1) == "ab de f");
   BOOST_TEST(probe.pages({"account", "anna"}) == "abf");
-  BOOST_CHECK(value_or_throw(probe.feed.read({}, {"none"}, 1)).next == probe.status().head);
-  BOOST_TEST(feed_probe::names_of(value_or_throw(probe.feed.tail({"account"}, 4)).events)
+  BOOST_CHECK(test::value_or_throw(probe.feed.read({}, {"none"}, 1)).next == probe.status().head);
+  BOOST_TEST(feed_probe::names_of(test::value_or_throw(probe.feed.tail({"account"}, 4)).events)
              == "bdef");
   BOOST_CHECK(!probe.feed.read({}, {"", "anna"}, 1) && !probe.feed.read({}, {}, 0));
 
@@ -92,7 +93,7 @@ void check_pages(const feed_probe& probe) {
   probe.add(anna, "j");
   BOOST_TEST(mentions(error_text(probe.feed.read(lost, {}, 1)), "another history"));
   BOOST_TEST(probe.pages({}, 99, first) == "ghi j");
-  BOOST_TEST(feed_probe::names_of(value_or_throw(probe.feed.tail({}, 9)).events) == "hij");
+  BOOST_TEST(feed_probe::names_of(test::value_or_throw(probe.feed.tail({}, 9)).events) == "hij");
 }
 
 void check_followers(const feed_probe& probe) {
@@ -241,14 +242,16 @@ void check_hold_beside_a_parked_return(const feed_probe& probe) {
   deferred_return.sent = {{order, 0, "t"}};
   probe.commit({deferred_return});
   const std::array queries{inbox_query{.receiver = order}, inbox_query{.receiver = totals.target}};
-  auto pages = value_or_throw(probe.transactional().read_inboxes(queries, {}));
+  auto pages = test::value_or_throw(probe.transactional().read_inboxes(queries, {}));
   BOOST_REQUIRE(detail::park_after_deletions(probe.transactional(), queries, pages));
   BOOST_TEST(pages[0].messages.empty());
   BOOST_TEST(feed_probe::names_of(pages[1].messages) == "-b");
 }
 
 void check_expiry(const feed_probe& probe) {
-  const auto expired = [&](auto age) { return value_or_throw(probe.feed.expire(age)).events; };
+  const auto expired = [&](auto age) {
+    return test::value_or_throw(probe.feed.expire(age)).events;
+  };
   probe.add(anna, std::string(1500, 'a'));
   const auto cursor = probe.status().head;
   probe.add(anna, "bcd");
@@ -284,7 +287,7 @@ void check_erasure(const feed_probe& probe) {
   BOOST_TEST(purged(probe, 1h).erased_events == 0U);
   BOOST_REQUIRE(probe.transactional().enable_erasure("account"));
   do // An old snapshot postpones a purge.
-    outcome = value_or_throw(probe.transactional().purge_tombstones("account", 0ms));
+    outcome = test::value_or_throw(probe.transactional().purge_tombstones("account", 0ms));
   while (!outcome.has_run);
   BOOST_TEST((outcome.erased_events == 1202 && outcome.unread_deletions == 2));
   BOOST_CHECK(probe.pages() == "oXb" + std::string(1202, '-') + 'n');
@@ -300,7 +303,7 @@ void check_erasure(const feed_probe& probe) {
 void check_competing_hosts(const feed_probe& probe) {
   const std::string names = "abcdefghijklmnopqrstuvwxyz";
   const auto host = [&](const std::string& key) {
-    value_or_throw(probe.feed.add_follower(totals, 0).map([] { return true; }));
+    test::value_or_throw(probe.feed.add_follower(totals, 0).map([] { return true; }));
     for (const char name : names) {
       probe.add({"account", key}, {name});
       delivered(probe);
@@ -385,7 +388,7 @@ BOOST_FIXTURE_TEST_CASE(an_open_transaction_delays_no_other_event, feed_server) 
   BOOST_TEST(before.position == 1201);
   PQclear(PQexec(writer.get(), "COMMIT"));
   const auto rival = begin("SELECT caf_gossip_lock_feed()");
-  const auto contended = value_or_throw(probe.feed.number());
+  const auto contended = test::value_or_throw(probe.feed.number());
   BOOST_TEST((contended.events == 0 && contended.has_more));
   PQclear(PQexec(rival.get(), "COMMIT"));
   probe.add(bob, "b");

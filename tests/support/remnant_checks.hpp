@@ -2,9 +2,11 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -154,16 +156,37 @@ inline void check_events_without_state(const conformance::group_probe& probe) {
   BOOST_TEST((on_host.erased_events == 1 && on_host.deleted == 1 && on_host.remains.empty()));
 }
 
+/// The entity calls the service, and quits.
+inline void store_call(const conformance::group_probe& probe, const std::string& service,
+                       const std::string& key) {
+  auto turn = probe.change(key, "");
+  turn.sent.push_back({{service, detail::call_queue_key()}, 0, detail::encode_request({})});
+  probe.apply(turn);
+}
+
+inline void check_call_of_successor(const conformance::group_probe& probe) {
+  const auto inboxes = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
+  auto service = probe;
+  service.type.insert(0, detail::service_type_prefix);
+  store_call(probe, service.type, "anna");
+  BOOST_REQUIRE(inboxes->add_marker({probe.type, "anna"}));
+  std::this_thread::sleep_for(std::chrono::milliseconds{5}); // The stores count milliseconds.
+  store_call(probe, service.type, "anna");
+  const auto later_call = service.inbox(detail::call_queue_key()).at(1).id;
+  purge(probe, 3);
+  BOOST_TEST(remains(probe) == "1 tombstone;1 open_call elsewhere;");
+  const auto calls = service.inbox(detail::call_queue_key());
+  BOOST_TEST((calls.size() == 1 && calls[0].id == later_call));
+}
+
 inline void check_withdrawn_calls(const conformance::group_probe& probe) {
   const auto inboxes = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
   auto service = probe;
   service.type.insert(0, detail::service_type_prefix);
-  for (const std::string key : {"deleted", "deleted", "recreated", "quit"}) {
-    auto turn = probe.change(key, "");
-    turn.sent.push_back({{service.type, detail::call_queue_key()}, 0, detail::encode_request({})});
-    probe.apply(turn);
-    BOOST_REQUIRE(key == "quit" || inboxes->add_marker({probe.type, key}));
-  }
+  for (const std::string key : {"deleted", "deleted", "recreated", "quit"})
+    store_call(probe, service.type, key);
+  for (const std::string key : {"deleted", "recreated"})
+    BOOST_REQUIRE(inboxes->add_marker({probe.type, key}));
   BOOST_TEST(remains(probe) == "3 tombstone;4 open_call elsewhere;");
   probe.apply(probe.change("recreated"));
   const auto report = value_or_throw(purge_deleted(probe.transactional(), probe.type, {}));
@@ -200,7 +223,7 @@ inline void check_remnants(conformance::group_probe probe) {
   BOOST_REQUIRE(probe.transactional().prepare_groups());
   for (const auto check : {check_message_remnants, check_token_remnants, check_receipt_remnants,
                            check_events_without_deletion, check_events_without_state,
-                           check_withdrawn_calls, check_withdrawal_rows}) {
+                           check_withdrawn_calls, check_withdrawal_rows, check_call_of_successor}) {
     probe.type += 's';
     enable_erasure(probe);
     check(probe);

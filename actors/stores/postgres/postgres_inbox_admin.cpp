@@ -165,7 +165,8 @@ detail::inbox_rows to_inbox_rows(const detail::inbox_range& range, const row_set
               rows.number(row, 10) != 0,
               detail::message_age(signed_column(rows, row, 11), signed_column(rows, row, 1)),
               static_cast<std::uint32_t>(rows.number(row, 12)),
-              text(13)});
+              text(13),
+              signed_column(rows, row, 11)});
   }
   return page;
 }

@@ -110,7 +110,8 @@ public:
                   found[6].integer != 0,
                   detail::message_age(found[7].integer, now),
                   static_cast<std::uint32_t>(found[8].integer),
-                  take(9)});
+                  take(9),
+                  found[7].integer});
         return !page.next;
       };
       return database_.scan(inbox_page_sql,

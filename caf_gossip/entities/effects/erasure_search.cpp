@@ -83,7 +83,8 @@ void erasure_search::add_message(const searched_row& row) {
 expected<void> erasure_search::add_record(const searched_row& row) {
   const auto record = decode_record(row.bytes);
   if (!record)
-    return tl::unexpected<error>{record.error()};
+    return fail(record.error().code, "cannot search a record of the type " + row.owner.type + ": "
+                                         + record.error().text);
   for (const auto& request : record->calls.requests)
     add(row, request.receiver, remnant_kind::incoming_call, true);
   for (const auto& mark : decode_work_marks(record->unfinished))
