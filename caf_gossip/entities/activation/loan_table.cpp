@@ -235,7 +235,7 @@ void loan_table::request_suspension(activation& target, const entity_loan& loan,
       target.is >= phase::evicting && target.is <= phase::finishing && waited >= lingering_time;
   if ((target.is != phase::active && !is_lingering)
       || (waited < inbox_share && inboxes_.is_running(target.key))
-      || (waited < wakeup_share && !wakeups_.guard().is_paused() && wakeups_.awaits_wakeup(target)))
+      || (waited < wakeup_share && wakeups_.is_about_to_wake(target)))
     return block(target.key, waited, now);
   if (fresh_suspensions_++ == 0)
     grants_due_ = now + grant_gathering;

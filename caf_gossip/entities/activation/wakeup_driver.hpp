@@ -52,6 +52,10 @@ public:
   void on_record(shard_id shard, const std::string& key, std::string& record,
                  time_point now) override;
   [[nodiscard]] bool awaits_wakeup(const activation& target) const override;
+  /// Is its wakeup imminent? A wakeup that waits for responses may need a transaction to end first.
+  [[nodiscard]] bool is_about_to_wake(const activation& target) const {
+    return !guard_.is_paused() && awaits_wakeup(target) && !responses_.is_running(target.key);
+  }
   [[nodiscard]] std::size_t queued_wakeups() const override { return loaded_for_wakeup_.size(); }
   [[nodiscard]] crash_guard::access access_to(const std::string& key) const override {
     return guard_.access_to(key);

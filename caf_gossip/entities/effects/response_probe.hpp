@@ -25,6 +25,7 @@
 #include "caf_gossip/entities/effect_query.hpp"
 #include "caf_gossip/entities/effects/inbox_table.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip::detail {
 
@@ -53,6 +54,9 @@ public:
   /// The shard's probes end without a result.
   void release(shard_id shard);
 
+  [[nodiscard]] bool is_running(const std::string& key) const {
+    return probes_.contains({shard_of(key, config_.shards), key});
+  }
   [[nodiscard]] time_point next_read() const { return due_.empty() ? never : due_.begin()->first; }
   void fill(effect_query& query, time_point now);
   /// Returns the entities that have a response to handle. Their hints may be lost.

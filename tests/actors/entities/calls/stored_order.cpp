@@ -42,6 +42,8 @@ struct journal_hosts {
                                                .events = true})
                                .value();
     BOOST_REQUIRE(follow(node, "orders", desk_type, order_type, follower));
+    const auto read = [](const participant<std::string, int>& order) { return *order; };
+    BOOST_REQUIRE(transaction(node, "read", read, order_type));
   }
 
   caf::behavior behavior_of(journal_actor* self, int id) {
@@ -58,6 +60,12 @@ struct journal_hosts {
             [write](const std::string& entry) { return write(entry); },
             [write](float, const std::string& response) { write(response); },
             [write](int /*source*/, const std::string& event) { write(event); },
+            [self](caf::tick_atom) { // Its durable message stays open for 30 s.
+              const auto silent = spawn_silent(self);
+              compat::mail(self, 0)
+                  .request(silent, 30s)
+                  .then([](int) {}, [silent](const caf::error&) {});
+            },
             [this, self, id](double) { query(self, id, 1); }};
   }
 
@@ -110,10 +118,14 @@ struct journal_hosts {
     return ids;
   }
 
+  static caf::actor spawn_silent(journal_actor* self) {
+    return self->system().spawn(
+        []() -> caf::behavior { return {[](int) { return caf::delegated<int>{}; }}; });
+  }
+
   /// The entity handles nothing else meanwhile.
   static void hold_for(journal_actor* self, duration delay) {
-    const auto silent = self->system().spawn(
-        []() -> caf::behavior { return {[](int) { return caf::delegated<int>{}; }}; });
+    const auto silent = spawn_silent(self);
     compat::mail(self, 0).request(silent, delay).await([](int) {}, [silent](const caf::error&) {});
   }
 
@@ -257,6 +269,21 @@ BOOST_FIXTURE_TEST_CASE(a_failing_or_parked_response_delays_no_reminder, journal
 }
 
 // -- requests -------------------------------------------------------------------------------------
+
+BOOST_FIXTURE_TEST_CASE(a_reminder_that_waits_for_a_response_delays_no_transaction, journal_hosts) {
+  run_in(desks, 1, [](journal_actor* self) {
+    send_durable(self, type_of(self, "order"), 1, caf::tick_atom{});
+  });
+  run_in(orders, 1, [](journal_actor* self) {
+    ask(self, 1, "R");
+    set_reminder(self, "deadline", 1s, std::string{"D"});
+  });
+  nodes.advance(5s);
+  const auto start = nodes.now();
+  BOOST_TEST(nodes.call<std::string>(nodes.transaction("read"), 1) == "");
+  BOOST_TEST((nodes.now() - start) / 1ms < 100);
+  expect_journals({1}, "RD");
+}
 
 BOOST_FIXTURE_TEST_CASE(a_page_of_messages_passes_the_mailbox_once, journal_hosts) {
   BOOST_TEST(queries_beside(desks, 1, send_to_follower) == 50);
