@@ -121,7 +121,7 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
     attempt.respond(std::move(*encoded));
   else if (encoded.error().code == errc::limit_reached) // Each repetition would end the same way.
     attempt.respond(detail::encode_refusal(
-        {errc::limit_reached, "the call has taken effect, but " + encoded.error().text}));
+        {errc::outcome_unknown, "the call has taken effect, but " + encoded.error().text}));
   else
     attempt.report_defect(*region, encoded.error().text);
 }

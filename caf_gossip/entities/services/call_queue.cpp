@@ -231,8 +231,9 @@ void call_queue::store(inbox_id call, bool is_attempt, stored_wait wait) {
   auto mark = history.recoveries == 0 ? message_mark::none : message_mark::suspected;
   if (history.recoveries >= call_schedule::crashes_max)
     mark = message_mark::isolated;
-  // The refusal of a withdrawn call relies on the first mark.
-  const bool is_durable = is_service() && is_attempt && known.attempts == 0;
+  // The refusal of a withdrawn call relies on the first mark. A crashed host may not have waited.
+  const bool may_lack_mark = known.attempts == 0 || known.crashes > 0;
+  const bool is_durable = is_service() && is_attempt && may_lack_mark;
   const auto attempts = known.attempts + (wait.reason == stored_wait::kind::lease ? 1U : added);
   const auto evidence = history.packed() | wait.packed(context_.wall_offset);
   context_.marks.add(

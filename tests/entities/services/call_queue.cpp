@@ -699,6 +699,15 @@ BOOST_AUTO_TEST_CASE(an_attempt_needs_its_mark_and_the_first_mark_is_durable) {
   BOOST_TEST((starts[1].size() > 3U && durable_marks == 1));
 }
 
+BOOST_AUTO_TEST_CASE(the_first_mark_after_a_crash_is_durable) {
+  add("hang");
+  pass(1s);
+  BOOST_TEST(durable_marks == 1);
+  restart();
+  pass(10s);
+  BOOST_TEST((starts[1].size() == 2U && durable_marks == 2));
+}
+
 BOOST_AUTO_TEST_CASE(a_withdrawal_waits_for_a_call_that_the_pass_has_missed) {
   settled = 0;
   auto late = stored.extract(add_request("ok"));

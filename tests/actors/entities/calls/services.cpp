@@ -391,8 +391,8 @@ BOOST_AUTO_TEST_CASE(a_response_that_is_too_large_refuses_its_call) {
                                        std::tuple{true}, size);
                                  },
                                  [&log](bool, const refused& refusal) {
-                                   log = refusal.code == errc::limit_reached ? refusal.text
-                                                                             : "another code";
+                                   log = refusal.code == errc::outcome_unknown ? refusal.text
+                                                                               : "another code";
                                  },
                                  [&log](bool) { return log; }};
                        };
