@@ -71,7 +71,9 @@ BOOST_AUTO_TEST_CASE(keeps_its_numbers_and_names) {
     BOOST_TEST(to_string(value) == name);
   }
   BOOST_TEST(number == detail::protocol_errc_count);
-  BOOST_TEST(to_string(static_cast<code>(63)) == "reserved_63");
+  BOOST_TEST(to_string(static_cast<code>(61)) == "reserved_61");
+  BOOST_TEST(to_string(static_cast<code>(62)) == "withdrawn");
+  BOOST_TEST(to_string(static_cast<code>(63)) == "outcome_unknown");
 }
 
 // S5.1.2
