@@ -50,6 +50,25 @@ std::shared_ptr<shard_region> addressed_region(caf::event_based_actor* gate,
   return found != nullptr ? found->entities().find(header.type) : nullptr;
 }
 
+caf::message_handler operator_handlers(caf::event_based_actor* gate) {
+  return {[=](const report_request& x) { return execute_at_gate<host_report>(gate, x); },
+          [=](const stats_request& x) { return execute_at_gate<stats_response>(gate, x); },
+          [=](const resume_request& x) { return execute_at_gate<change_count>(gate, x); },
+          [=](const pause_request& x) { return execute_at_gate<change_count>(gate, x); },
+          [=](const share_request& x) {
+            return to_result(detail::execute_share_request(gate->system(), x));
+          },
+          [=](const calls_request& x) { return execute_at_gate<calls_response>(gate, x); },
+          [=](const attempts_request& x) { return execute_at_gate<attempts_response>(gate, x); },
+          [=](const inbox_notice& x) { return execute_at_gate<inbox_response>(gate, x); },
+          [=](const inbox_request& x) { return delegate_inspection(gate, x.store_of, x); },
+          [=](const detail::feed_request& x) { return delegate_inspection(gate, x.store_of, x); },
+          [=](const json_request& x) { return delegate_inspection(gate, x.type, x); },
+          [=](const key_batch_request& x) { return delegate_inspection(gate, x.type, x); },
+          [=](const describe_entity& x) { return delegate_inspection(gate, x.entity.type, x); },
+          [=](const delete_entity& x) { return delegate_inspection(gate, x.entity.type, x); }};
+}
+
 } // namespace
 
 caf::message_handler entity_handlers(caf::event_based_actor* gate) {
@@ -64,7 +83,7 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
     receive(header, std::move(message));
   };
   using header_ref = const control_header&;
-  return {
+  const caf::message_handler control{
       [=](std::uint8_t format, const std::string& bytes) { receiver->receive(format, bytes); },
       [=](caf::tick_atom, bool is_retry) { receiver->respond_as_bystander(is_retry); },
       [=](header_ref header, extended_shard_message& x) { receive(header, std::move(x.message)); },
@@ -96,23 +115,8 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](header_ref header, shard_claim& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, shard_grant& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, shard_snapshots& x) { receive_bare(header, std::move(x)); },
-      [=](header_ref header, const shard_echo& x) { receive_bare(header, x); },
-      [=](const report_request& x) { return execute_at_gate<host_report>(gate, x); },
-      [=](const stats_request& x) { return execute_at_gate<stats_response>(gate, x); },
-      [=](const resume_request& x) { return execute_at_gate<change_count>(gate, x); },
-      [=](const pause_request& x) { return execute_at_gate<change_count>(gate, x); },
-      [=](const share_request& x) {
-        return to_result(detail::execute_share_request(gate->system(), x));
-      },
-      [=](const calls_request& x) { return execute_at_gate<calls_response>(gate, x); },
-      [=](const attempts_request& x) { return execute_at_gate<attempts_response>(gate, x); },
-      [=](const inbox_notice& x) { return execute_at_gate<inbox_response>(gate, x); },
-      [=](const inbox_request& x) { return delegate_inspection(gate, x.store_of, x); },
-      [=](const detail::feed_request& x) { return delegate_inspection(gate, x.store_of, x); },
-      [=](const json_request& x) { return delegate_inspection(gate, x.type, x); },
-      [=](const key_batch_request& x) { return delegate_inspection(gate, x.type, x); },
-      [=](const describe_entity& x) { return delegate_inspection(gate, x.entity.type, x); },
-      [=](const delete_entity& x) { return delegate_inspection(gate, x.entity.type, x); }};
+      [=](header_ref header, const shard_echo& x) { receive_bare(header, x); }};
+  return control.or_else(operator_handlers(gate));
 }
 
 } // namespace caf_gossip

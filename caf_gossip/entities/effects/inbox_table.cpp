@@ -583,7 +583,10 @@ bool inbox_table::is_failing(const std::string& key, const row_id& sender) const
     return config_.blocks_behind_poison || first->mark == message_mark::parked;
   // The first crashes are probably those of other messages, and cause only a short delay.
   return first->reason != delay_reason::host_crashed || first->mark != message_mark::suspected
-         || message_history::of({.evidence = first->evidence}).recovery_delay() > duration{};
+         || message_history::of(
+                {.id = {}, .sender = {}, .payload = {}, .evidence = first->evidence})
+                    .recovery_delay()
+                > duration{};
 }
 
 // -- time -----------------------------------------------------------------------------------------

@@ -543,12 +543,12 @@ BOOST_AUTO_TEST_CASE(a_pause_holds_all_calls_across_a_crash_until_an_operator_re
   };
   pass(1h);
   on_query = nullptr;
-  BOOST_TEST((starts.size() == 2U && plan_of(0).due_in_ms / 60'000 == 23 * 60));
+  BOOST_TEST((starts.size() == 2U && plan_of(0).due_in_ms / 60'000 == 23h / 1min));
   now += 5h;
   wall_offset -= 5h; // The monotonic clock of another host.
   restart();
   pass(1h);
-  BOOST_TEST((starts.size() == 2U && plan_of(next + 1).due_in_ms / 60'000 == 22 * 60));
+  BOOST_TEST((starts.size() == 2U && plan_of(next + 1).due_in_ms / 60'000 == 22h / 1min));
   stored[1].attempts = 0;
   queue().reread();
   pass(1s);
