@@ -157,8 +157,8 @@ inline void check_events_without_state(const conformance::group_probe& probe) {
 }
 
 /// The entity calls the service, and quits.
-inline void store_call(const conformance::group_probe& probe, const std::string& service,
-                       const std::string& key) {
+inline void add_open_call(const conformance::group_probe& probe, const std::string& service,
+                          const std::string& key) {
   auto turn = probe.change(key, "");
   turn.sent.push_back({{service, detail::call_queue_key()}, 0, detail::encode_request({})});
   probe.apply(turn);
@@ -168,10 +168,10 @@ inline void check_call_of_successor(const conformance::group_probe& probe) {
   const auto inboxes = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
   auto service = probe;
   service.type.insert(0, detail::service_type_prefix);
-  store_call(probe, service.type, "anna");
+  add_open_call(probe, service.type, "anna");
   BOOST_REQUIRE(inboxes->add_marker({probe.type, "anna"}));
   std::this_thread::sleep_for(std::chrono::milliseconds{5}); // The stores count milliseconds.
-  store_call(probe, service.type, "anna");
+  add_open_call(probe, service.type, "anna");
   const auto later_call = service.inbox(detail::call_queue_key()).at(1).id;
   purge(probe, 3);
   BOOST_TEST(remains(probe) == "1 tombstone;1 open_call elsewhere;");
@@ -184,7 +184,7 @@ inline void check_withdrawn_calls(const conformance::group_probe& probe) {
   auto service = probe;
   service.type.insert(0, detail::service_type_prefix);
   for (const std::string key : {"deleted", "deleted", "recreated", "quit"})
-    store_call(probe, service.type, key);
+    add_open_call(probe, service.type, key);
   for (const std::string key : {"deleted", "recreated"})
     BOOST_REQUIRE(inboxes->add_marker({probe.type, key}));
   BOOST_TEST(remains(probe) == "3 tombstone;4 open_call elsewhere;");
