@@ -174,7 +174,7 @@ inline void check_call_of_successor(const conformance::group_probe& probe) {
   add_open_call(probe, service.type, "anna");
   const auto later_call = service.inbox(detail::call_queue_key()).at(1).id;
   purge(probe, 3);
-  BOOST_TEST(remains(probe) == "1 tombstone;1 open_call elsewhere;");
+  BOOST_TEST(remains(probe) == "1 tombstone;1 receipt;1 open_call elsewhere;"); // the marker
   const auto calls = service.inbox(detail::call_queue_key());
   BOOST_TEST((calls.size() == 1 && calls[0].id == later_call));
 }
