@@ -1,4 +1,5 @@
 // What `doctor` says about a restart of the database.
+#include <algorithm>
 #include <list>
 #include <string>
 #include <vector>
@@ -58,6 +59,12 @@ struct hosts_of_one_database {
            && mentions(findings[0].what, part);
   }
 
+  /// A shorter outage leaves no finding behind.
+  bool have_all_probes_failed() {
+    const auto reports = hosts.front().facade().entities_of().value();
+    return std::ranges::count(reports, 1U, &entity_stats::store_failing) == 6;
+  }
+
   postgres_server server;
   std::list<host> hosts;
   doctor_window<std::vector<entity_stats>> window;
@@ -73,6 +80,7 @@ BOOST_AUTO_TEST_CASE(a_restart_is_one_finding_that_ends_by_itself) {
   BOOST_REQUIRE(eventually(is_healthy, patience));
   server.stop();
   BOOST_TEST(eventually([&] { return has_one_finding("has failed"); }, patience));
+  BOOST_TEST(eventually([&] { return have_all_probes_failed(); }, patience));
   server.start();
   BOOST_TEST(eventually([&] { return has_one_finding("works again"); }, patience));
   BOOST_TEST(eventually(is_healthy, patience));

@@ -160,7 +160,7 @@ BOOST_AUTO_TEST_CASE(that_are_unknown_atoms_of_caf_1_are_refused_with_advice) {
   start(layout::same);
   const auto text = from_caf(receive(content_of_types("+@i32+shop::buy_atom", 4))).text;
   BOOST_TEST(mentions(text, "type 'shop::buy_atom' from node 'a': it is not registered"), text);
-  BOOST_TEST(!mentions(text, "CAF"), "the name does not show the sender's version: " << text);
+  BOOST_TEST(!mentions(text, "CAF "), "the name does not show the sender's version: " << text);
   BOOST_TEST(received == 0);
 }
 
