@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cassert>
+#include <chrono>
+#include <iterator>
 #include <limits>
 
 namespace caf_gossip::detail {
@@ -53,8 +55,12 @@ void call_pacer::throttled(duration delay, time_point now) {
     return;
   // A provider that has admitted nothing is down, which says nothing about its quota.
   learned_interval_ = interval_of(static_cast<double>(admitted_.size()));
-  if (now >= learned_until_) // No rejection prolongs it, because the limit can only fall meanwhile.
-    learned_until_ = now + quota_memory;
+  // A low rate may only show that there was little to do, so its limit ends sooner.
+  constexpr std::chrono::seconds term_per_call{4};
+  const time_point end =
+      now + std::min<duration>(term_per_call * std::ssize(admitted_), quota_memory);
+  // No rejection prolongs a limit, because the limit can only fall meanwhile.
+  learned_until_ = now >= learned_until_ ? end : std::min(learned_until_, end);
 }
 
 void call_pacer::pause(time_point until) {

@@ -25,7 +25,7 @@ public:
   /// An attempt may be early by so much, which makes up for the query that precedes it. The
   /// intervals are 5 % longer in return.
   static constexpr std::chrono::milliseconds tolerance{50};
-  /// How long a learned limit lasts, and how soon a second pause must follow.
+  /// How long a learned limit lasts at most, and how soon a second pause must follow.
   static constexpr std::chrono::minutes quota_memory{1};
   /// The longest window of a common quota.
   static constexpr std::chrono::hours pause_max{24};

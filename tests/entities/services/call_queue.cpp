@@ -580,9 +580,9 @@ BOOST_AUTO_TEST_CASE(one_pause_sets_no_limit_and_a_learned_limit_ends) {
   BOOST_TEST(stored.empty());
   rejected = {attempts + 4};
   add("quota", 1000);
-  pass(50s);
-  BOOST_TEST((stored.size() > 800U && stored.size() < 900U), stored.size());
-  pass(20s);
+  pass(10s); // Three calls a second, for 12 s.
+  BOOST_TEST((stored.size() > 960U && stored.size() < 990U), stored.size());
+  pass(10s);
   BOOST_TEST(stored.empty());
 }
 
@@ -697,6 +697,17 @@ BOOST_AUTO_TEST_CASE(an_attempt_needs_its_mark_and_the_first_mark_is_durable) {
   skips_marks = false;
   pass(1min);
   BOOST_TEST((starts[1].size() > 3U && durable_marks == 1));
+}
+
+BOOST_AUTO_TEST_CASE(pauses_under_a_light_load_slow_a_later_burst_only_briefly) {
+  detail::call_pacer pacer{0};
+  for (int pause = 0; pause < 2; ++pause, now += 2s) {
+    pacer.started(now);
+    pacer.started(now);
+    pacer.throttled(1s, now);
+  }
+  BOOST_TEST(pacer.allowance(now) == 1U);
+  BOOST_TEST(pacer.allowance(now + 3s) > 1000U);
 }
 
 BOOST_AUTO_TEST_CASE(the_first_mark_after_a_crash_is_durable) {
