@@ -58,11 +58,16 @@ public:
       repeat_lost_calls();
       return unfinished().empty();
     };
-    if (!world_.run_until(is_complete, 3min, 250ms)) {
-      report("work is stranded: " + unfinished());
-      return {};
-    }
-    world_.run_for(2 * model_provider::timeout); // for the provider's last late call
+    if (!world_.run_until(is_complete, 3min, 250ms))
+      resume_parked(); // Two crashes during its wakeups park an entity until an operator acts.
+    do {
+      if (!world_.run_until(is_complete, 3min, 250ms)) {
+        report("work is stranded: " + unfinished());
+        return {};
+      }
+      // For the provider's last late call, and for a request whose caller has given up.
+      world_.run_for(2 * model_provider::timeout);
+    } while (!unfinished().empty());
     auto totals = history_.check(uninitialized);
     totals.delayed_deadlines = program_.deadlines().check();
     if (store.has_purges)

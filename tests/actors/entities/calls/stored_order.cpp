@@ -120,7 +120,7 @@ struct journal_hosts {
 
   static caf::actor spawn_silent(journal_actor* self) {
     return self->system().spawn(
-        []() -> caf::behavior { return {[](int) { return caf::delegated<int>{}; }}; });
+        [](int) -> caf::behavior { return {[](int) { return caf::delegated<int>{}; }}; }, 0);
   }
 
   /// The entity handles nothing else meanwhile.

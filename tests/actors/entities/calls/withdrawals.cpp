@@ -6,12 +6,14 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/calls/open_request.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/service.hpp"
@@ -72,17 +74,18 @@ caf::behavior make_purchase(caf::stateful_actor<purchase>* self, int) {
 struct withdrawing_shop {
   /// An attempt takes 10 s.
   caf::behavior make_attempt(caf::event_based_actor* self) {
-    const auto promise = std::make_shared<caf::response_promise>();
+    // A promise would keep this actor alive after a crash.
+    const auto request = std::make_shared<std::optional<open_request>>();
     return {[=, this](const std::string&, int cents) {
               ++attempts[cents];
               compat::send_after(self, self, 10s, cents);
-              return *promise = self->make_response_promise();
+              request->emplace(*self->current_mailbox_element());
+              return caf::delegated<int>{};
             },
             [=, this](int cents) {
-              if (is_down)
-                promise->deliver(to_caf({errc::unreachable, "down"}));
-              else
-                promise->deliver(cents);
+              if (*request)
+                (*request)->respond(is_down ? caf::make_message(to_caf({errc::unreachable, "down"}))
+                                            : caf::make_message(cents));
             }};
   }
 
