@@ -15,6 +15,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/calls/open_request.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "caf_gossip/transactional_store.hpp"
@@ -142,19 +143,21 @@ expected<card_handle> host_single_actor(const cluster& node, const caf::actor& p
 struct slow_provider {
   void add(cluster& node, const service_options& options) {
     const auto make = [this](caf::event_based_actor* self, int) -> caf::behavior {
-      const auto promises = std::make_shared<std::multimap<int, caf::response_promise>>();
+      // A promise would keep this actor alive after a crash.
+      const auto requests = std::make_shared<std::multimap<int, open_request>>();
       return {[=, this](const std::string&, int cents) {
                 peak = std::max(peak, ++started - finished);
                 compat::send_after(self, self, cents == 1000 ? 0s : 10s, cents);
-                return promises->emplace(cents, self->make_response_promise())->second;
+                requests->emplace(cents, *self->current_mailbox_element());
+                return caf::delegated<int>{};
               },
               [=, this](int cents) {
                 ++finished;
-                auto promise = promises->extract(promises->lower_bound(cents)).mapped();
+                auto request = requests->extract(requests->lower_bound(cents));
                 if (cents < 0)
-                  promise.deliver(to_caf(refused{"declined"}));
+                  request.mapped().respond(caf::make_message(to_caf(refused{"declined"})));
                 else
-                  promise.deliver(cents);
+                  request.mapped().respond(caf::make_message(cents));
               }};
     };
     const auto spawn = [make](caf::actor_system& sys) { return sys.spawn(make, 0); };
