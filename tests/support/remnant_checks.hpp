@@ -6,7 +6,6 @@
 #include <cstddef>
 #include <functional>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -170,7 +169,11 @@ inline void check_call_of_successor(const conformance::group_probe& probe) {
   service.type.insert(0, detail::service_type_prefix);
   add_open_call(probe, service.type, "anna");
   BOOST_REQUIRE(inboxes->add_marker({probe.type, "anna"}));
-  std::this_thread::sleep_for(std::chrono::milliseconds{5}); // The stores count milliseconds.
+  const auto deleted_at = inboxes->list_markers(probe.type, {}).value().at(0).deleted_at();
+  for (auto store_time = deleted_at; store_time <= deleted_at;) {
+    const auto earlier_call = inboxes->read({service.type}).value().rows.at(0);
+    store_time = earlier_call.sent_at + earlier_call.age_ms.value();
+  }
   add_open_call(probe, service.type, "anna");
   const auto later_call = service.inbox(detail::call_queue_key()).at(1).id;
   purge(probe, 3);
