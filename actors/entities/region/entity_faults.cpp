@@ -255,7 +255,7 @@ std::string entity_faults::advice_for(entity_fault fault) const {
 finding entity_faults::finding_of(entity_fault fault, const occurrence& named) const {
   // Ids and durations differ between the occurrences of one cause.
   auto text = describe(named.text, named.message ? &*named.message : nullptr);
-  std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });
+  std::erase_if(text, [](char symbol) { return symbol >= '0' && symbol <= '9'; });
   return {describe(named), advice_for(fault), "",
           fault == entity_fault::refused_write ? refused_write_cause
                                                : std::to_string(content_hash{text}.finish()),
