@@ -1,6 +1,7 @@
 #include "caf_gossip/entities/event_format.hpp"
 
 #include <cassert>
+#include <charconv>
 #include <utility>
 
 namespace caf_gossip::detail {
@@ -28,6 +29,11 @@ std::optional<event_payload> decode_event(std::string_view payload) {
     payload.remove_prefix(end + 1);
   }
   fields.values = payload;
+  const auto name_start = fields.name.find(event_position_delimiter, 1);
+  if (fields.name.starts_with(event_position_delimiter) && name_start != std::string_view::npos) {
+    std::from_chars(&fields.name[1], &fields.name[name_start], fields.position);
+    fields.name.remove_prefix(name_start + 1);
+  }
   return fields;
 }
 

@@ -1,6 +1,7 @@
 /// How an event of the feed is stored. Docs: internals/protocol/feed.md.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,11 +29,17 @@ struct event_payload {
   std::string_view json{};
   /// Opaque to the store.
   std::string_view values{};
+  /// In the feed. Only a follower's copy has it, unless a host of 0.6.0 has made the copy; else 0.
+  std::int64_t position = 0;
 
   friend bool operator==(const event_payload&, const event_payload&) = default;
 };
 
-/// Returns the message for `entity_change::sent`.
+/// A copy has its position in decimal digits between two of these bytes, in front of the name.
+/// 0.6.0 ignores the name of a copy.
+inline constexpr char event_position_delimiter = '\001';
+
+/// Returns the message for `entity_change::sent`. It has no position yet.
 [[nodiscard]] outbox_message encode_event(const event_payload& fields);
 
 /// The result points into `payload`. Returns nothing for an erased event and for other messages.
