@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "caf_gossip/base/text/lines.hpp"
+#include "caf_gossip/base/text/percent_encoding.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::detail {
 
@@ -39,6 +41,16 @@ std::string normal_baggage_entry(const list_entry& entry) {
   return result;
 }
 
+/// The length of the invalid sequence that starts `text`: Unicode's "maximal subpart" (3.9).
+std::size_t invalid_utf8_bytes(std::string_view text) {
+  for (const std::size_t length : {3U, 2U}) {
+    const auto completed = std::string{text.substr(0, length)} + "\x80\x80";
+    if (std::string_view rest = completed; length <= text.size() && take_character(rest))
+      return length;
+  }
+  return 1;
+}
+
 } // namespace
 
 std::vector<list_entry> split_entries(std::string_view list, char separator) {
@@ -60,15 +72,18 @@ bool is_http_token(std::string_view text) {
 }
 
 valid_list parse_tracestate(std::string_view header) {
-  auto entries = split_entries(header);
+  const auto received = split_entries(header);
+  if (received.size() > tracestate_entries_max
+      || !std::ranges::all_of(received, is_tracestate_entry))
+    return {.has_dropped = true};
+  std::vector<list_entry> entries;
   std::size_t bytes_with_commas = 0;
-  for (const auto& entry : entries) {
-    if (entries.size() > tracestate_entries_max || !is_tracestate_entry(entry)
-        || std::ranges::count(entries, entry.key, &list_entry::key) > 1)
-      return {.has_dropped = true};
-    bytes_with_commas += entry.text.size() + 1;
-  }
-  valid_list result;
+  for (const auto& entry : received)
+    if (std::ranges::count(entries, entry.key, &list_entry::key) == 0) {
+      entries.push_back(entry);
+      bytes_with_commas += entry.text.size() + 1;
+    }
+  valid_list result{.has_dropped = entries.size() < received.size()};
   for (const std::size_t kept_bytes_max : {128U, 0U})
     for (auto i = entries.size(); i-- > 0 && bytes_with_commas > tracestate_bytes_max + 1;)
       if (entries[i].text.size() > kept_bytes_max) {
@@ -94,6 +109,18 @@ valid_list parse_baggage(std::string_view header) {
       result.text.append(comma).append(text);
       ++count;
     }
+  }
+  return result;
+}
+
+std::string decode_baggage_value(std::string_view value) {
+  const auto bytes = decode_url(value);
+  std::string result;
+  for (std::string_view rest = bytes; !rest.empty();) {
+    const auto character = take_character(rest);
+    if (!character)
+      rest.remove_prefix(invalid_utf8_bytes(rest));
+    append_code_point(result, character.value_or(U'\uFFFD'));
   }
   return result;
 }

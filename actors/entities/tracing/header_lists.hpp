@@ -34,10 +34,12 @@ struct valid_list {
   bool has_dropped = false;
 };
 
-/// One invalid or repeated entry drops the whole list. Beyond the size limit, entries over 128
-/// bytes are dropped first, and then the last entries.
+/// One invalid entry drops the whole list. Of a repeated key, the first entry stays, which is the
+/// newest. Beyond the size limit, entries over 128 bytes are dropped first, and then the last ones.
 [[nodiscard]] valid_list parse_tracestate(std::string_view header);
 /// Drops each entry that is invalid or exceeds a limit. The result has no blanks.
 [[nodiscard]] valid_list parse_baggage(std::string_view header);
+/// Percent-decodes `value`, and replaces each invalid UTF-8 sequence by U+FFFD.
+[[nodiscard]] std::string decode_baggage_value(std::string_view value);
 
 } // namespace caf_gossip::detail

@@ -144,7 +144,7 @@ std::optional<std::string> trace_context::baggage(std::string_view key) const {
   std::optional<std::string> value;
   for (const auto header = baggage(); const auto& entry : detail::split_entries(header))
     if (entry.key == key)
-      value = detail::decode_url(entry.value->substr(0, entry.value->find(';')));
+      value = detail::decode_baggage_value(entry.value->substr(0, entry.value->find(';')));
   return value;
 }
 

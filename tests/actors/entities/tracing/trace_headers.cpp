@@ -63,8 +63,29 @@ BOOST_AUTO_TEST_CASE(a_malformed_traceparent_leaves_only_the_baggage) {
 BOOST_AUTO_TEST_CASE(one_invalid_entry_drops_the_tracestate) {
   BOOST_TEST(kept_state("a=1 ,,\t1t@v= x y") == "a=1,1t@v= x y");
   for (const std::string wrong :
-       {"A=1", "b", "b=", "=1", "b =1", "b=1=2", "@b=1", "a=2", "b=\xff", "b=1\r\nX: y"})
+       {"A=1", "b", "b=", "=1", "b =1", "b=1=2", "@b=1", "b=\xff", "b=1\r\nX: y"})
     BOOST_TEST(kept_state("a=1," + wrong).empty(), wrong);
+}
+
+BOOST_AUTO_TEST_CASE(the_first_entry_of_a_repeated_key_stays) {
+  BOOST_TEST(kept_state("a=1,a=1") == "a=1");
+  BOOST_TEST(kept_state("a=2,b=1,a=1") == "a=2,b=1");
+  BOOST_TEST(kept_state("t@v=1, b=1 ,b=2,t@v=3,b=4,c=5") == "t@v=1,b=1,c=5");
+  const auto full = list_of(9, std::string(53, 'v'));
+  BOOST_TEST(kept_state("k0=" + std::string(53, 'v') + "," + full) == full);
+}
+
+BOOST_AUTO_TEST_CASE(a_baggage_value_is_decoded_as_utf8) {
+  const auto value = [](const std::string& encoded) {
+    const trace_context context{"", "", "k=" + encoded};
+    BOOST_TEST(context.baggage() == "k=" + encoded);
+    return context.baggage("k").value_or("missing");
+  };
+  BOOST_TEST(value("%C3%A4%F0%9F%98%80%00") == std::string{"\u00e4\U0001F600"} + '\0');
+  BOOST_TEST(value("x%FEy%80") == "x\uFFFDy\uFFFD");
+  BOOST_TEST(value("%E2%82x%F0%9F%98") == "\uFFFDx\uFFFD");
+  BOOST_TEST(value("%C0%AF") == "\uFFFD\uFFFD");
+  BOOST_TEST(value("%ED%A0%80") == "\uFFFD\uFFFD\uFFFD");
 }
 
 BOOST_AUTO_TEST_CASE(the_tracestate_has_limits) {
