@@ -56,7 +56,8 @@ public:
   }
 
 private:
-  /// Keeps proxies from closing an idle stream, and detects a client that has vanished.
+  /// Keeps proxies from closing an idle stream, usually after 30 to 60 s, and detects a client
+  /// that has vanished.
   void keep_alive() {
     write(":\n\n");
     heartbeat_.expires_after(std::chrono::seconds{15});
@@ -92,8 +93,10 @@ private:
   asio::ip::tcp::socket socket_;
   asio::steady_timer heartbeat_;
   std::string writing_;
+  /// A proxy holds events back if it compresses the response, or buffers it, as nginx does.
   std::string queued_ = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n"
-                        "Cache-Control: no-store\r\nConnection: close\r\n\r\nretry: 500\n\n";
+                        "Cache-Control: no-store, no-transform\r\nX-Accel-Buffering: no\r\n"
+                        "Connection: close\r\n\r\nretry: 500\n\n";
   char ignored_ = 0;
   bool is_finishing_ = false;
 };

@@ -94,6 +94,12 @@ class ShopInput(unittest.TestCase):
                 self.assertIn("cursor", event["error"])
                 self.assertNotIn(b"data", stream.read())
 
+    def test_a_stream_asks_proxies_not_to_hold_events_back(self):
+        with event_stream(self.node, "none") as stream:
+            self.assertEqual(stream.headers["X-Accel-Buffering"], "no")
+            self.assertIn("no-transform", stream.headers["Cache-Control"])
+            self.assertIn(b":\n", [stream.readline() for _ in range(3)])  # the first heartbeat
+
     def test_streams_at_their_limit(self):
         def status_of_new_stream():
             with event_stream(node, "g") as stream:
