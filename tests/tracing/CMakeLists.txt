@@ -6,3 +6,5 @@ caf_gossip_use_precompiled(exporting_node programs)
 
 caf_gossip_test(integration.otlp integration "${CMAKE_CURRENT_SOURCE_DIR}/otlp_test.py"
                 "$<TARGET_FILE:exporting_node>")
+caf_gossip_test(integration.otlp_transport integration "${CMAKE_CURRENT_SOURCE_DIR}/otlp_transport_test.py"
+                "$<TARGET_FILE:exporting_node>")

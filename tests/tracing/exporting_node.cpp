@@ -1,5 +1,5 @@
-// Prints its admin address. Then it makes one traced request for each input line
-// "traceparent|tracestate|baggage", and prints the handler's context in the same form.
+// Prints its admin address. Then it makes one traced request for each three input lines with
+// traceparent, tracestate and baggage, and prints the handler's context in the same form.
 #include <chrono>
 #include <cstdint>
 #include <iostream>
@@ -21,7 +21,7 @@ caf::behavior echo(caf::stateful_actor<int>* self, int /*id*/) {
             const auto context = current_context();
             if (context.baggage("remind"))
               set_reminder(self, "linked", 1ms, caf::put_atom{});
-            return context.traceparent() + "|" + context.tracestate() + "|" + context.baggage();
+            return context.traceparent() + "\n" + context.tracestate() + "\n" + context.baggage();
           },
           [](caf::put_atom) {}};
 }
@@ -44,8 +44,8 @@ int caf_main(caf::actor_system& sys) {
   or_throw(node.await_joined(1h));
   std::cout << node.admin_address().value() << std::endl;
   const caf::scoped_actor self{sys};
-  for (std::string parent, state, baggage; std::getline(std::cin, parent, '|')
-                                           && std::getline(std::cin, state, '|')
+  for (std::string parent, state, baggage; std::getline(std::cin, parent)
+                                           && std::getline(std::cin, state)
                                            && std::getline(std::cin, baggage);) {
     const trace_span span{node, "request", {parent, state, baggage}};
     add_awkward_values(span);

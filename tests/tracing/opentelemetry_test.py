@@ -14,7 +14,8 @@ from opentelemetry.proto.collector.trace.v1.trace_service_pb2 import ExportTrace
 from opentelemetry.proto.trace.v1.trace_pb2 import Span, Status
 from opentelemetry.sdk.trace import TracerProvider
 
-from otlp_test import FIRST_SPANS, NodeTest
+from collectors import CollectorTest
+from otlp_test import FIRST_SPANS
 
 
 def hex_id(field):
@@ -22,9 +23,12 @@ def hex_id(field):
     return base64.b64encode(field).decode()
 
 
-class OpenTelemetry(NodeTest):
+class OpenTelemetry(CollectorTest):
     def test_a_trace_of_the_sdk_continues_in_an_entity(self):
-        self.start_node(self.start_collector(), BSP_SCHEDULE_DELAY=10)
+        collector = self.listen(tls=self.tls())
+        collector.required_headers = {"x-api-key": "secret"}
+        self.start_node(0, EXPORTER_OTLP_ENDPOINT=f"https://127.0.0.1:{collector.port}", BSP_SCHEDULE_DELAY=10,
+                        EXPORTER_OTLP_CERTIFICATE=self.ca, EXPORTER_OTLP_HEADERS="x-api-key=secret")
         client = TracerProvider().get_tracer("test").start_span("client")
         headers = {"tracestate": "vendor=1"}
         propagate.inject(headers, baggage.set_baggage("remind", "ä,=;", trace.set_span_in_context(client)))
@@ -32,7 +36,7 @@ class OpenTelemetry(NodeTest):
         self.assertEqual(self.await_counted(FIRST_SPANS + 1), (FIRST_SPANS + 1, 0))
 
         # The parser refuses unknown fields and wrong types.
-        batches = [json_format.Parse(post.body, ExportTraceServiceRequest()) for post in self.collector.posts]
+        batches = [json_format.Parse(post.body, ExportTraceServiceRequest()) for post in collector.posts]
         spans = {span.name.split()[0]: span
                  for batch in batches for span in batch.resource_spans[0].scope_spans[0].spans}
         request, handler, reminder = spans["request"], spans["handler"], spans.pop("reminder")

@@ -69,9 +69,8 @@ class NodeTest(unittest.TestCase):
         self.assertRegex(self.admin, r"^127\.0\.0\.1:\d+$")
 
     def request(self, traceparent="", tracestate="", baggage=""):
-        print(traceparent, tracestate, baggage, sep="|", file=self.node.stdin, flush=True)
-        values = self.node.stdout.readline().strip().split("|")
-        return dict(zip(("traceparent", "tracestate", "baggage"), values, strict=True))
+        print(traceparent, tracestate, baggage, sep="\n", file=self.node.stdin, flush=True)
+        return {name: self.node.stdout.readline().strip() for name in ("traceparent", "tracestate", "baggage")}
 
     def counters(self):
         connection = http.client.HTTPConnection(self.admin)

@@ -28,7 +28,7 @@ reply call_node(const std::string& address, const std::string& token, net::http_
   if (!token.empty())
     call.fields.emplace_back("Authorization", "Bearer " + token);
   call.response_bytes_max = std::uint64_t{1} << 30U;
-  auto response = net::http_client{address, patience}.send(call);
+  auto response = net::http_client{{address}, patience}.send(call);
   if (response)
     return {response->status, std::move(response->body)};
   using cause = net::http_failure::cause;

@@ -28,6 +28,12 @@ std::shared_ptr<tracer> make_node_tracer(caf::actor_system& sys, const config& c
     const char* value = std::getenv(name.c_str());
     return std::string{value != nullptr ? value : ""};
   });
+  if (const auto& files = setup.settings.certificates;
+      files.any() && setup.settings.endpoint && setup.settings.endpoint->origin.is_https)
+    if (const auto usable = net::check_https_files(files); !usable)
+      setup.settings.warnings.push_back(
+          usable.error().text + "; no spans are exported until the files of OTEL_EXPORTER_OTLP_"
+          + "CERTIFICATE, _CLIENT_CERTIFICATE and _CLIENT_KEY are valid");
   for (const auto& warning : setup.settings.warnings)
     std::cerr << "caf_gossip: " << warning << '\n';
   setup.settings.resource.try_emplace("service.name", cfg.cluster_name);

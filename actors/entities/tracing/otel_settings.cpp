@@ -1,12 +1,13 @@
 #include "actors/entities/tracing/otel_settings.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "actors/entities/tracing/header_lists.hpp"
-#include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/percent_encoding.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -24,7 +25,9 @@ public:
     read_sampler();
     if (wants_export())
       read_endpoint();
-    if (!settings_.address.empty())
+    if (settings_.endpoint)
+      read_certificates();
+    if (settings_.endpoint)
       read_export_options();
     return std::move(settings_);
   }
@@ -113,32 +116,57 @@ private:
     else if (!protocol.empty() && protocol != "http/json")
       return unsupported(protocol_name,
                          "expected http/json, usually on port 4318; no spans are exported");
-    constexpr std::string_view scheme = "http://";
     const auto name = exporter_variable("ENDPOINT");
     const auto url = get(name);
-    const auto rest = lowercase(url).starts_with(scheme) ? url.substr(scheme.size()) : "";
-    const auto host = rest.substr(0, rest.find_first_of("/?"));
-    const bool has_port = host.find(':') != std::string::npos && !host.ends_with(']');
-    const auto server = parse_authority(has_port ? host : host + ":80");
-    if (!server || !is_reachable(*server) || url.find_first_of("@# ") != std::string::npos
-        || std::ranges::any_of(url, is_control))
+    settings_.endpoint = net::parse_http_url(url.empty() ? "http://localhost:4318" : url);
+    if (!settings_.endpoint)
       return settings_.warnings.push_back(
-          name + " must have the form http://HOST[:PORT][/PATH]"
-          + (url.starts_with("https:") ? "; for TLS, export through a local collector" : "")
+          name + " must have the form http://HOST[:PORT][/PATH], or the same with https"
           + "; no spans are exported");
-    const auto query = std::min(rest.find('?'), rest.size());
-    auto path = query == host.size() ? "/" : rest.substr(host.size(), query - host.size());
-    if (name == "OTEL_EXPORTER_OTLP_ENDPOINT")
-      path += path.ends_with('/') ? "v1/traces" : "/v1/traces";
-    settings_.address = to_string(*server);
-    settings_.target = path + rest.substr(query);
+    if (name != "OTEL_EXPORTER_OTLP_ENDPOINT")
+      return;
+    auto& target = settings_.endpoint->target;
+    const auto path_end = std::min(target.find('?'), target.size());
+    target.insert(path_end, target[path_end - 1] == '/' ? "v1/traces" : "/v1/traces");
+  }
+
+  void read_certificates() {
+    const auto authorities = exporter_variable("CERTIFICATE");
+    const auto own = exporter_variable("CLIENT_CERTIFICATE");
+    const auto key = exporter_variable("CLIENT_KEY");
+    auto& files = settings_.certificates;
+    files.authorities = get(authorities);
+    files.own = get(own);
+    files.key = get(key);
+    if (!settings_.endpoint->origin.is_https) {
+      for (const auto& name : {authorities, own, key})
+        if (!get(name).empty())
+          settings_.warnings.push_back(name + " requires an https endpoint; sending without TLS");
+    } else if (files.own.empty() != files.key.empty()) {
+      settings_.warnings.push_back(own + " and " + key
+                                   + " must be set together; no spans are exported");
+      settings_.endpoint.reset();
+    }
+  }
+
+  void read_headers() {
+    static constexpr std::array reserved{"connection", "content-encoding", "content-length",
+                                         "content-type", "transfer-encoding"};
+    const auto name = exporter_variable("HEADERS");
+    for (auto& field : pairs(name, true))
+      if (std::ranges::count(reserved, lowercase(field.first)) == 0)
+        settings_.headers.push_back(std::move(field));
+      else
+        settings_.warnings.push_back("ignoring " + field.first + " in " + name
+                                     + "; the exporter controls this header");
   }
 
   void read_export_options() {
     using std::chrono::milliseconds;
-    settings_.headers = pairs(exporter_variable("HEADERS"), true);
-    settings_.timeout =
-        milliseconds{number(exporter_variable("TIMEOUT"), settings_.timeout.count(), 1)};
+    read_headers();
+    // The specification's 0 means no limit.
+    const auto timeout = number(exporter_variable("TIMEOUT"), settings_.timeout.count(), 0);
+    settings_.timeout = milliseconds{timeout == 0 ? INT32_MAX : timeout};
     auto& [queue_max, batch_max, delay] = settings_.batching;
     queue_max = number("OTEL_BSP_MAX_QUEUE_SIZE", queue_max, 1);
     batch_max = std::min(queue_max, number("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", batch_max, 1));

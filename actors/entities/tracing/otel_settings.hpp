@@ -4,11 +4,12 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "actors/entities/tracing/trace_sampler.hpp"
+#include "caf_gossip/net/http_client.hpp"
 #include "caf_gossip/span_record.hpp"
 
 namespace caf_gossip::detail {
@@ -22,10 +23,10 @@ struct span_batching {
 };
 
 struct otel_settings {
-  /// The collector's "HOST:PORT". Empty if the export is off.
-  std::string address{};
-  std::string target{};
-  std::vector<std::pair<std::string, std::string>> headers{};
+  /// Without a value, the export is off.
+  std::optional<net::http_url> endpoint{};
+  net::http_fields headers{};
+  net::certificate_files certificates{};
   std::chrono::milliseconds timeout{10'000};
   span_attributes resource{};
   span_batching batching{};

@@ -1,14 +1,18 @@
 #include "actors/entities/tracing/otlp_exporter.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <charconv>
 #include <cmath>
+#include <utility>
 
 #include <nlohmann/json.hpp>
 
+#include "actors/entities/tracing/export_pause.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/net/http_client.hpp"
+#include "caf_gossip/version.hpp"
 
 namespace caf_gossip::detail {
 
@@ -83,24 +87,39 @@ std::uint32_t count_or_zero(const std::string& text) {
                                                                                           : 0;
 }
 
-/// A successful response may report a partial success, with the count as a string or a number.
-std::size_t rejected_spans(const std::string& body) {
+/// A partial success has its count as a string or a number. Without a count it is a warning.
+void read_partial_success(const std::string& body, export_result& result) {
   const auto response = nlohmann::json::parse(body, nullptr, false);
-  if (!response.contains("partialSuccess") || !response["partialSuccess"].contains("rejectedSpans"))
-    return 0;
-  const auto& count = response["partialSuccess"]["rejectedSpans"];
-  if (count.is_number_unsigned())
-    return count.get<std::size_t>();
-  return count.is_string() ? count_or_zero(count.get<std::string>()) : 0;
+  const auto spans = std::exchange(result.rejected, 0);
+  const auto partial = response.find("partialSuccess");
+  if (partial == response.end())
+    return;
+  if (const auto count = partial->find("rejectedSpans"); count != partial->end()) {
+    if (count->is_number_unsigned())
+      result.rejected = std::min(spans, count->get<std::size_t>());
+    else if (count->is_string())
+      result.rejected = std::min<std::size_t>(spans, count_or_zero(count->get<std::string>()));
+  }
+  if (const auto message = partial->find("errorMessage");
+      result.rejected == 0 && message != partial->end() && message->is_string())
+    result.warning = printable(message->get<std::string>());
 }
 
-export_result export_result_of(const net::http_reply& reply, std::size_t spans) {
+export_result export_result_of(const net::http_reply& reply, const net::http_origin& origin,
+                               std::size_t spans) {
   export_result result{spans,
                        "status " + std::to_string(reply.status) + " " + printable(reply.body)};
-  if (reply.status / 100 == 2)
-    result.rejected = std::min(spans, rejected_spans(reply.body));
+  if (reply.redirected_to && reply.redirected_to != origin)
+    result.reason += " (after a redirect to " + net::origin_text(*reply.redirected_to)
+                     + ", which gets neither the configured headers nor the client certificate)";
+  const bool is_login_page = reply.redirected_to && reply.content_type.starts_with("text/html");
+  if (reply.status / 100 == 2 && is_login_page)
+    result.reason = "a redirect leads to a web page; expected an OTLP response";
+  else if (reply.status / 100 == 2)
+    read_partial_success(reply.body, result);
   else if (reply.status == 429 || (reply.status >= 502 && reply.status <= 504))
-    result.retry_after = std::chrono::seconds{count_or_zero(reply.retry_after)};
+    result.retry_after =
+        parse_retry_after(reply.retry_after, reply.date, std::chrono::system_clock::now());
   return result;
 }
 
@@ -111,21 +130,33 @@ export_result export_result_of(const net::http_failure& failure, std::size_t spa
   if (failure.reason == cause::unreachable || failure.reason == cause::disconnected)
     result.retry_after = duration::zero();
   if (failure.reason == cause::malformed || failure.reason == cause::disconnected)
-    result.reason += "; expected an OTLP/HTTP port such as 4318, without gRPC or TLS";
+    result.reason += "; expected an OTLP/HTTP port such as 4318, without gRPC, and https for TLS";
   return result;
 }
 
 } // namespace
 
 span_exporter make_otlp_exporter(otel_settings settings) {
-  const auto client = std::make_shared<net::http_client>(settings.address, settings.timeout);
-  settings.headers.emplace_back("Content-Type", "application/json");
-  auto send = [client, settings = std::move(settings)](std::span<const span_record> spans) {
-    const auto reply = client->send(
-        {"POST", settings.target, encode_otlp_json(settings.resource, spans), settings.headers});
-    auto result = reply ? export_result_of(*reply, spans.size())
+  constexpr unsigned redirects_max = 5;
+  assert(settings.endpoint);
+  const auto url = settings.endpoint.value_or(net::http_url{});
+  const auto client = std::make_shared<net::http_client>(
+      url.origin, settings.timeout,
+      net::http_options{settings.certificates, settings.headers, redirects_max, true});
+  auto send = [client, url,
+               resource = std::move(settings.resource)](std::span<const span_record> spans) {
+    const auto reply =
+        client->send({"POST",
+                      url.target,
+                      encode_otlp_json(resource, spans),
+                      {{"Content-Type", "application/json"},
+                       {"User-Agent", "caf_gossip-OTLP-Exporter-Cpp/" CAF_GOSSIP_VERSION_STRING}}});
+    auto result = reply ? export_result_of(*reply, url.origin, spans.size())
                         : export_result_of(reply.error(), spans.size());
-    result.reason = "OTLP collector at " + settings.address + ": " + result.reason;
+    const auto prefix = "OTLP collector at " + url.origin.address + ": ";
+    result.reason.insert(0, prefix);
+    if (!result.warning.empty())
+      result.warning.insert(0, prefix);
     return result;
   };
   return {std::move(send), [client] { client->cancel(); }};

@@ -6,7 +6,7 @@
 
 namespace caf_gossip::detail {
 
-/// `settings` must have an address.
+/// `settings` must have an endpoint.
 [[nodiscard]] span_exporter make_otlp_exporter(otel_settings settings);
 
 } // namespace caf_gossip::detail

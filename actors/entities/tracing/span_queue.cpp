@@ -2,16 +2,16 @@
 
 #include <algorithm>
 #include <cassert>
+#include <random>
 
+#include "actors/entities/tracing/export_pause.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
-#include "caf_gossip/base/back_off.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
 
-constexpr back_off export_backoff{std::chrono::milliseconds{250}, std::chrono::seconds{30}};
 constexpr std::chrono::minutes drop_warning_interval{1};
 
 std::size_t estimated_bytes(const span_record& span) {
@@ -77,9 +77,11 @@ void span_queue::run() {
     changed_.wait_for(guard, limits_.delay, [this] { return is_stopping_ || has_full_batch(); });
     if (spans_.empty())
       break;
-    export_batch(guard, take_batch());
+    const auto retry_after = export_batch(guard, take_batch());
     if (!is_stopping_ && std::chrono::steady_clock::now() >= next_warning_)
       warn_of_drops(guard);
+    if (retry_after > duration::zero()) // It also holds for the next batch.
+      pause(guard, 1, retry_after);
   }
   assert(is_stopping_ && bytes_ == 0);
   is_running_ = false;
@@ -101,7 +103,7 @@ std::vector<span_record> span_queue::take_batch() {
   return batch;
 }
 
-void span_queue::export_batch(lock& guard, std::vector<span_record> batch) {
+duration span_queue::export_batch(lock& guard, std::vector<span_record> batch) {
   export_result result;
   for (std::uint32_t attempt = 1;; ++attempt) {
     guard.unlock();
@@ -110,9 +112,7 @@ void span_queue::export_batch(lock& guard, std::vector<span_record> batch) {
     guard.lock();
     if (!result.retry_after || attempt == attempts_max || is_stopping_)
       break;
-    const auto pause =
-        std::clamp(*result.retry_after, export_backoff.doubled(attempt - 1), export_backoff.most);
-    changed_.wait_for(guard, pause, [this] { return is_stopping_; });
+    pause(guard, attempt, *result.retry_after);
   }
   assert(result.rejected <= batch.size());
   reports_->exported += batch.size() - result.rejected;
@@ -120,7 +120,22 @@ void span_queue::export_batch(lock& guard, std::vector<span_record> batch) {
   // Handlers must not wait in `push` while the batch is freed.
   guard.unlock();
   batch.clear();
+  if (const auto now = std::chrono::steady_clock::now();
+      !result.warning.empty() && now >= next_collector_warning_) {
+    next_collector_warning_ = now + drop_warning_interval;
+    reports_->warn(result.warning);
+  }
   guard.lock();
+  return result.retry_after.value_or(duration::zero());
+}
+
+void span_queue::pause(lock& guard, std::uint32_t attempt, duration retry_after) {
+  // The queue may overflow for minutes before the batch ends.
+  if (retry_after > duration::zero() && std::chrono::steady_clock::now() >= next_warning_)
+    warn_of_drops(guard);
+  std::random_device device;
+  const auto time = export_pause(attempt, retry_after, std::uniform_real_distribution{}(device));
+  changed_.wait_for(guard, time, [this] { return is_stopping_; });
 }
 
 void span_queue::drop(std::size_t count, std::string_view reason) {

@@ -28,6 +28,8 @@ struct export_result {
   std::string reason{};
   /// Set if the whole batch may be sent again, after at least this long.
   std::optional<duration> retry_after{};
+  /// What the collector says about spans that it has accepted.
+  std::string warning{};
 };
 
 struct span_exporter {
@@ -54,7 +56,7 @@ public:
   /// Estimates of the memory. Even with JSON escapes, a batch fits a collector's default 20 MiB.
   static constexpr std::size_t queue_bytes_max = 64U << 20U;
   static constexpr std::size_t batch_bytes_max = 1U << 20U;
-  /// With their pauses they cover 8 s, enough for a collector's restart.
+  /// With their pauses they cover 8 to 12 s, enough for a collector's restart.
   static constexpr std::uint32_t attempts_max = 6;
 
   span_queue(span_exporter exporter, const span_batching& limits,
@@ -72,7 +74,9 @@ private:
   void run();
   [[nodiscard]] bool has_full_batch() const;
   [[nodiscard]] std::vector<span_record> take_batch();
-  void export_batch(lock& guard, std::vector<span_record> batch);
+  /// Returns the Retry-After of the last attempt, or 0.
+  [[nodiscard]] duration export_batch(lock& guard, std::vector<span_record> batch);
+  void pause(lock& guard, std::uint32_t attempt, duration retry_after);
   void drop(std::size_t count, std::string_view reason);
   void warn_of_drops(lock& guard);
 
@@ -90,6 +94,8 @@ private:
   std::size_t unreported_drops_ = 0;
   std::string drop_reason_;
   time_point next_warning_{};
+  /// Only `thread_` uses it.
+  time_point next_collector_warning_{};
   std::thread thread_;
 };
 

@@ -109,7 +109,7 @@ struct tracer::state {
 };
 
 tracer::tracer(tracer_setup setup) : state_(std::make_unique<state>(std::move(setup))) {
-  if (const auto& settings = state_->setup.settings; !settings.address.empty())
+  if (const auto& settings = state_->setup.settings; settings.endpoint)
     if (const auto thrown = thrown_by([&] {
           state_->targets.collector = std::make_shared<span_queue>(
               make_otlp_exporter(settings), settings.batching, state_->reports);

@@ -4,6 +4,7 @@
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
+#include <openssl/x509v3.h>
 
 #include <cerrno>
 #include <cstddef>
@@ -197,7 +198,68 @@ expected<void> read_files(SSL_CTX* context, const certificate_files& from) {
   });
 }
 
+// -- HTTPS --------------------------------------------------------------------------------------
+
+/// Read once, because parsing all public CAs takes far longer than a handshake.
+X509_STORE* system_trust_store() {
+  static auto* const store = [] {
+    auto* created = X509_STORE_new();
+    if (created == nullptr)
+      throw std::bad_alloc{};
+    X509_STORE_set_default_paths(created);
+    return created;
+  }();
+  return store;
+}
+
+expected<void> read_https_files(SSL_CTX* context, const certificate_files& from) {
+  if (from.authorities.empty())
+    SSL_CTX_set1_cert_store(context, system_trust_store());
+  else if (auto trusted = use_authorities(context, from.authorities); !trusted)
+    return trusted;
+  if (from.own.empty())
+    return {};
+  return use_own(context, from.own).and_then([&] { return use_key(context, from); });
+}
+
+/// Unlike a node, a web server may have a wildcard certificate (RFC 9525).
+bool expect_https_host(SSL* session, std::string host) {
+  auto* const rules = SSL_get0_param(session);
+  if (X509_VERIFY_PARAM_set1_ip_asc(rules, host.substr(0, host.find('%')).c_str()) == 1)
+    return true; // SNI has no IP addresses.
+  if (host.ends_with('.'))
+    host.pop_back();
+  X509_VERIFY_PARAM_set_hostflags(rules, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS
+                                             | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
+  // OpenSSL would take an empty name for any host, and ".name" for any subdomain.
+  return !host.empty() && !host.starts_with('.')
+         && X509_VERIFY_PARAM_set1_host(rules, host.data(), host.size()) == 1
+         && SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data())
+                == 1;
+}
+
 } // namespace
+
+expected<std::unique_ptr<tls_session>> begin_https(const certificate_files& from, int socket,
+                                                   const std::string& host) {
+  const std::shared_ptr<SSL_CTX> context{SSL_CTX_new(TLS_client_method()), SSL_CTX_free};
+  if (!context)
+    throw std::bad_alloc{};
+  set_rules(context.get());
+  SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
+  if (const auto loaded = read_https_files(context.get(), from); !loaded)
+    return tl::unexpected{loaded.error()};
+  auto* const session = SSL_new(context.get());
+  if (session == nullptr)
+    throw std::bad_alloc{};
+  auto result = std::make_unique<tls_session>(session, "", nullptr);
+  auto* const bio = open_socket(socket);
+  SSL_set_bio(session, bio, bio);
+  SSL_set_connect_state(session);
+  if (!expect_https_host(session, host))
+    return unusable(host, "is no valid host name for TLS");
+  return result;
+}
 
 expected<void> certificates::read() {
   if (!are_used())

@@ -23,7 +23,8 @@ detail::otel_settings settings_of(std::map<std::string, std::string> variables) 
 std::string url_with(const std::string& name, const std::string& value) {
   const auto settings = settings_of({{name, value}});
   BOOST_TEST(settings.warnings.empty(), value);
-  return settings.address + settings.target;
+  const auto& url = settings.endpoint;
+  return url ? net::origin_text(url->origin) + url->target : "";
 }
 
 void check_warning(const std::string& name, const std::string& value, bool exports) {
@@ -31,7 +32,7 @@ void check_warning(const std::string& name, const std::string& value, bool expor
   BOOST_TEST_REQUIRE(settings.warnings.size() == 1U, value);
   BOOST_TEST(settings.warnings[0].find(name) != std::string::npos);
   BOOST_TEST(settings.warnings[0].find("secret") == std::string::npos);
-  BOOST_TEST(settings.address.empty() != exports, value);
+  BOOST_TEST(settings.endpoint.has_value() == exports, value);
 }
 
 } // namespace
@@ -39,11 +40,35 @@ void check_warning(const std::string& name, const std::string& value, bool expor
 BOOST_AUTO_TEST_SUITE(otel_variables)
 
 BOOST_AUTO_TEST_CASE(only_the_general_endpoint_gets_a_path) {
-  BOOST_TEST(url_with(endpoint, "http://c") == "c:80/v1/traces");
-  BOOST_TEST(url_with(endpoint, "http://[::1]/") == "[::1]:80/v1/traces");
-  BOOST_TEST(url_with(endpoint, "HTTP://c:1/otel?a=b") == "c:1/otel/v1/traces?a=b");
-  BOOST_TEST(url_with("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "http://d:2/x") == "d:2/x");
-  BOOST_TEST(url_with("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "http://d:2") == "d:2/");
+  BOOST_TEST(url_with(endpoint, "http://c") == "http://c:80/v1/traces");
+  BOOST_TEST(url_with(endpoint, "https://C?a") == "https://c:443/v1/traces?a");
+  BOOST_TEST(url_with(endpoint, "http://[::1]/") == "http://[::1]:80/v1/traces");
+  BOOST_TEST(url_with(endpoint, "HTTP://c:1/otel?a=b") == "http://c:1/otel/v1/traces?a=b");
+  BOOST_TEST(url_with("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "http://d:2/x") == "http://d:2/x");
+  BOOST_TEST(url_with("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "http://d:2") == "http://d:2/");
+}
+
+BOOST_AUTO_TEST_CASE(asking_for_otlp_selects_the_default_endpoint) {
+  for (const char* exporters : {"otlp", " OTLP ", "console,otlp"}) {
+    const auto url = settings_of({{endpoint, ""}, {"OTEL_TRACES_EXPORTER", exporters}})
+                         .endpoint.value_or(net::http_url{});
+    BOOST_TEST(net::origin_text(url.origin) + url.target == "http://localhost:4318/v1/traces");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_client_certificate_needs_its_key) {
+  for (const char* name :
+       {"OTEL_EXPORTER_OTLP_CLIENT_KEY", "OTEL_EXPORTER_OTLP_TRACES_CLIENT_CERTIFICATE"}) {
+    const auto settings = settings_of({{endpoint, "https://c"}, {name, "file.pem"}});
+    BOOST_TEST(!settings.endpoint.has_value());
+    BOOST_TEST(settings.warnings.at(0).find(name) != std::string::npos);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_timeout_of_zero_is_no_limit) {
+  const auto settings = settings_of({{"OTEL_EXPORTER_OTLP_TIMEOUT", "0"}});
+  BOOST_TEST(settings.warnings.empty());
+  BOOST_TEST((settings.timeout > std::chrono::hours{24}));
 }
 
 BOOST_AUTO_TEST_CASE(the_export_can_be_off) {
@@ -53,8 +78,9 @@ BOOST_AUTO_TEST_CASE(the_export_can_be_off) {
 }
 
 BOOST_AUTO_TEST_CASE(a_warning_names_what_is_unsupported) {
-  for (const char* url : {"https://c", "c:4318", "http://", "http://c:0", "http://c:65536",
-                          "http://u:secret@c", "http://c/a b", "http://c/\r\nX"})
+  for (const char* url :
+       {"grpc://c", "https://", "http://unix:1", "c:4318", "http://", "http://c:0",
+        "http://c:65536", "http://u:secret@c", "http://c/a b", "http://c/\r\nX"})
     check_warning(endpoint, url, false);
   check_warning("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc", false);
   check_warning("OTEL_TRACES_EXPORTER", "zipkin", false);
@@ -63,6 +89,9 @@ BOOST_AUTO_TEST_CASE(a_warning_names_what_is_unsupported) {
   check_warning("OTEL_EXPORTER_OTLP_COMPRESSION", "gzip", true);
   check_warning("OTEL_EXPORTER_OTLP_HEADERS", "a=secret%0D%0Ab", true);
   check_warning("OTEL_EXPORTER_OTLP_HEADERS", "a: secret", true);
+  check_warning("OTEL_EXPORTER_OTLP_HEADERS", "Content-Length=1", true);
+  check_warning("OTEL_EXPORTER_OTLP_HEADERS", "transfer-encoding=chunked", true);
+  check_warning("OTEL_EXPORTER_OTLP_CERTIFICATE", "ca.pem", true);
   check_warning("OTEL_EXPORTER_OTLP_TIMEOUT", "5s", true);
   check_warning("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", "0", true);
   check_warning("OTEL_TRACES_SAMPLER", "xray", true);
