@@ -151,6 +151,7 @@ BOOST_AUTO_TEST_CASE(no_write_puts_an_id_or_state_into_the_log) {
   for (const char form : {'s', 'b', 'g'})
     for (const std::string state : {"private", "private too", ""}) {
       const auto started = open_probe(server.connection_string());
+      add_guard_of_0_5_0(); // Opening has replaced it.
       const auto write = started.change(std::string{"private-"} + form, state).row;
       BOOST_TEST(write_as(form, started, write) == 'd');
     }

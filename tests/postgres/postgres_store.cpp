@@ -180,7 +180,8 @@ BOOST_AUTO_TEST_CASE(prepares_statements_on_a_direct_connection_unless_told_not_
       server.connection_string(), {.timeout = patience, .prepare_statements = false}));
   on_write("RAISE '% prepared', (SELECT count(*) FROM pg_prepared_statements)");
   for (int round = 0; round < 2; ++round) {
-    BOOST_TEST(mentions(write_row(*preparing, {"a", "1", no_row, 10}).reason, ": 1 prepared"));
+    // `open` has prepared its check of the erasure guard.
+    BOOST_TEST(mentions(write_row(*preparing, {"a", "1", no_row, 10}).reason, ": 2 prepared"));
     BOOST_TEST(mentions(write_row(*plain, {"a", "1", no_row, 10}).reason, ": 0 prepared"));
   }
 }

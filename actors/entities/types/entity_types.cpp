@@ -25,6 +25,7 @@
 #include "actors/entities/types/region_manager.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
+#include "actors/stores/store_backend.hpp"
 #include "actors/stores/store_executor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/type_label.hpp"
@@ -208,6 +209,9 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
     region->refresh(current_entity_view(cluster::of(sys), *module.directory(), name), nullptr);
     types_.emplace(name, added);
   }
+  if (auto* const store = store_traits::of(options.store.get()).batching)
+    for (const auto& warning : store->take_warnings())
+      region->reports().warn(warning);
   compat::tell(manager, caf::tick_atom{});
   return proxy;
 }

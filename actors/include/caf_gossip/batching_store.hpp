@@ -70,6 +70,9 @@ public:
   /// The same for the event feed.
   [[nodiscard]] virtual std::shared_ptr<feed_tables> feed() { return nullptr; }
 
+  /// Returns the warnings for the log that no earlier call has returned. Does not block.
+  [[nodiscard]] virtual std::vector<std::string> take_warnings() { return {}; }
+
 protected:
   ~batching_store() = default;
 };

@@ -114,6 +114,7 @@ public:
                                                         std::chrono::milliseconds term) override;
   [[nodiscard]] std::shared_ptr<detail::inbox_admin> inboxes() override;
   [[nodiscard]] std::shared_ptr<detail::feed_tables> feed() override;
+  [[nodiscard]] std::vector<std::string> take_warnings() override;
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled) override;

@@ -20,6 +20,7 @@
 #include "actors/stores/postgres/inbox_floors.hpp"
 #include "actors/stores/postgres/long_statements.hpp"
 #include "actors/stores/postgres/replication_horizon.hpp"
+#include "actors/stores/postgres/schema_warnings.hpp"
 #include "actors/stores/postgres/statements.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/random.hpp"
@@ -90,6 +91,7 @@ public:
   [[nodiscard]] std::uint64_t deadline_evictions() const { return long_statements_.evictions(); }
   [[nodiscard]] expiry_floor& receipt_floor() { return receipt_floor_; }
   [[nodiscard]] hold_sweep& holds() { return holds_; }
+  [[nodiscard]] schema_warnings& warnings() { return warnings_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
   [[nodiscard]] std::string description() const { return connector_.target().description(); }
   [[nodiscard]] replication_horizon& horizon() { return horizon_; }
@@ -139,6 +141,7 @@ private:
   inbox_floors floors_{limits_.first_lock};
   expiry_floor receipt_floor_;
   hold_sweep holds_;
+  schema_warnings warnings_;
 
   std::mutex mutex_;
   std::condition_variable released_;

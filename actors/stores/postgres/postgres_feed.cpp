@@ -10,6 +10,7 @@
 #include "actors/stores/feed_tables.hpp"
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/group_tables.hpp"
+#include "actors/stores/postgres/optional_migrations.hpp"
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/schema.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
@@ -68,6 +69,7 @@ public:
         .and_then([&](const row_set& rows) -> expected<void> {
           if (rows.number(0, 1) == 0)
             return tl::unexpected<error>{to_error({failure_kind::denied, "permission denied"})};
+          migrate_feed_objects(pool_);
           return {};
         });
   }

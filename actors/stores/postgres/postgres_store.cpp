@@ -6,6 +6,7 @@
 #include "actors/stores/postgres/calls.hpp"
 #include "actors/stores/postgres/connection.hpp"
 #include "actors/stores/postgres/connection_string.hpp"
+#include "actors/stores/postgres/optional_migrations.hpp"
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/statements.hpp"
 #include "caf_gossip/batching_support.hpp"
@@ -27,6 +28,7 @@ expected<std::shared_ptr<entity_store>> postgres_store::open(const std::string& 
   auto pool = std::make_unique<postgres::pool>(std::move(*target), options);
   if (const auto ready = pool->initialize(); !ready)
     return tl::unexpected<error>{pool->to_error(ready.error())};
+  postgres::migrate_erasure_guard(*pool);
   return std::shared_ptr<entity_store>{new postgres_store{std::move(pool)}};
 }
 
@@ -104,6 +106,10 @@ expected<void> postgres_store::release_lease(const std::string& name, const std:
   return run_statement(*pool_, postgres::release_statement(name, holder, pool_->limits()),
                        postgres::access::lease)
       .map([](const postgres::row_set&) {});
+}
+
+std::vector<std::string> postgres_store::take_warnings() {
+  return pool_->warnings().take();
 }
 
 std::size_t postgres_store::concurrent_calls_max() const {

@@ -19,8 +19,13 @@ result<std::string> read_identity(connection& database, const std::string& pream
 /// Creates or migrates the tables. Safe when several nodes call it at once.
 result<void> upgrade_tables(connection& database, deadline_clock::time_point& deadline);
 
-/// Adds the constraint that rejects writes of releases without erasure, unless it exists.
+/// Adds the constraint that rejects writes of releases without erasure. Replaces that of an older
+/// release if the role may, and gets the table lock soon.
 [[nodiscard]] statement erasure_guard_statement();
+
+/// Returns `pg_is_in_recovery()`, and whether the role may replace the guard of an older release:
+/// NULL if there is no such guard.
+[[nodiscard]] statement outdated_guard_statement();
 
 /// Returns `pg_is_in_recovery()`, and whether the role may read the format of the tables for
 /// groups: NULL if they do not exist. Neither case is an error in the server's log.
@@ -37,8 +42,11 @@ result<void> upgrade_tables(connection& database, deadline_clock::time_point& de
 /// Safe when several nodes run it at once.
 [[nodiscard]] statement add_inbox_details_statement();
 
-/// Creates the tables, view and functions of the event feed. Safe when several nodes run it at
-/// once.
+/// Creates the tables, view and functions of the event feed, or replaces the view and functions of
+/// 0.6.0. Safe when several nodes run it at once.
 [[nodiscard]] statement create_feed_statement();
+
+/// Like `outdated_guard_statement`, for the view and functions of the feed.
+[[nodiscard]] statement outdated_feed_statement();
 
 } // namespace caf_gossip::postgres

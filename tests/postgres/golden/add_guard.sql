@@ -4,7 +4,7 @@ DECLARE guard text := (
   WHERE conrelid = 'caf_gossip_states'::regclass AND conname = 'erasure needs a caf_gossip newer than 0.4.0');
 BEGIN
 PERFORM set_config('synchronous_commit', 'off', true);
-IF guard IS NULL OR guard NOT LIKE '%::boolean%'
+IF guard IS NULL OR guard NOT LIKE '%session_replication_role%'
    AND (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class
         WHERE oid = 'caf_gossip_states'::regclass) THEN
   DECLARE usual_timeout text := current_setting('lock_timeout');
@@ -14,9 +14,13 @@ BEGIN
   LOCK TABLE caf_gossip_states IN SHARE UPDATE EXCLUSIVE MODE;
   PERFORM set_config('lock_timeout', usual_timeout, true);
 END;
+  PERFORM set_config('lock_timeout', '250', true) WHERE guard IS NOT NULL;
   ALTER TABLE caf_gossip_states DROP CONSTRAINT IF EXISTS "erasure needs a caf_gossip newer than 0.4.0",
     ADD CONSTRAINT "erasure needs a caf_gossip newer than 0.4.0"
-    CHECK ((CASE current_setting('caf_gossip.knows_erasure', true) WHEN 'on' THEN 'true'
+    CHECK ((CASE WHEN current_setting('caf_gossip.knows_erasure', true) = 'on'
+                   OR current_setting('session_replication_role') = 'replica' THEN 'true'
             ELSE 'erasure needs a caf_gossip newer than 0.4.0' END)::boolean) NOT VALID;
 END IF;
+EXCEPTION WHEN lock_not_available THEN
+  IF guard IS NULL THEN RAISE; END IF;
 END $$

@@ -33,9 +33,10 @@ public:
   /// Stops the process at once; PostgreSQL then needs crash recovery.
   void stop();
 
-protected:
   /// Runs a command in the directory to its end.
   void run(const std::vector<std::string>& command) const;
+
+protected:
   /// Returns when the server responds as `awaited`.
   void start(const std::vector<std::string>& command, PGPing awaited = PQPING_OK);
 
