@@ -13,6 +13,7 @@
 
 #include "actors/stores/postgres/commit_statement.hpp"
 #include "actors/stores/postgres/effect_statements.hpp"
+#include "actors/stores/postgres/inbox_statements.hpp"
 #include "actors/stores/postgres/schema.hpp"
 #include "actors/stores/postgres/statements.hpp"
 #include "caf_gossip/entities/event_format.hpp"
@@ -88,7 +89,25 @@ BOOST_AUTO_TEST_CASE(other_statements_match_their_golden_files) {
   check_golden("acquire", postgres::acquire_statement("", "", {}, {}));
   check_golden("release", postgres::release_statement("", "", {}));
   check_golden("record_key_type", postgres::record_key_type_statement("", "", {}));
+}
+
+BOOST_AUTO_TEST_CASE(migrations_match_their_golden_files) {
   check_golden("add_guard", postgres::erasure_guard_statement());
+  check_golden("outdated_guard", postgres::outdated_guard_statement());
+  check_golden("create_feed", postgres::create_feed_statement());
+  check_golden("outdated_feed", postgres::outdated_feed_statement());
+}
+
+BOOST_AUTO_TEST_CASE(inbox_statements_match_their_golden_files) {
+  for (const std::string suffix : {"", "_without_details"}) {
+    const postgres::sql_features features{.details = suffix.empty()};
+    check_golden("read_inboxes" + suffix, postgres::inboxes_statement({}, {}, {}, 0, features));
+    check_golden("count_inboxes" + suffix, postgres::counts_statement({}, {}, features));
+    check_golden("mark_messages" + suffix, postgres::mark_statement({}, features));
+  }
+  check_golden("scan_receivers", postgres::receivers_statement({}, {}));
+  check_golden("inbox_writers", postgres::inbox_writers_statement());
+  check_golden("repair_sequence", postgres::repair_sequence_statement({}));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
