@@ -13,6 +13,7 @@
 #ifndef MISSING_INCLUDE
 #  include <caf_gossip/durable_requests.hpp>
 #  include <caf_gossip/entities.hpp>
+#  include <caf_gossip/feed.hpp>
 #  include <caf_gossip/read_only.hpp>
 #  include <caf_gossip/service.hpp>
 #  include <caf_gossip/stored_map.hpp>
@@ -49,8 +50,21 @@ caf::behavior make(caf::stateful_actor<State>*, int) {
 }
 
 using counter = caf::typed_actor<caf_gossip::compat::signature<int, int>>;
+using payment_list = caf::typed_actor<caf_gossip::compat::signature_for<void, int, bool, double>,
+                                      caf_gossip::compat::signature_for<void, int, std::string>>;
+using follower_handle = caf_gossip::entities_handle<std::string, payment_list>;
+using source_handle = caf_gossip::entities_handle<int, counter>;
 
 #  ifndef WRONG_USES
+
+void follow_in_all_forms(caf_gossip::cluster& node, const follower_handle& lists) {
+  using namespace caf_gossip;
+  (void)follow(node, "a", source_handle{}, lists, "all", {});
+  (void)follow<std::string>(node, "a", source_handle{}, lists, "all", {.skip_unhandled = true});
+  (void)follow(node, "a", source_handle{}, lists, "all", event_types<bool, std::string>);
+  (void)follow<std::string>(node, "a", caf::actor{}, lists, "all", event_types<bool>, {});
+  (void)follow(node, "a", source_handle{}, caf::actor{}, "all", event_types<double>);
+}
 
 void serve(caf_gossip::cluster& node) {
   using namespace caf_gossip;
@@ -132,6 +146,15 @@ void host(caf_gossip::cluster& node) {
   (void)caf_gossip::read_only(self, [](int&, int) {});     // error: a read-only handler takes
   (void)caf_gossip::read_only(self, capturing);            // error: captures nothing
   (void)caf_gossip::stored_map<int, forgetful>(self, "a"); // error: of a stored_map
+}
+
+void follow_wrongly(caf_gossip::cluster& node, const follower_handle& lists) {
+  using caf_gossip::event_types, caf_gossip::follow;
+  const source_handle tills;
+  const caf_gossip::entities_handle<std::string, counter> users;
+  (void)follow(node, "a", tills, lists, "all", event_types<double>);    // error: its event_types
+  (void)follow(node, "a", tills, lists, "all", event_types<bool, int>); // error: its event_types
+  (void)follow(node, "a", users, lists, "all", event_types<bool>);      // error: the source's id
 }
 
 void ask(caf::event_based_actor* self, const counter& target) {

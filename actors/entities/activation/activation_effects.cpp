@@ -12,6 +12,7 @@
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
+#include "caf_gossip/entities/message_kind.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
 
@@ -60,12 +61,12 @@ void entity_activation::handle_durable(entity_body& body, caf::mailbox_element& 
     return std::exchange(call.result, caf::invoke_message_result::consumed)
            == caf::invoke_message_result::consumed;
   };
-  const auto& delivery = signal.content().get_as<durable_signal>(0);
-  if (delivery.has_run)
-    *delivery.has_run = true;
-  durable_attempt::run(*this, body.as_actor(),
-                       {delivery.message, delivery.is_retry, delivery.is_suspect},
-                       std::cref(handle));
+  const auto& content = signal.content().get_as<durable_signal>(0);
+  if (content.has_run)
+    *content.has_run = true;
+  const detail::durable_delivery delivery{content.message, content.is_retry, content.is_suspect};
+  if (!detail::is_event(delivery.message->payload) || admit_event(delivery, call))
+    durable_attempt::run(*this, body.as_actor(), delivery, std::cref(handle));
 }
 
 bool entity_activation::consume_without_actor(const inbox_message& message,

@@ -12,12 +12,10 @@
 #include "actors/entities/activation/entity_commands.hpp"
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/response_path.hpp"
-#include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
@@ -131,13 +129,8 @@ bool entity_activation::report_unhandled() {
   if (invocation_ == nullptr || (invocation_->is_direct && !invocation_->message->mid.is_request()))
     return false;
   auto& call = *invocation_;
-  if (const auto* message = machine_.handled_message();
-      message != nullptr
-      && region_->services().entities().feeds().may_skip({region_->name(), key_}, *message)) {
-    reports().note_skipped_event(key_, compat::to_text(region_->system(), signature_));
-    machine_.take_result(call.work, {});
+  if (skip_unhandled_event(call))
     return true;
-  }
   call.is_unhandled = true;
   const std::string text = "no handler matches the message";
   trace_.fail({errc::wrong_interface, text});
@@ -170,10 +163,10 @@ bool entity_activation::execute(caf::mailbox_element& command, entity_body* acti
   if (auto response = command_response(command, *region_, key_, turn(), active))
     add_output({std::make_unique<held_response>(shared_from_this(), std::move(response))},
                turn().number(), ctx);
-  const bool deletes = is_deletion_command(command);
-  if (deletes)
+  has_deletion_command_ = is_deletion_command(command);
+  if (has_deletion_command_)
     region_->reports().clear_unreadable(key_);
-  return deletes;
+  return has_deletion_command_;
 }
 
 } // namespace caf_gossip

@@ -526,9 +526,12 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
       commit(compat::has_streams(self) ? self.ctrl() : nullptr, ctx,
              call.is_intercepted ? &response_interceptor::from(call.stage) : nullptr);
   if (result.failure) {
-    region_->monitor().count_failure(request_failure::handler_failed, key_,
-                                     result.failure->text + "; the change was rolled back",
-                                     &signature_, result.has_durable_message);
+    if (call.unfollowed_event)
+      retry_if_followed(*call.unfollowed_event, ctx);
+    else
+      region_->monitor().count_failure(request_failure::handler_failed, key_,
+                                       result.failure->text + "; the change was rolled back",
+                                       &signature_, result.has_durable_message);
     if (call.is_intercepted)
       response_interceptor::from(call.stage)
           .report_rollback(call.thrown ? call.thrown
@@ -562,6 +565,8 @@ turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
   if (turn().is_deleting() && region_->config().has_events)
     detail::add_deletion_event(*region_, key_, turn());
   conclude_tokens(*this);
+  if (!std::exchange(has_deletion_command_, false) && turn().is_deleting())
+    report_follower_quit();
   handler_thread_.store({}, std::memory_order_relaxed);
   // A subscription is in effect before its acknowledgment leaves.
   const auto topics = machine_.is_abandoned() ? std::nullopt : turn().prepared_topics();

@@ -189,6 +189,8 @@ private:
     bool is_unhandled = false;
     std::shared_ptr<const detail::keyed_call> keyed{};
     detail::work_ref work{};
+    /// The turn fails only because this host has not called `follow`, which is no fault yet.
+    std::shared_ptr<const inbox_message> unfollowed_event{};
   };
 
   struct classified_input : detail::activation_input {
@@ -268,6 +270,15 @@ private:
   void handle_keyed(entity_body& body, entity_envelope& envelope, invocation& call);
   void handle_durable(entity_body& body, caf::mailbox_element& signal, invocation& call);
 
+  // activation_events.cpp
+  /// Returns false if the event needs no handler here; the turn then skips or delays the event.
+  bool admit_event(const detail::durable_delivery& delivery, invocation& call);
+  void retry_if_followed(const inbox_message& event, compat::execution_unit* ctx);
+  /// No handler matches. Returns false unless the message is an event that may be skipped.
+  bool skip_unhandled_event(const invocation& call);
+  /// For a prepared turn in which the entity deletes itself.
+  void report_follower_quit();
+
   // activation_loans.cpp
   void suspend(entity_body& body);
   void resume(entity_body& body, const std::optional<std::string>& record);
@@ -310,6 +321,8 @@ private:
   invocation* invocation_ = nullptr;
   bool has_warned_ = false;
   bool has_held_calls_ = false;
+  /// The present turn runs an operator's deletion.
+  bool has_deletion_command_ = false;
   /// The calls of transactions that the actor may be awaiting.
   std::vector<caf::message_id> transactions_;
   actor_renewal renewal_{*this};

@@ -20,20 +20,32 @@ namespace caf_gossip::detail {
 
 namespace {
 
+expected<std::string> event_name(const caf::actor_system& sys, const caf::message& values,
+                                 std::size_t index) {
+  const auto name = compat::wire_name_at(sys, values, index);
+  if (!name)
+    return fail(errc::invalid_argument,
+                "the event type " + in_quotes(name.error().text) + " is not registered; call "
+                    + std::string{compat::registration_name} + " for it on every host");
+  if (*name != "@atom") // The type of all atoms of CAF 0.17
+    return escape_invalid_utf8(*name);
+  return write_json_at(values, index).map([](const std::string& quoted) {
+    return quoted.substr(1, quoted.size() - 2);
+  });
+}
+
 expected<outbox_message> render_event(const shard_region& sources, const std::string& key,
                                       const caf::message& values) {
   auto& sys = sources.system();
   const auto stored = encode_durable(sys, compat::concat(sources.type().key_message(key), values));
   if (!stored)
     return tl::unexpected<error>{stored.error()};
-  auto name = detail::escape_invalid_utf8(compat::wire_name_at(sys, values, 0).value_or(""));
+  const auto name = event_name(sys, values, 0).value_or("");
   std::string json;
   for (std::size_t index = 0; index < values.size(); ++index) {
     const auto value = write_json_at(values, index);
     if (!value)
       return tl::unexpected<error>{value.error()};
-    if (index == 0 && name == "@atom") // The type of all atoms of CAF 0.17
-      name = value->substr(1, value->size() - 2);
     json.append(index == 0 ? "[" : ",").append(*value);
   }
   auto event = encode_event({values.match_elements<entity_deleted>(), name,
@@ -60,6 +72,20 @@ expected<outbox_message> make_event_message(const shard_region& sources, const s
   if (values.match_element<entity_deleted>(0))
     return fail(errc::invalid_argument, "only a deletion adds entity_deleted; call quit()");
   return render_event(sources, key, values);
+}
+
+expected<std::set<std::string, std::less<>>> names_of_events(const caf::actor_system& sys,
+                                                             const caf::message& first_values) {
+  std::set<std::string, std::less<>> names;
+  for (std::size_t index = 0; index < first_values.size(); ++index) {
+    auto name = event_name(sys, first_values, index);
+    if (!name)
+      return tl::unexpected<error>{name.error()};
+    if (name->empty())
+      return fail(errc::invalid_argument, "event_types must name each atom by its own type");
+    names.insert(std::move(*name));
+  }
+  return names;
 }
 
 void add_deletion_event(const shard_region& sources, const std::string& key, entity_turn& turn) {

@@ -1,6 +1,7 @@
 #include "actors/entities/feed/feed_services.hpp"
 
 #include "actors/cluster/common/spawn_blocking.hpp"
+#include "actors/entities/calls/event_messages.hpp"
 #include "actors/entities/feed/event_pages.hpp"
 #include "actors/entities/feed/feed_reader.hpp"
 #include "actors/entities/feed/feed_writer.hpp"
@@ -9,7 +10,7 @@
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/transaction_support.hpp"
 
 namespace caf_gossip::detail {
@@ -46,11 +47,7 @@ expected<void> feed_services::add_source(caf::actor_system& sys, const entity_ki
 
 expected<void> feed_services::add_follower(caf::actor_system& sys,
                                            const std::shared_ptr<entity_store>& store,
-                                           const feed_follower& follower, bool skips_unhandled) {
-  {
-    const std::lock_guard guard{mutex_};
-    skips_unhandled_[{follower.target, follower.source_type}] = skips_unhandled;
-  }
+                                           const feed_follower& follower) {
   return post<feed_writer>(writers_, sys, store, [follower](feed_writer& writer) {
     writer.start();
     writer.add_follower(follower);
@@ -74,13 +71,6 @@ void feed_services::note_commit(const std::string& database) {
   const std::lock_guard guard{mutex_};
   if (const auto writer = writers_.find(database); writer != writers_.end())
     feed_writer::note_commit(writer->second);
-}
-
-bool feed_services::may_skip(const row_id& follower, const inbox_message& message) {
-  const auto event = decode_event(message.payload);
-  const std::lock_guard guard{mutex_};
-  const auto found = skips_unhandled_.find({follower, message.sender.type});
-  return event && found != skips_unhandled_.end() && (found->second || event->is_deletion);
 }
 
 void feed_services::clear() {
@@ -108,9 +98,19 @@ expected<void> check_followed_type(shard_region& sources, shard_region& follower
   return {};
 }
 
+/// Lets this host handle the follower's events, also those that have waited for this call.
+void admit_events(shard_region& followers, const feed_follower& follower, follow_rules rules) {
+  followers.services().entities().feeds().follows().add(follower.target, follower.source_type,
+                                                        std::move(rules));
+  followers.drive(nullptr, [&](entity_core& core, time_point now) {
+    if (core.delivery().delayed[static_cast<std::size_t>(delay_reason::unknown_message)].count > 0)
+      core.reread_inbox(follower.target.key, now);
+  });
+}
+
 expected<void> start_follower(const std::string& name, shard_region& sources,
                               shard_region& followers, const caf::message& addressed,
-                              const follow_options& options) {
+                              const follow_options& options, const event_names& wanted) {
   const auto retained = followers.retain();
   if (!retained)
     return fail(errc::already_stopped, "this node is terminating");
@@ -137,8 +137,10 @@ expected<void> start_follower(const std::string& name, shard_region& sources,
         return feed.add_follower(follower, follower.cursor.position);
       })
       .and_then([&] {
+        admit_events(followers, follower,
+                     {name, wanted, options.skip_unhandled, !options.only_new_events});
         auto& feeds = followers.services().entities().feeds();
-        return feeds.add_follower(followers.system(), store, follower, options.skip_unhandled);
+        return feeds.add_follower(followers.system(), store, follower);
       });
 }
 
@@ -146,7 +148,7 @@ expected<void> start_follower(const std::string& name, shard_region& sources,
 
 expected<void> add_follower(const cluster& node, const std::string& name, const any_actor& sources,
                             const any_actor& followers, const caf::message& addressed,
-                            const follow_options& options) {
+                            const follow_options& options, const caf::message& wanted) {
   const auto source_type = entity_types::region_of(sources.get());
   const auto follower_type = entity_types::region_of(followers.get());
   const auto is_valid = [&](const std::shared_ptr<shard_region>& region) {
@@ -154,7 +156,9 @@ expected<void> add_follower(const cluster& node, const std::string& name, const 
   };
   const auto started =
       is_valid(source_type) && is_valid(follower_type)
-          ? start_follower(name, *source_type, *follower_type, addressed, options)
+          ? names_of_events(follower_type->system(), wanted).and_then([&](const auto& names) {
+              return start_follower(name, *source_type, *follower_type, addressed, options, names);
+            })
           : fail(errc::invalid_argument, "both handles must come from `entities` on this node, "
                                          "not from `once` or `entity_ref`");
   return started.map_error([&](const error& failure) {

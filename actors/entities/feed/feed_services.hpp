@@ -6,12 +6,11 @@
 #include <memory>
 #include <mutex>
 #include <string>
-#include <utility>
 
 #include <caf/actor.hpp>
 
+#include "actors/entities/feed/follow_table.hpp"
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entity_options.hpp"
 
 namespace caf_gossip::detail {
@@ -30,14 +29,13 @@ public:
   /// The database has the follower's row.
   [[nodiscard]] expected<void> add_follower(caf::actor_system& sys,
                                             const std::shared_ptr<entity_store>& store,
-                                            const feed_follower& follower, bool skips_unhandled);
+                                            const feed_follower& follower);
   [[nodiscard]] expected<void>
   add_watch(caf::actor_system& sys, const std::shared_ptr<entity_store>& store, event_watch watch);
 
   /// Events have been committed to the store with this identity.
   void note_commit(const std::string& database);
-  /// Is it an event that needs no handler? Never in a release that has not called `follow`.
-  [[nodiscard]] bool may_skip(const row_id& follower, const inbox_message& message);
+  [[nodiscard]] follow_table& follows() { return follows_; }
   void clear();
 
 private:
@@ -52,8 +50,7 @@ private:
   std::mutex mutex_;
   actor_map writers_;
   actor_map readers_;
-  /// By follower and source type.
-  std::map<std::pair<row_id, std::string>, bool> skips_unhandled_;
+  follow_table follows_;
   /// Each watch holds one copy.
   const std::shared_ptr<const void> permit_ = std::make_shared<bool>();
   bool is_cleared_ = false;

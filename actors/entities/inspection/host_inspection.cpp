@@ -83,6 +83,13 @@ host_inspection::note_parked(std::uint64_t messages, const std::optional<std::st
   return parked_error_;
 }
 
+const detail::parked_error&
+host_inspection::note_interrupted(std::uint64_t reports, const std::optional<std::string>& entity) {
+  if (region_->config().has_effects() && inboxes_.is_supported())
+    report_text_.poll(entity, reports);
+  return report_text_;
+}
+
 expected<void> host_inspection::check_key_type(const std::string& key_type) const {
   if (key_type.empty() || key_types_match(key_type, region_->type().key_type))
     return {};

@@ -39,6 +39,9 @@ public:
   /// Call it with each new count of this host's parked messages, and the receiver of one of them.
   const detail::parked_error& note_parked(std::uint64_t messages,
                                           const std::optional<std::string>& receiver);
+  /// The same for the reports of interrupted work among those messages.
+  const detail::parked_error& note_interrupted(std::uint64_t reports,
+                                               const std::optional<std::string>& entity);
 
   caf::response_promise handle(const detail::feed_request& request);
   caf::response_promise handle(const inbox_request& request);
@@ -79,7 +82,8 @@ private:
   detail::inspection_jobs jobs_{manager_, *region_};
   detail::inbox_commands inboxes_{manager_, *region_, jobs_};
   detail::rollback_repair repair_{*region_, jobs_};
-  detail::parked_error parked_error_{*region_, jobs_};
+  detail::parked_error parked_error_{*region_, jobs_, detail::parked_error::subject::message};
+  detail::parked_error report_text_{*region_, jobs_, detail::parked_error::subject::work_report};
 };
 
 } // namespace caf_gossip

@@ -13,16 +13,19 @@ namespace caf_gossip::detail {
 namespace {
 
 expected<void> read_parked_error(shard_region& region, const std::string& receiver,
-                                 std::string& text) {
+                                 parked_error::subject subject, std::string& text) {
   const inbox_range range{.type = region.name(),
                           .after = inbox_position{receiver},
                           .is_one_inbox = true,
                           .selects_waiting = false,
                           .limits = {.messages = 16}};
   return region.store().traits().batching->inboxes()->read(range).map([&](const inbox_rows& page) {
-    for (const auto& row : page.rows) // Interrupted work has its own finding.
-      if (text.empty() && !decode_work_report(row.payload))
-        text = row.last_error;
+    for (const auto& row : page.rows) {
+      const auto report = decode_work_report(row.payload);
+      if (text.empty() && report.has_value() == (subject == parked_error::subject::work_report))
+        text =
+            report ? report->work.origin + " was not finished: " + report->reason : row.last_error;
+    }
   });
 }
 
@@ -41,15 +44,15 @@ void parked_error::poll(const std::optional<std::string>& receiver, std::uint64_
   is_running_ = true;
   due_ = never;
   const auto text = std::make_shared<std::string>();
-  jobs_.run(
-      [&region = region_, key = *receiver, text] { return read_parked_error(region, key, *text); },
-      [this, receiver, text](const expected<void>& result) {
-        is_running_ = false;
-        if (!result)
-          due_ = region_.now() + retry_pause;
-        else if (receiver == receiver_)
-          text_ = std::move(*text);
-      });
+  jobs_.run([&region = region_, key = *receiver, selected = subject_,
+             text] { return read_parked_error(region, key, selected, *text); },
+            [this, receiver, text](const expected<void>& result) {
+              is_running_ = false;
+              if (!result)
+                due_ = region_.now() + retry_pause;
+              else if (receiver == receiver_)
+                text_ = std::move(*text);
+            });
 }
 
 } // namespace caf_gossip::detail

@@ -17,8 +17,12 @@ class parked_error {
 public:
   static constexpr std::chrono::seconds retry_pause{10};
 
+  /// Interrupted work has its own finding.
+  enum class subject : std::uint8_t { message, work_report };
+
   /// The references must outlive this object.
-  parked_error(shard_region& region, inspection_jobs& jobs) : region_(region), jobs_(jobs) {}
+  parked_error(shard_region& region, inspection_jobs& jobs, subject selected)
+      : region_(region), jobs_(jobs), subject_(selected) {}
 
   /// `receiver` has one of the host's parked `messages`. The store must offer an `inbox_admin`.
   void poll(const std::optional<std::string>& receiver, std::uint64_t messages);
@@ -31,6 +35,7 @@ public:
 private:
   shard_region& region_;
   inspection_jobs& jobs_;
+  const subject subject_;
   std::optional<std::string> receiver_;
   std::uint64_t messages_ = 0;
   std::string text_;

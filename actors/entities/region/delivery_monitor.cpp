@@ -201,7 +201,8 @@ std::vector<finding> delivery_monitor::update(const delivery_sample& sample, ent
   add_delays(sample, stats, now, findings);
   if (sample.interrupted_key)
     findings.push_back({"interrupted work is reported, for example of entity "
-                            + print_id_(*sample.interrupted_key),
+                            + print_id_(*sample.interrupted_key)
+                            + error_suffix(sample.interrupted_error),
                         "finish or undo the work, dismiss its report with `gossipctl messages "
                         "discard`, and replace any continuation by request_durable"
                             + listing_advice(stats.kind, true),

@@ -42,9 +42,11 @@ struct delivery_sample {
   std::string parked_error{};
   std::string scan_failure{};
   bool is_paused = false;
-  /// The reports of interrupted work among the parked messages, and an entity that has one.
+  /// The reports of interrupted work among the parked messages, an entity that has a report, and
+  /// the text of that report if it is known.
   std::size_t interrupted = 0;
   std::optional<std::string> interrupted_key{};
+  std::string interrupted_error{};
   std::vector<queue_status> queues{};
   /// The oldest waiting message is an open call.
   bool is_oldest_call = false;

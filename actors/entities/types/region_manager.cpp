@@ -270,13 +270,16 @@ void region_manager::publish_stats() {
   sample.is_paused = notices.are_wakeups_paused;
   const auto& parked_error = inspection_->note_parked(stats.parked_messages, sample.parked_key);
   sample.parked_error = parked_error.text();
+  const auto& report = inspection_->note_interrupted(sample.interrupted, sample.interrupted_key);
+  sample.interrupted_error = report.text();
   notices.store_failure = std::move(probe.failure);
   notices.delivery = deliveries_.update(sample, stats, clock().now());
   region_->waiters().expire(clock().now());
   const bool has_findings = region_->monitor().tick(node_, notices, clock().now());
   // An activation can get stuck in a message that its region does not see.
   if (is_store_slow || has_findings || stats.running > 0 || stats.store_failing > 0
-      || !fitness_.is_fit() || deliveries_.is_changing() || parked_error.is_pending())
+      || !fitness_.is_fit() || deliveries_.is_changing() || parked_error.is_pending()
+      || report.is_pending())
     publish_stats_soon();
   module_.entities().stats().set_local(stats);
   gossip_stats_if_due(stats);

@@ -4,10 +4,12 @@
 
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 
 #include <caf/message.hpp>
 
@@ -49,9 +51,86 @@ struct follow_options {
   /// Skips and counts the events that match no handler. By default only `entity_deleted` is
   /// skipped, and other events wait for a release that handles them.
   bool skip_unhandled = false;
+  /// A new follower starts with the oldest retained event although earlier events have expired. By
+  /// default `follow` then fails.
+  bool accept_partial_history = false;
+};
+
+template <class... Events>
+struct event_type_list {};
+
+/// For `follow`. The type of an event is that of its first value.
+template <class Event, class... Others>
+inline constexpr event_type_list<Event, Others...> event_types{};
+
+/// Where a follower's event comes from. A rebuild gets the same values.
+struct event_origin {
+  /// The entity type that has added the event.
+  std::string source_type;
+  /// As in `feed_event`, or 0 if a host of 0.6.0 has delivered the event.
+  std::int64_t position = 0;
+  /// An idempotency key for a provider. It equals `feed_event::cursor`, so it differs if a restored
+  /// database reuses the position. With position 0 it is unique too, but a rebuild gets another.
+  std::string key;
+
+  friend bool operator==(const event_origin&, const event_origin&) = default;
 };
 
 namespace detail {
+
+/// The parameters of a signature of an entity type, in either CAF version.
+template <class Id = void, class Source = void, class First = void, class... Rest>
+struct leading_parameters {
+  using id = Id;
+  template <class Sources, class Event>
+  static constexpr bool takes = (std::is_same_v<First, Event> && Sources::template has_id<Source>);
+};
+
+template <class Signature>
+struct signature_parameters;
+template <class Result, class... Parameters>
+struct signature_parameters<Result(Parameters...)>
+    : leading_parameters<std::remove_cvref_t<Parameters>...> {};
+template <template <class, class> class Signature, template <class...> class List,
+          class... Parameters, class Result>
+struct signature_parameters<Signature<List<Parameters...>, Result>>
+    : leading_parameters<Parameters...> {};
+
+/// The interface of an entity type. An untyped handle accepts everything.
+template <class Signatures>
+struct type_interface {
+  template <class Id>
+  static constexpr bool has_id = true;
+  template <class Sources, class Event>
+  static constexpr bool handles = true;
+};
+
+template <template <class...> class List, class... Signatures>
+struct type_interface<List<Signatures...>> {
+  template <class Id>
+  static constexpr bool has_id =
+      std::disjunction_v<std::is_same<typename signature_parameters<Signatures>::id, Id>...>;
+  template <class Sources, class Event>
+  static constexpr bool
+      handles = (signature_parameters<Signatures>::template takes<Sources, Event> || ...);
+};
+
+template <class Handle>
+struct type_interface_of : type_interface<void> {};
+template <class Handle>
+requires requires {
+  typename Handle::signatures;
+}
+struct type_interface_of<Handle> : type_interface<typename Handle::signatures> {};
+
+/// Returns a sample of the event's type. The compiler's diagnostic names `Event`.
+template <class Event, class Sources, class Followers>
+[[nodiscard]] Event wanted_event() {
+  static_assert(type_interface_of<Followers>::template handles<type_interface_of<Sources>, Event>,
+                "a typed follower needs a handler for each of its event_types, which takes the "
+                "source's id, the event type, and the event's further values");
+  return Event{};
+}
 
 struct participant_access {
   static participant_copy& copy_of(const auto& entity) { return *entity.copy_; }
@@ -63,10 +142,10 @@ template <class... Values>
   return {nullptr, caf::make_message(values...), true};
 }
 
-/// `addressed` starts with the follower's id.
+/// `addressed` starts with the follower's id. `wanted` has a value of each event type, if any.
 expected<void> add_follower(const cluster& node, const std::string& name, const any_actor& sources,
                             const any_actor& followers, const caf::message& addressed,
-                            const follow_options& options);
+                            const follow_options& options, const caf::message& wanted = {});
 
 } // namespace detail
 
@@ -89,14 +168,31 @@ expected<void> add_event(const participant<State, Key>& source, const Values&...
 /// once, in order for each source. Its handler gets the source's id and the event's values.
 ///
 /// The database keeps the position under `name`, so call it on each start of each host of
-/// `followers`. It blocks for the store. Errors: invalid_argument; wrong_protocol beside a host of
-/// 0.5.0; those of the store.
+/// `followers`; on other hosts the events wait. It blocks for the store. Errors: invalid_argument;
+/// wrong_protocol beside a host of 0.5.0; those of the store.
 template <class Key>
 [[nodiscard]] expected<void> follow(const cluster& node, const std::string& name,
                                     const any_actor& sources, const any_actor& followers,
                                     const Key& id, const follow_options& options = {}) {
   return detail::add_follower(node, name, sources, followers, caf::make_message(id, true), options);
 }
+
+/// The same for the `event_types`, whose handlers a typed follower must have. Other events are
+/// skipped without a warning, but `entity_deleted` always reaches a handler that matches it.
+template <class Key, class Sources, class Followers, class Event, class... Others>
+[[nodiscard]] expected<void> follow(const cluster& node, const std::string& name,
+                                    const Sources& sources, const Followers& followers,
+                                    const Key& id, event_type_list<Event, Others...> /*wanted*/,
+                                    const follow_options& options = {}) {
+  return detail::add_follower(
+      node, name, sources, followers, caf::make_message(id, true), options,
+      caf::make_message(detail::wanted_event<Event, Sources, Followers>(),
+                        detail::wanted_event<Others, Sources, Followers>()...));
+}
+
+/// Returns nothing unless a follower's handler of an event, or a continuation of that handler,
+/// calls it. Unlike `idempotency_key`, it does not make the work repeatable.
+[[nodiscard]] std::optional<event_origin> current_event(caf::scheduled_actor* self);
 
 /// Reads one page. It blocks, only reads, and needs no node. Errors: invalid_argument;
 /// state_not_found for a cursor that has expired or that a restore has lost; actor_not_found for a

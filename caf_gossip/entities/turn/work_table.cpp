@@ -277,7 +277,7 @@ void work_table::take_durable_result(message_work& work, const handler_result& r
   const bool has_reply = !result.reply.empty();
   if (is_tentative && result.kind == result_kind::unhandled && is_event(message.payload))
     return retry_durable("no handler matches the event or a request of its handler; add one, or "
-                         "call `follow` with skip_unhandled",
+                         "call `follow` with event_types or skip_unhandled",
                          delay_reason::unknown_message);
   // A program need not handle `returned`, so no later release can be expected to end the wait.
   if (is_tentative && result.kind == result_kind::unhandled)

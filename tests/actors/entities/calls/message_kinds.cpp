@@ -59,7 +59,7 @@ static_assert(kind_table.back().kind == static_cast<message_kind>(kind_table.siz
 using subject_actor = caf::stateful_actor<reply_token<int>>;
 
 /// The subject with the number of a kind gets one message of that kind. Its sender has the same id
-/// and a type without a host, so whatever goes back stays in the store.
+/// and a type without a host or handler, so whatever goes back stays in the store.
 struct kinds_fixture {
   explicit kinds_fixture(ending chosen = ending::refused_token) : end(chosen) {}
 
@@ -101,6 +101,9 @@ struct kinds_fixture {
   }
 
   static std::string key_of(int id) { return select_entity<int>("", id).id.value(); }
+
+  /// Only the events of a followed type are handled.
+  static std::string sender_type_of(int id) { return id == follower_id ? "source" : "sender"; }
 
   /// Returns the number of a request that never gets its own response.
   detail::call_number open_request_of(int id) {
@@ -152,7 +155,7 @@ struct kinds_fixture {
     const auto shard = shard_of(key, shard_count);
     auto payload = payload_of(kind, open_request_of(id));
     BOOST_REQUIRE(detail::kind_of(payload) == kind);
-    entity_change change{"sender", {key, "state", no_row, first_write_tag, shard}};
+    entity_change change{sender_type_of(id), {key, "state", no_row, first_write_tag, shard}};
     change.sent.push_back({{"subject", key}, shard, std::move(payload)});
     const std::array groups{commit_group{std::move(change)}};
     BOOST_REQUIRE(store->commit(groups).front().status == write_status::done);
@@ -172,7 +175,8 @@ struct kinds_fixture {
   std::string outcome_of(int id) {
     const auto kept = nodes.node().list_messages({"subject", std::to_string(id), {}, true, true});
     std::string outcome = kept.value().messages.empty() ? "" : "stays";
-    const auto inboxes = store->load_inboxes(std::array{inbox_query{{"sender", key_of(id)}}}, {});
+    const auto inboxes =
+        store->load_inboxes(std::array{inbox_query{{sender_type_of(id), key_of(id)}}}, {});
     for (const auto& message : inboxes.value().front())
       outcome += durable_kind(message.payload);
     return outcome;

@@ -513,7 +513,8 @@ BOOST_AUTO_TEST_CASE(followers_wait_for_the_upgrade_of_all_hosts) {
   book(1, 5);
   nodes.advance(5s);
   BOOST_TEST((nodes.events().size() == 1U && journal().empty()));
-  nodes.restart("host-2");
+  follows = true;
+  nodes.restart("host-2", setup());
   nodes.advance(10s);
   BOOST_TEST(journal() == "1:5 ");
 }

@@ -1,0 +1,69 @@
+#include "actors/entities/feed/follow_table.hpp"
+
+#include <utility>
+
+#include "caf_gossip/entities/event_format.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+bool is_wanted(const follow_rules& rules, const event_payload& event) {
+  return rules.wanted.empty() || rules.wanted.contains(event.name);
+}
+
+} // namespace
+
+void follow_table::add(const row_id& follower, const std::string& source_type, follow_rules rules) {
+  const std::lock_guard guard{mutex_};
+  entries_[follower][source_type] = {std::move(rules)};
+}
+
+const follow_rules* follow_table::find(const row_id& follower,
+                                       const std::string& source_type) const {
+  const auto sources = entries_.find(follower);
+  if (sources == entries_.end())
+    return nullptr;
+  const auto found = sources->second.find(source_type);
+  return found != sources->second.end() ? &found->second.rules : nullptr;
+}
+
+event_action follow_table::before_handler(const row_id& follower,
+                                          const inbox_message& event) const {
+  const auto fields = decode_event(event.payload);
+  const std::lock_guard guard{mutex_};
+  const auto* const rules = find(follower, event.sender.type);
+  if (rules == nullptr)
+    return event_action::wait;
+  if (!fields) // Its attempts fail, so it is parked as corrupt.
+    return event_action::handle;
+  // A list that forgets deletions must not hide erasures from their handler.
+  return fields->is_deletion || is_wanted(*rules, *fields) ? event_action::handle
+                                                           : event_action::skip;
+}
+
+event_action follow_table::without_handler(const row_id& follower,
+                                           const inbox_message& message) const {
+  const auto event = decode_event(message.payload);
+  const std::lock_guard guard{mutex_};
+  const auto* const rules = event ? find(follower, message.sender.type) : nullptr;
+  if (!event || rules == nullptr)
+    return event_action::wait;
+  if (!is_wanted(*rules, *event))
+    return event_action::skip;
+  const bool is_unnamed_deletion = event->is_deletion && rules->wanted.empty();
+  return rules->skips_unhandled || is_unnamed_deletion ? event_action::skip_and_warn
+                                                       : event_action::wait;
+}
+
+std::vector<std::string> follow_table::note_quit(const row_id& entity) {
+  std::vector<std::string> names;
+  const std::lock_guard guard{mutex_};
+  if (const auto sources = entries_.find(entity); sources != entries_.end())
+    for (auto& [source_type, follow] : sources->second)
+      if (follow.rules.needs_history && ++follow.quits <= quit_reports_max)
+        names.push_back(follow.rules.name);
+  return names;
+}
+
+} // namespace caf_gossip::detail

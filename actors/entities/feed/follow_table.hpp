@@ -1,0 +1,68 @@
+/// The calls of `follow` on this host, which decide what happens to the events in its inboxes.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "caf_gossip/entities/commit_group.hpp"
+
+namespace caf_gossip::detail {
+
+/// As in `feed_event::name`.
+using event_names = std::set<std::string, std::less<>>;
+
+/// One call of `follow`.
+struct follow_rules {
+  std::string name;
+  /// Empty = all events.
+  event_names wanted{};
+  bool skips_unhandled = false;
+  bool needs_history = true;
+};
+
+enum class event_action : std::uint8_t { handle, wait, skip, skip_and_warn };
+
+/// Thread-safe; calls nothing under `mutex_`. The feed's limit on followers bounds it, because an
+/// entry needs a follower that the database has accepted.
+class follow_table {
+public:
+  /// For each call of `follow`. Reports stay in the inbox, which must keep its capacity for events.
+  static constexpr std::size_t quit_reports_max = 16;
+  /// Precedes the follower's name in such a report.
+  static constexpr std::string_view quit_report_origin = "the read model of the follower ";
+
+  /// Replaces the rules of an earlier call.
+  void add(const row_id& follower, const std::string& source_type, follow_rules rules);
+
+  /// Returns `handle`, `skip`, or `wait` if this host does not follow the event's source type.
+  [[nodiscard]] event_action before_handler(const row_id& follower,
+                                            const inbox_message& event) const;
+  /// No handler has matched the message, which need not be an event. Never returns `handle`.
+  [[nodiscard]] event_action without_handler(const row_id& follower,
+                                             const inbox_message& message) const;
+  /// The entity deletes itself. Returns the names of the followers that need a report.
+  [[nodiscard]] std::vector<std::string> note_quit(const row_id& entity);
+
+private:
+  struct entry {
+    follow_rules rules;
+    std::size_t quits = 0;
+  };
+
+  /// Needs the lock. Returns null if this host does not follow.
+  [[nodiscard]] const follow_rules* find(const row_id& follower,
+                                         const std::string& source_type) const;
+
+  mutable std::mutex mutex_;
+  /// By follower and source type.
+  std::map<row_id, std::map<std::string, entry>> entries_;
+};
+
+} // namespace caf_gossip::detail
