@@ -20,7 +20,6 @@
 #include "actors/stores/store_backend.hpp"
 #include "actors/stores/stored_tokens.hpp"
 #include "caf_gossip/batching_store.hpp"
-#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/group_support.hpp"
 
@@ -63,10 +62,11 @@ std::pair<const char*, const char*> explain_remnant(remnant_kind kind) {
       return {"unread_deletion", "a follower has not handled them, so the events of those entities "
                                  "remain; see `gossipctl feed`"};
     case stateless_event:
-      return {
-          "stateless_event",
-          "no entity_deleted follows them, and the type seems to have no state, so their "
-          "entities may be in use; if it has a state, run `gossipctl entities purge` on a host"};
+      return {"stateless_event",
+              "their entities have no stored state, which is normal if the type's state is empty, "
+              "and proves no deletion; they stay until they expire, or all followers have handled "
+              "a later entity_deleted; to add one, host the type with `events`, let the entity "
+              "store a state, and delete it"};
     case follower:
       return {"follower", "its row in caf_gossip_followers has the id; drop the follower, and "
                           "delete that row once no program calls follow with its name"};
@@ -90,7 +90,7 @@ void report_remnants(remnant_counts remnants, const std::string& type, purge_rep
     outcome.remains.push_back({name, holder == feed_receiver_type ? type : holder, count, reason});
     if (kind >= remnant_kind::sent_message && kind <= remnant_kind::incoming_call)
       outcome.kept_messages += count;
-    else if (kind == remnant_kind::unread_event || kind == remnant_kind::stateless_event)
+    else if (kind == remnant_kind::unread_event)
       outcome.unread_deletions = std::max<std::size_t>(outcome.unread_deletions, 1);
   }
 }
@@ -98,12 +98,14 @@ void report_remnants(remnant_counts remnants, const std::string& type, purge_rep
 class purge_steps final : private erasure_source {
 public:
   purge_steps(transactional_store& store, inbox_admin& inboxes, erasure_tables& tables,
-              const purge_request& request, const std::atomic<bool>& is_cancelled)
+              const std::string& type, std::chrono::milliseconds grace,
+              const std::atomic<bool>& is_cancelled)
       : store_(store),
         inboxes_(inboxes),
         tables_(tables),
         feed_(*feed_store::of(&store)),
-        request_(request),
+        type_(type),
+        grace_(grace),
         is_cancelled_(is_cancelled) {}
 
   expected<purge_report> run() {
@@ -117,10 +119,9 @@ public:
     erasure_search search{*this, std::move(*type)};
     expected<void> done;
     if (has_groups)
-      done = feed_.erase(request_.type, request_.grace, is_cancelled_, outcome)
-                 .and_then([&] {
-                   return purge_markers(store_, inboxes_, request_.type, is_cancelled_, outcome);
-                 })
+      done = feed_.erase(type_, grace_, is_cancelled_, outcome)
+                 .and_then(
+                     [&] { return purge_markers(store_, inboxes_, type_, is_cancelled_, outcome); })
                  .and_then([&] { return search.run(); });
     const auto may_remove = [&](const std::string& hash) {
       return tables_.access_to_groups() == group_access::no_tables || search.may_remove(hash);
@@ -132,10 +133,9 @@ public:
     return done.map([&] {
       outcome.deleted = sweep.removed;
       outcome.kept_receipts = sweep.receipts;
-      outcome.erased_events += search.erased_events();
       auto remnants = search.remnants();
-      remnants[{remnant_kind::tombstone, request_.type}] = sweep.seen - sweep.removed;
-      report_remnants(std::move(remnants), request_.type, outcome);
+      remnants[{remnant_kind::tombstone, type_}] = sweep.seen - sweep.removed;
+      report_remnants(std::move(remnants), type_, outcome);
       return std::move(outcome);
     });
   }
@@ -143,8 +143,6 @@ public:
 private:
   /// Waiting writers poll the lock several times meanwhile.
   static constexpr std::chrono::milliseconds page_pause{2};
-  /// A type without a state can have records too, for its reminders.
-  static constexpr std::size_t sampled_records = 16;
 
   /// `next_page` returns whether that was the last. Entities get half of the time, because the
   /// locks of the stores are not fair. After a cancellation, no later step runs either.
@@ -159,36 +157,27 @@ private:
   }
 
   expected<searched_type> describe_type() {
-    searched_type type{request_.type};
+    searched_type type{type_};
     auto name = store_.load_key_type(original_name_row(type.name));
     while (name && *name && type.former_names.insert(**name).second)
       if (name = store_.load_key_type(**name); name && *name)
         name = (*name)->starts_with(renamed_prefix)
                    ? std::optional{(*name)->substr(renamed_prefix.size())}
                    : std::nullopt;
-    return name
-        .and_then([&](const auto&) { return store_.list_keys(type.name, {}, sampled_records); })
-        .and_then([&](const auto& keys) { return store_.load_rows(type.name, keys); })
-        .map([&](const std::vector<stored_state>& rows) {
-          type.has_state =
-              request_.has_state || std::ranges::any_of(rows, [](const auto& row) {
-                return !decode_record(row.state).value_or(entity_record{}).state.empty();
-              });
-          return std::move(type);
-        });
+    return name.map([&](const auto&) { return std::move(type); });
   }
 
   expected<void> scan(searched_table table, const page_handler& on_page) override {
     switch (table) {
       case searched_table::events:
         return repeat([&, after = std::int64_t{0}]() mutable {
-          return feed_.list_sources(request_.type, after).and_then([&](const auto& events) {
+          return feed_.list_sources(type_, after).and_then([&](const auto& events) {
             after = events.empty() ? after : events.back().position;
             return on_page(events).map([&] { return events.size() < feed_store::rows_max; });
           });
         });
       case searched_table::followers:
-        return feed_.list_follower_entities(request_.type).and_then(on_page);
+        return feed_.list_follower_entities(type_).and_then(on_page);
       case searched_table::inboxes:
         return scan_inboxes(on_page);
       case searched_table::records:
@@ -232,38 +221,35 @@ private:
     return load_tokens(store_, entity, calls);
   }
 
-  expected<std::size_t> erase_events(std::span<const std::int64_t> positions) override {
-    return feed_.erase_passed(request_.type, positions);
-  }
-
   [[nodiscard]] std::string hash(const std::string& key) const override { return key_hash(key); }
 
   transactional_store& store_;
   inbox_admin& inboxes_;
   erasure_tables& tables_;
   const feed_store feed_;
-  const purge_request& request_;
+  const std::string& type_;
+  const std::chrono::milliseconds grace_;
   const std::atomic<bool>& is_cancelled_;
 };
 
 } // namespace
 
-expected<purge_report> run_purge(transactional_store& store, const purge_request& request,
+expected<purge_report> run_purge(transactional_store& store, const std::string& type,
+                                 std::chrono::milliseconds grace,
                                  const std::atomic<bool>& is_cancelled) {
   auto* const built_in = store_traits::of(&store).batching;
   if (built_in == nullptr || !feed_store::of(&store))
-    return store.purge_tombstones(request.type, request.grace).map([&](const purge_result& result) {
+    return store.purge_tombstones(type, grace).map([&](const purge_result& result) {
       purge_report outcome{result};
       const auto messages = std::exchange(outcome.kept_messages, 0);
-      report_remnants({{{remnant_kind::sent_message, request.type}, messages}}, request.type,
-                      outcome);
+      report_remnants({{{remnant_kind::sent_message, type}, messages}}, type, outcome);
       return outcome;
     });
-  return built_in->begin_purge(request.type, request.grace)
+  return built_in->begin_purge(type, grace)
       .and_then([&](const std::shared_ptr<erasure_tables>& tables) -> expected<purge_report> {
         if (!tables)
           return purge_report{};
-        return purge_steps{store, *built_in->inboxes(), *tables, request, is_cancelled}.run();
+        return purge_steps{store, *built_in->inboxes(), *tables, type, grace, is_cancelled}.run();
       });
 }
 
@@ -271,7 +257,7 @@ expected<purge_report> run_purge(transactional_store& store, const purge_request
 
 expected<purge_report> purge_deleted(transactional_store& store, const std::string& type,
                                      std::chrono::milliseconds grace) {
-  return detail::run_purge(store, {type, grace}, std::atomic<bool>{false});
+  return detail::run_purge(store, type, grace, std::atomic<bool>{false});
 }
 
 } // namespace caf_gossip

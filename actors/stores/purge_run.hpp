@@ -11,16 +11,9 @@
 
 namespace caf_gossip::detail {
 
-struct purge_request {
-  std::string type;
-  std::chrono::milliseconds grace{};
-  /// A host knows it. Otherwise it holds if the store has a state of the type.
-  bool has_state = false;
-};
-
 /// Blocks. With a built-in store, it starts no further page once `is_cancelled` is set.
-[[nodiscard]] expected<purge_report> run_purge(transactional_store& store,
-                                               const purge_request& request,
+[[nodiscard]] expected<purge_report> run_purge(transactional_store& store, const std::string& type,
+                                               std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled);
 
 } // namespace caf_gossip::detail

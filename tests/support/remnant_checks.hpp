@@ -1,7 +1,6 @@
 /// The checks, for both stores, of what a purge keeps and reports.
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -10,7 +9,6 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/stores/purge_run.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
@@ -134,13 +132,15 @@ inline void check_events_without_deletion(const conformance::group_probe& probe)
   delete_row(probe, "deleted");
   delete_row(probe, "follower");
   BOOST_TEST(remains(probe) == "2 tombstone;1 follower;");
+  // The other entities of the type have a state, but that proves no deletion.
+  BOOST_TEST(remains(probe, 3) == "2 tombstone;1101 stateless_event;1 follower;");
   BOOST_TEST(feed.pages({probe.type, "deleted"}).size() == 1101U);
-  BOOST_TEST(probe.transactional().purge_tombstones(probe.type, {}).value().erased_events == 1100U);
-  BOOST_TEST(remains(probe, 2) == "2 tombstone;1 unread_event;1 follower;");
-  BOOST_TEST(probe.transactional().purge_tombstones(probe.type, {}).value().unread_deletions == 1U);
+  add("deleted", "X");
+  delete_row(probe, "deleted");
+  BOOST_TEST(remains(probe, 3) == "2 tombstone;1 unread_deletion;1102 stateless_event;1 follower;");
   BOOST_REQUIRE(feed.feed.drop_follower("lagging"));
   BOOST_TEST(remains(probe) == "1 tombstone;1 follower;");
-  BOOST_CHECK(feed.pages({probe.type}) == std::string(1100, '-') + "l-");
+  BOOST_CHECK(feed.pages({probe.type}) == std::string(1100, '-') + "l--");
 }
 
 /// An entity whose type has no state looks deleted all its life.
@@ -150,9 +150,8 @@ inline void check_events_without_state(const conformance::group_probe& probe) {
   turn.sent = feed.change({probe.type, "source"}, "e").sent;
   probe.apply(turn);
   BOOST_TEST(remains(probe, 4) == "1 tombstone;1 stateless_event;");
-  const auto on_host = value_or_throw(
-      detail::run_purge(probe.transactional(), {probe.type, {}, true}, std::atomic<bool>{false}));
-  BOOST_TEST((on_host.erased_events == 1 && on_host.deleted == 1 && on_host.remains.empty()));
+  const auto result = value_or_throw(probe.transactional().purge_tombstones(probe.type, {}));
+  BOOST_TEST((result.erased_events == 0 && result.unread_deletions == 0));
 }
 
 /// The entity calls the service, and quits.
@@ -242,8 +241,8 @@ inline void check_rows_without_tombstone(const conformance::group_probe& probe,
   enable_erasure(probe);
   delete_row(probe, "deleted");
   remove_tombstones();
-  BOOST_TEST(remains(probe) == "1 reply_token elsewhere;");
-  BOOST_TEST(feed.pages() == "-l");
+  BOOST_TEST(remains(probe) == "1 reply_token elsewhere;1 stateless_event;");
+  BOOST_TEST(feed.pages() == "al");
 }
 
 } // namespace caf_gossip::test

@@ -140,13 +140,14 @@ void print_id(const json& entity) {
   std::cout << '\n';
 }
 
-/// Tombstones remain after most purges, so they are no warning.
+/// Tombstones remain after most purges, and entities in use have stateless events. So these two
+/// kinds are no warning.
 void print_remains(const json& remains, bool as_json) {
   for (const auto& remnant : remains) {
     const auto kind = remnant.at("kind").get<std::string>();
     const auto line = "remains in " + remnant.at("type").dump() + ": " + remnant.at("count").dump()
                       + ' ' + kind + " (" + remnant.at("reason").get<std::string>() + ")\n";
-    if (kind != "tombstone")
+    if (kind != "tombstone" && kind != "stateless_event")
       std::cerr << "gossipctl: " << line;
     else if (!as_json)
       std::cout << line;

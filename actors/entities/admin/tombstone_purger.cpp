@@ -5,7 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "actors/entities/calls/event_messages.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
@@ -51,12 +50,12 @@ expected<void> refuse_unhosted_purge(const cluster& node, const std::string& typ
                                        + in_quotes(hosts->front().member));
 }
 
-expected<purge_report> erase_and_purge(transactional_store& store, const purge_request& request,
+expected<purge_report> erase_and_purge(transactional_store& store, const std::string& type,
+                                       std::chrono::milliseconds grace,
                                        const std::atomic<bool>& is_cancelled) {
-  const auto purge = [&] { return run_purge(store, request, is_cancelled); };
+  const auto purge = [&] { return run_purge(store, type, grace, is_cancelled); };
   expected<purge_report> result;
-  if (const auto thrown =
-          thrown_by([&] { result = store.enable_erasure(request.type).and_then(purge); }))
+  if (const auto thrown = thrown_by([&] { result = store.enable_erasure(type).and_then(purge); }))
     return fail(errc::invalid_state, "the store has thrown: " + *thrown);
   return result;
 }
@@ -85,14 +84,10 @@ expected<void> tombstone_purger::start(const cluster& node, const entity_types& 
                     + in_quotes(type) + "; pass a longer one");
   if (auto allowed = require_hosts_with_erasure(node); !allowed)
     return allowed;
-  purge_request request{type, grace.value_or(default_grace)};
-  // If the program's state cannot be constructed, the store's evidence decides.
-  (void)thrown_by([&, &schema = *region->type().schema] {
-    request.has_state = schema.format().construct().value_or(nullptr) && !has_empty_state(schema);
-  });
-  auto run = [this, store = std::move(store), request = std::move(request)]() mutable {
+  auto run = [this, store = std::move(store), type,
+              grace = grace.value_or(default_grace)]() mutable {
     // The future keeps this function after the purge.
-    return erase_and_purge(*std::exchange(store, nullptr), request, is_cancelled_);
+    return erase_and_purge(*std::exchange(store, nullptr), type, grace, is_cancelled_);
   };
   if (const auto thrown = thrown_by([&] {
         purges_.insert_or_assign(type, std::async(std::launch::async, std::move(run)).share());

@@ -55,12 +55,13 @@ expected<outbox_message> render_event(const shard_region& sources, const std::st
   return event;
 }
 
-} // namespace
-
+/// An entity of such a type has no record that could show its existence.
 bool has_empty_state(const state_schema& schema) {
   const auto state = schema.format().construct().value_or(nullptr);
   return state && schema.save(state.get()).value_or(typed_bytes{}).bytes.empty();
 }
+
+} // namespace
 
 expected<outbox_message> make_event_message(const shard_region& sources, const std::string& key,
                                             const caf::message& values) {

@@ -13,13 +13,9 @@
 namespace caf_gossip {
 class entity_turn;
 class shard_region;
-class state_schema;
 } // namespace caf_gossip
 
 namespace caf_gossip::detail {
-
-/// An entity of such a type has no record that could show its existence.
-[[nodiscard]] bool has_empty_state(const state_schema& schema);
 
 /// `key` is the source. Errors: invalid_argument, limit_reached.
 [[nodiscard]] expected<outbox_message>

@@ -120,7 +120,7 @@ expected<purge_result> sqlite_store::purge_tombstones(const std::string& type,
 expected<purge_result> sqlite_store::purge_until_cancelled(const std::string& type,
                                                            std::chrono::milliseconds grace,
                                                            const std::atomic<bool>& is_cancelled) {
-  return detail::run_purge(*this, {type, grace}, is_cancelled);
+  return detail::run_purge(*this, type, grace, is_cancelled);
 }
 
 expected<std::shared_ptr<detail::erasure_tables>>

@@ -36,18 +36,14 @@ expected<void> erasure_search::examine(searched_table table, const std::vector<s
   mentions_.clear();
   for (const auto& row : rows)
     if (table == searched_table::events)
-      add(row, row.owner,
-          type_.has_state ? remnant_kind::unread_event : remnant_kind::stateless_event, false);
+      add(row, row.owner, remnant_kind::stateless_event, false);
     else if (table == searched_table::followers)
       add(row, row.owner, remnant_kind::follower, true);
     else if (table == searched_table::inboxes)
       add_message(row);
     else if (auto added = add_record(row); !added)
       return added;
-  auto done = drop_undeleted();
-  if (done && table == searched_table::events)
-    done = drop_erased_events();
-  if (!done)
+  if (auto done = drop_undeleted(); !done)
     return done;
   for (const searched_row* previous = nullptr; const auto& found : mentions_) {
     if (found.status == row_status::old_tombstone)
@@ -112,26 +108,12 @@ expected<void> erasure_search::drop_undeleted() {
                                                        - keys.begin())];
     // Earlier releases have removed tombstones that rows still name.
     std::erase_if(mentions_, [](const mention& found) {
-      return found.status == row_status::live
-             || (found.status == row_status::absent && found.is_addressee);
+      const bool is_new = found.status == row_status::absent && found.is_addressee;
+      // The grace period of its `entity_deleted` may not have ended.
+      const bool is_recent_event =
+          found.status == row_status::new_tombstone && found.kind == remnant_kind::stateless_event;
+      return found.status == row_status::live || is_new || is_recent_event;
     });
-  });
-}
-
-/// The statuses were read after the events, so no event is of a recreated entity.
-expected<void> erasure_search::drop_erased_events() {
-  std::erase_if(mentions_,
-                [](const mention& found) { return found.status == row_status::new_tombstone; });
-  if (!type_.has_state || mentions_.empty())
-    return {};
-  std::vector<std::int64_t> positions;
-  positions.reserve(mentions_.size());
-  for (const auto& found : mentions_)
-    positions.push_back(found.row->position);
-  return source_.erase_events(positions).map([&](std::size_t erased) {
-    assert(erased <= mentions_.size());
-    erased_events_ += erased;
-    mentions_.erase(mentions_.begin(), mentions_.begin() + static_cast<std::ptrdiff_t>(erased));
   });
 }
 

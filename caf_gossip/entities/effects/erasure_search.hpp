@@ -60,6 +60,7 @@ enum class remnant_kind : std::uint8_t {
   // Of the feed.
   unread_event,
   unread_deletion,
+  /// Its entity has no stored state. That proves no deletion, because the entity may be in use.
   stateless_event,
   follower,
   /// Nothing is known, for lack of a privilege.
@@ -80,8 +81,6 @@ public:
   virtual expected<std::vector<row_status>> look_up(std::span<const std::string> keys) = 0;
   /// Also those in the entity's items.
   virtual expected<token_map> tokens_of(const row_id& entity, const open_calls& calls) = 0;
-  /// Blanks the first of these events, as far as all followers have passed. Returns their number.
-  virtual expected<std::size_t> erase_events(std::span<const std::int64_t> positions) = 0;
   /// Returns what a tombstone keeps of the key.
   [[nodiscard]] virtual std::string hash(const std::string& key) const = 0;
 
@@ -93,8 +92,6 @@ struct searched_type {
   std::string name;
   /// Reply tokens and stored calls keep the name from before a rename.
   std::set<std::string> former_names{};
-  /// Otherwise an entity without a state may be in use, so its events must stay.
-  bool has_state = false;
   /// Of the tombstones that rows name. Beyond it, all tombstones with a higher hash stay too.
   std::size_t named_max = 500'000;
 };
@@ -105,14 +102,13 @@ public:
   erasure_search(erasure_source& source, searched_type type)
       : source_(source), type_(std::move(type)) {}
 
-  /// Also erases the events of deleted entities. It follows the advance of the epoch.
+  /// It follows the advance of the epoch.
   [[nodiscard]] expected<void> run();
 
   /// For a tombstone that was due at that advance and has no receipt. False until `run` succeeds.
   [[nodiscard]] bool may_remove(const std::string& key_hash) const;
 
   [[nodiscard]] const remnant_counts& remnants() const { return remnants_; }
-  [[nodiscard]] std::size_t erased_events() const { return erased_events_; }
 
 private:
   struct mention {
@@ -130,7 +126,6 @@ private:
   void add_message(const searched_row& row);
   expected<void> add_record(const searched_row& row);
   expected<void> drop_undeleted();
-  expected<void> drop_erased_events();
   void keep_tombstone(const std::string& key);
 
   erasure_source& source_;
@@ -142,7 +137,6 @@ private:
   std::optional<std::string> overflow_;
   bool is_complete_ = false;
   remnant_counts remnants_;
-  std::size_t erased_events_ = 0;
 };
 
 } // namespace caf_gossip::detail

@@ -46,7 +46,6 @@ private:
   expected<std::vector<detail::row_status>> look_up(std::span<const std::string> keys) override;
   expected<detail::token_map> tokens_of(const row_id& entity,
                                         const detail::open_calls& calls) override;
-  expected<std::size_t> erase_events(std::span<const std::int64_t>) override { return 0; }
   [[nodiscard]] std::string hash(const std::string& key) const override { return key; }
 
   simulator& world_;

@@ -2,7 +2,6 @@
 #include "caf_gossip/entities/effects/erasure_search.hpp"
 
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <span>
@@ -34,7 +33,6 @@ struct searched_tables : erasure_source {
   expected<token_map> tokens_of(const row_id&, const open_calls& calls) override {
     return calls.tokens;
   }
-  expected<std::size_t> erase_events(std::span<const std::int64_t>) override { return 0; }
   [[nodiscard]] std::string hash(const std::string& key) const override { return key; }
 
   static searched_row message_from(const std::string& key) {

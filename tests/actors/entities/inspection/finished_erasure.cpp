@@ -14,6 +14,7 @@
 #include "caf_gossip/service.hpp"
 #include "caf_gossip/stored_map.hpp"
 #include "caf_gossip/test_kit.hpp"
+#include "test_seam/types.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
@@ -96,16 +97,67 @@ struct erased_users {
   test_cluster nodes{release(true), {.hosts = 1}};
 };
 
+struct empty_sensor {};
+
+CAF_GOSSIP_TEST_FIELDS(empty_sensor)
+
+/// The entities 1 and 2 add an event in the first release, and entity 3 in the next.
+/// Returns the events that keep their id through the purges.
+template <class FirstState, class NextState>
+std::size_t events_kept_after_upgrade(bool remember) {
+  const auto release = [remember]<class State>(State) {
+    return [remember](cluster& node, const std::shared_ptr<entity_store>& store) {
+      const auto make = [](caf::stateful_actor<State>* self, int) -> caf::behavior {
+        return {[self](int value) { return add_event(self, value).has_value(); }};
+      };
+      entity_options options{.store = store, .events = true};
+      options.remember = remember;
+      options.idle = 5s;
+      BOOST_REQUIRE(node.entities<int>("sensor", make, options));
+    };
+  };
+  test_cluster nodes{release(FirstState{}), {.hosts = 1}};
+  for (const int id : {1, 2})
+    BOOST_TEST(nodes.call<bool>(nodes.entities<int>("sensor"), id, 1));
+  nodes.advance(20s);
+  nodes.restart("host-1", release(NextState{}));
+  BOOST_TEST(nodes.call<bool>(nodes.entities<int>("sensor"), 3, 1));
+  nodes.advance(20s);
+  auto& store = dynamic_cast<transactional_store&>(*nodes.store());
+  BOOST_REQUIRE(store.enable_erasure("sensor"));
+  for (int run = 0; run < 4; ++run) {
+    const auto report = value_or_throw(purge_deleted(store, "sensor", {}));
+    BOOST_TEST((report.erased_events == 0 && report.unread_deletions == 0));
+  }
+  return nodes.query("SELECT 1 FROM caf_gossip_events WHERE key IS NOT NULL").size();
+}
+
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(finished_erasure, erased_users)
 
-BOOST_AUTO_TEST_CASE(erases_the_events_of_a_type_that_no_longer_has_any) {
+BOOST_AUTO_TEST_CASE(keeps_the_events_of_a_type_that_gains_its_first_field) {
+  BOOST_TEST((events_kept_after_upgrade<empty_sensor, int>(false) == 3U));
+}
+
+BOOST_AUTO_TEST_CASE(keeps_the_events_of_a_type_that_remembers_its_entities) {
+  BOOST_TEST((events_kept_after_upgrade<empty_sensor, empty_sensor>(true) == 3U));
+  BOOST_TEST((events_kept_after_upgrade<empty_sensor, int>(true) == 3U));
+  BOOST_TEST((events_kept_after_upgrade<int, empty_sensor>(true) == 3U));
+}
+
+BOOST_AUTO_TEST_CASE(reports_the_events_of_a_type_that_no_longer_has_any) {
   for (const int id : {1, 2, 3})
     command(id, "event");
   nodes.restart("host-1", release(false));
   erase(1);
   command(2, "quit");
+  BOOST_TEST(purge(3) == "2 tombstone in user;2 stateless_event in user;");
+  nodes.restart("host-1", release(true)); // The remedy that the report names.
+  for (const int id : {1, 2}) {
+    command(id, "event");
+    erase(id);
+  }
   BOOST_TEST(purge(3) == "");
   BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_events WHERE key IS NOT NULL").size() == 1U);
 }
