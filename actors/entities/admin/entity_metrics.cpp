@@ -94,7 +94,7 @@ public:
   }
   template <class Number>
   void add(const std::string& labels, Number value) {
-    text_.append(name_).append("{").append(labels).append("} ");
+    text_.append(name_).append(labels.empty() ? " " : '{' + labels + "} ");
     if constexpr (std::is_floating_point_v<Number>)
       text_ += decimal_text(value, 12);
     else
@@ -198,7 +198,7 @@ void write_call_metrics(family_writer& out, const std::vector<typed_request_metr
       &call_report::overflows);
 }
 
-std::string feed_metrics_text(const cluster& node) {
+std::string feed_metrics_text(const cluster& node, const detail::feed_services& services) {
   using detail::feed_report;
   auto feeds = detail::published_feeds(node);
   std::erase_if(feeds, [&](const auto& published) { return published.first != node.self().id; });
@@ -225,6 +225,8 @@ std::string feed_metrics_text(const cluster& node) {
       [](const auto&, const auto& follower) { return follower.waiting + follower.parked; });
   add("feed_lag_seconds", "age of a follower's first unread event",
       [](const auto&, const auto& follower) { return follower.lag_seconds; });
+  out.begin("feed_watches_stalled_total", "watches that have ended for lack of a response");
+  out.add("", services.stalled_watches());
   return out.text();
 }
 
@@ -309,7 +311,8 @@ std::string entity_metrics_text(const cluster& node, const entity_types& types) 
   }
   auto unhosted = detail::published_unhosted_types(node);
   std::erase_if(unhosted, [&](const auto& stats) { return stats.member != node.self().id; });
-  return entity_metrics_text(hosted, stores, requests, unhosted) + feed_metrics_text(node);
+  return entity_metrics_text(hosted, stores, requests, unhosted)
+         + feed_metrics_text(node, types.feeds());
 }
 
 } // namespace caf_gossip

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <cassert>
+#include <deque>
 #include <string_view>
 #include <tuple>
 #include <utility>
 
 #include "actors/entities/feed/event_pages.hpp"
 #include "actors/entities/feed/feed_schedule.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "seam/errors.hpp"
 #include "seam/mailbox.hpp"
 
@@ -30,7 +32,10 @@ void feed_reader::add(event_watch watch) {
     subscribe();
     compat::set_down_handler(*this, [this](caf::scheduled_actor*, const caf::down_msg& down) {
       std::erase_if(watches_, [&](const auto& entry) {
-        return entry.second.watcher->address() == down.source;
+        const bool is_down = entry.second.watcher->address() == down.source;
+        if (is_down)
+          budget_.release(entry.first, clock().now());
+        return is_down;
       });
     });
   }
@@ -52,7 +57,7 @@ void feed_reader::on_exit() {
 }
 
 bool feed_reader::is_in_tail(const event_watch& watch) const {
-  return watch.filter && tail_ && tail_->contains(watch.cursor);
+  return tail_ && tail_->contains(watch.cursor);
 }
 
 time_point feed_reader::proceed(time_point now) {
@@ -65,15 +70,12 @@ time_point feed_reader::proceed(time_point now) {
     read_tail();
   if (tail_)
     serve_from_tail();
-  // Catching up delays the other watchers by about this time.
-  const auto end = clock().now() + feed_schedule::spacing;
-  std::size_t page_bytes = 0;
-  for (const auto& [id, watch] : watches_)
-    page_bytes += watch.page_bytes;
-  bool has_read = false;
-  while (!is_store_down_ && (!has_read || clock().now() < end) && catch_up_next(page_bytes))
-    has_read = true;
-  return continue_at(has_read ? now : tail_due_);
+  const bool has_read = !is_store_down_ && catch_up();
+  // The job runs behind the responses that have arrived while the store has blocked this actor.
+  if (now >= budget_.next_deadline())
+    post<feed_reader>(caf::actor_cast<caf::actor>(this),
+                      [now](feed_reader& actor) { actor.end_stalled(now); });
+  return continue_at(has_read ? now : std::min(tail_due_, budget_.next_deadline()));
 }
 
 void feed_reader::serve_from_tail() {
@@ -85,7 +87,7 @@ void feed_reader::serve_from_tail() {
   for (const auto& [id, watch] : watches_) {
     if (!is_in_tail(watch))
       continue;
-    if (!watch.awaits_response && watch.cursor != tail_->head()) {
+    if (watch.filter && !watch.awaits_response && watch.cursor != tail_->head()) {
       const auto limit = watch.query.page_size;
       const decltype(pages)::key_type key{watch.cursor->position, limit, watch.filter->type,
                                           watch.filter->key};
@@ -119,42 +121,86 @@ void feed_reader::read_tail() {
     watch.awaits_tail = false;
 }
 
-bool feed_reader::catch_up_next(std::size_t& page_bytes) {
-  const auto needs_store = [this](const auto& entry) {
-    return !entry.second.awaits_response && !entry.second.awaits_tail && !is_in_tail(entry.second);
-  };
-  auto next = std::find_if(watches_.upper_bound(last_read_), watches_.end(), needs_store);
-  if (next == watches_.end())
-    next = std::ranges::find_if(watches_, needs_store);
-  if (next == watches_.end())
-    return false;
-  if (page_bytes >= page_bytes_max) {
-    report("a watcher waits",
-           {errc::limit_reached, "other watchers have not responded to "
-                                     + std::to_string(page_bytes) + " bytes of pages"});
-    return false;
+bool feed_reader::catch_up() {
+  std::deque<watch_id> known;
+  std::deque<watch_id> untried; // Any of these may stall.
+  for (const auto& [id, watch] : watches_) {
+    if (watch.awaits_response || watch.awaits_tail || (watch.filter && is_in_tail(watch)))
+      continue;
+    (watch.filter || is_in_tail(watch) ? known : untried).push_back(id);
   }
-  last_read_ = next->first;
-  auto& watch = next->second;
+  std::rotate(known.begin(), std::ranges::upper_bound(known, last_read_), known.end());
+  // Catching up delays the other watchers by about this time.
+  const auto end = clock().now() + feed_schedule::spacing;
+  const auto earlier_reads = reads_;
+  bool waits = false;
+  while (!known.empty() || !untried.empty()) {
+    // Of four reads, one is for the newest untried watch, and one for the oldest.
+    const bool is_known = untried.empty() || (!known.empty() && reads_ % 2 == 0);
+    const bool is_newest = !is_known && reads_ % 4 < 2;
+    auto& queue = is_known ? known : untried;
+    const auto id = is_newest ? queue.back() : queue.front();
+    queue.erase(is_newest ? queue.end() - 1 : queue.begin());
+    if (!read_for(id)) {
+      waits = true;
+      continue;
+    }
+    ++reads_;
+    last_read_ = is_known ? id : last_read_;
+    if (clock().now() >= end)
+      break;
+  }
+  if (waits && budget_.next_deadline() == never)
+    report("watchers that catch up wait",
+           {errc::limit_reached, "the mailboxes of ended watches still hold "
+                                     + std::to_string(budget_.bytes() >> 20U)
+                                     + " MiB of pages; a watcher must not block"});
+  return reads_ != earlier_reads;
+}
+
+bool feed_reader::read_for(watch_id id) {
+  auto& watch = watches_.at(id);
+  const auto limit = budget_.page_size(watch.query.page_size, !watch.filter);
+  if (limit == 0 && !is_in_tail(watch))
+    return false;
   const auto filter = watch.filter ? *watch.filter : load_event_filter(*store_, watch.query);
-  const auto page = filter.and_then([&](const feed_filter& loaded) {
-    watch.filter = loaded;
-    return feed_->read(watch.cursor, loaded,
-                       page_bytes < page_bytes_max / 2 ? watch.query.page_size : 1);
-  });
+  if (filter)
+    watch.filter = *filter;
+  if (filter && is_in_tail(watch))
+    return true;
+  const auto page = filter.and_then(
+      [&](const feed_filter& loaded) { return feed_->read(watch.cursor, loaded, limit); });
   watch.awaits_tail = !page || !page->has_more;
   if (page) {
+    std::size_t bytes = 0;
     for (const auto& row : page->events)
-      watch.page_bytes += sizeof(feed_event) + row.payload.size();
-    page_bytes += watch.page_bytes;
-    send_page(last_read_, outgoing_page{*page});
+      bytes += sizeof(feed_event) + row.payload.size();
+    send_page(id, outgoing_page{*page});
+    if (watch.awaits_response)
+      budget_.add(id, bytes, clock().now());
   } else if (ends_watch(page.error())) {
     compat::tell(watch.watcher, watch_failed{page.error().text, page.error().code});
-    remove(last_read_);
+    remove(id);
   } else {
     report("a watcher waits", page.error());
   }
   return true;
+}
+
+void feed_reader::end_stalled(time_point now) {
+  const auto reason =
+      "a page has had no response for " + std::to_string(watch_budget::response_timeout.count())
+      + " s, while the watchers of this node hold " + std::to_string(budget_.bytes() >> 20U)
+      + " MiB of pages; watch again from the last cursor";
+  std::size_t ended = 0;
+  for (; const auto id = budget_.take_stalled(now); ++ended) {
+    // The response shows that the page has left the mailbox.
+    request(*id, caf::make_message(watch_failed{reason, errc::limit_reached}));
+    remove(*id);
+  }
+  module_.entities().feeds().count_stalled_watches(ended);
+  if (ended > 0)
+    report(std::to_string(ended) + " stalled watches have ended", {errc::limit_reached, reason});
 }
 
 void feed_reader::send_page(watch_id id, const outgoing_page& page) {
@@ -164,23 +210,27 @@ void feed_reader::send_page(watch_id id, const outgoing_page& page) {
   if (page.content.empty())
     return;
   watch.awaits_response = true;
+  request(id, page.content);
+}
+
+void feed_reader::request(watch_id id, caf::message content) {
   // Unlike a continuation, it accepts any response.
   const auto receive = [self = caf::actor_cast<caf::actor>(this), id](caf::mailbox_element& reply) {
-    const auto& content = reply.content();
+    const auto& values = reply.content();
     const auto failure =
-        content.match_elements<caf::error>() ? content.get_as<caf::error>(0) : caf::error{};
+        values.match_elements<caf::error>() ? values.get_as<caf::error>(0) : caf::error{};
     if (reply.mid.is_response())
       post<feed_reader>(self, [=](feed_reader& actor) { actor.on_response(id, failure); });
   };
-  compat::enqueue(watch.watcher, function_actor::make(system(), receive), caf::make_message_id(1),
-                  page.content, nullptr);
+  compat::enqueue(watches_.at(id).watcher, function_actor::make(system(), receive),
+                  caf::make_message_id(1), std::move(content), nullptr);
 }
 
 void feed_reader::on_response(watch_id id, const caf::error& failure) {
+  budget_.release(id, clock().now());
   if (!watches_.contains(id))
     return;
   watches_.at(id).awaits_response = false;
-  watches_.at(id).page_bytes = 0;
   if (failure == caf::sec::unexpected_message)
     report("a watch has ended",
            {errc::wrong_interface, "its actor has no handler for `const event_page&`"});

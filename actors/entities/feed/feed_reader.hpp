@@ -12,6 +12,7 @@
 
 #include "actors/entities/feed/feed_actor.hpp"
 #include "actors/entities/feed/feed_tail.hpp"
+#include "actors/entities/feed/watch_budget.hpp"
 #include "caf_gossip/feed.hpp"
 
 namespace caf_gossip::detail {
@@ -27,16 +28,10 @@ struct event_watch {
   bool awaits_response = false;
   /// Its last read has reached the head or has failed, and the tail was not read since.
   bool awaits_tail = false;
-  /// Of the page that awaits a response, if it was read for this watch alone.
-  std::size_t page_bytes = 0;
 };
 
 class feed_reader final : public feed_actor {
 public:
-  /// Of all `page_bytes`. Beyond half of it, each page is one batch, so that stuck watchers leave
-  /// capacity for the others. At the limit, only the tail serves watches.
-  static constexpr std::size_t page_bytes_max = std::size_t{64} << 20U;
-
   using feed_actor::feed_actor;
 
   void add(event_watch watch);
@@ -46,7 +41,7 @@ public:
   [[nodiscard]] const char* name() const override { return "caf_gossip.feed_reader"; }
 
 private:
-  using watch_id = std::uint64_t;
+  using watch_id = watch_budget::watch_id;
 
   struct outgoing_page {
     explicit outgoing_page(const feed_page& page);
@@ -60,16 +55,22 @@ private:
   time_point proceed(time_point now) override;
   void read_tail();
   void serve_from_tail();
-  /// Returns false if no watch needs the store, or the sum `page_bytes` is at its limit.
-  bool catch_up_next(std::size_t& page_bytes);
+  /// Both return whether they have served a watch.
+  bool catch_up();
+  bool read_for(watch_id id);
   [[nodiscard]] bool is_in_tail(const event_watch& watch) const;
   void send_page(watch_id id, const outgoing_page& page);
+  void request(watch_id id, caf::message content);
   void on_response(watch_id id, const caf::error& failure);
+  void end_stalled(time_point now);
   void remove(watch_id id);
 
   std::map<watch_id, event_watch> watches_;
   watch_id last_added_ = 0;
+  /// Of the watches that have had a read before.
   watch_id last_read_ = 0;
+  std::uint64_t reads_ = 0;
+  watch_budget budget_;
   std::optional<feed_tail> tail_;
   time_point tail_due_{};
   /// Only the tail is read meanwhile.

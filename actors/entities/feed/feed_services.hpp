@@ -1,7 +1,9 @@
 /// The feeds that one node writes and watches. It starts no actor until the program uses a feed.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -38,6 +40,10 @@ public:
   [[nodiscard]] follow_table& follows() { return follows_; }
   void clear();
 
+  /// The watches that have ended because they did not respond.
+  void count_stalled_watches(std::size_t ended) { stalled_watches_ += ended; }
+  [[nodiscard]] std::uint64_t stalled_watches() const { return stalled_watches_; }
+
 private:
   /// By the identity of their store.
   using actor_map = std::map<std::string, caf::actor>;
@@ -53,6 +59,7 @@ private:
   follow_table follows_;
   /// Each watch holds one copy.
   const std::shared_ptr<const void> permit_ = std::make_shared<bool>();
+  std::atomic<std::uint64_t> stalled_watches_{0};
   bool is_cleared_ = false;
 };
 

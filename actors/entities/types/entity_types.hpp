@@ -59,6 +59,7 @@ public:
   [[nodiscard]] static std::shared_ptr<shard_region> region_of(const caf::strong_actor_ptr& handle);
   [[nodiscard]] call_services& calls() { return calls_; }
   [[nodiscard]] detail::feed_services& feeds() { return feeds_; }
+  [[nodiscard]] const detail::feed_services& feeds() const { return feeds_; }
   /// The region must be retained.
   [[nodiscard]] std::shared_ptr<store_executor> transaction_executor(shard_region& region);
   [[nodiscard]] detail::stats_collector& stats() const { return *stats_; }

@@ -45,7 +45,8 @@ struct event_page {
   bool has_more = false;
 };
 
-/// The last message of a watch whose query cannot succeed, as after its cursor has expired.
+/// The last message of a watch whose query cannot succeed, as after its cursor has expired. With
+/// `limit_reached`, the watcher has not responded to a page, and may resume from its last cursor.
 struct watch_failed {
   std::string text;
   errc code = errc::invalid_argument;

@@ -420,20 +420,6 @@ BOOST_AUTO_TEST_CASE(a_slow_watcher_has_one_page_and_misses_nothing) {
   BOOST_TEST((slow.events.size() == 6U && fast.events.size() == 7U));
 }
 
-BOOST_AUTO_TEST_CASE(stuck_watchers_hold_a_limited_number_of_bytes) {
-  turn(1, [](auto* self) { add_event(self, std::string(1U << 20U, 'x')); }); // 2 MiB with its JSON
-  nodes.run();
-  std::vector<watcher_log> logs(33);
-  for (auto& log : logs) {
-    log.is_slow = true;
-    watch(log);
-    BOOST_TEST(std::exchange(log.events, {}).empty() == (&log == &logs.back()));
-  }
-  logs.front().promise.deliver(true);
-  nodes.run();
-  BOOST_TEST(logs.back().events.size() == 1U);
-}
-
 BOOST_AUTO_TEST_CASE(a_host_without_the_option_is_reported) {
   const captured_stderr output;
   nodes.advance(1min);
