@@ -53,10 +53,12 @@ store_executor::store_executor(caf::actor_system& sys, std::shared_ptr<store_bac
     : system_(sys),
       backend_(std::move(backend)),
       threads_(calls_max_of(backend_->traits(), threads)),
-      scheduler_({threads_, backend_->traits().conditional != nullptr,
-                  backend_->traits().batching != nullptr ? std::optional<duration>{probe_interval}
-                                                         : std::nullopt},
-                 detail::timing_seed(sys)) {}
+      scheduler_(
+          {threads_, backend_->traits().conditional != nullptr,
+           backend_->traits().batching != nullptr ? std::optional<duration>{probe_interval}
+                                                  : std::nullopt,
+           backend_->traits().batching != nullptr && backend_->traits().batching->has_one_writer()},
+          detail::timing_seed(sys)) {}
 
 std::vector<caf::actor> store_executor::start() {
   std::vector<caf::actor> handles(threads_);

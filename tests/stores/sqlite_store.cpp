@@ -87,7 +87,7 @@ BOOST_AUTO_TEST_CASE(serves_several_types_in_one_call) {
         "CREATE TRIGGER veto BEFORE INSERT ON caf_gossip_entities WHEN "
         "NEW.state = x'6e6f' BEGIN SELECT RAISE(ABORT, 'veto'); END");
     const auto store = open();
-    BOOST_TEST(as_batching(*store).concurrent_calls_max() == 1U);
+    BOOST_TEST(as_batching(*store).concurrent_calls_max() == 5U);
     check_mixed_batches(*store);
     check_mixed_polls(*store);
     check_claims(*store);

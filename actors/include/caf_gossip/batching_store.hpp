@@ -38,6 +38,8 @@ class batching_store {
 public:
   /// How many calls for entities can make progress at once; at least 1.
   [[nodiscard]] virtual std::size_t concurrent_calls_max() const = 0;
+  /// Do all writes wait for one lock, so that only reads can run beside a write?
+  [[nodiscard]] virtual bool has_one_writer() const { return false; }
 
   /// Returns one row for each key of all parts. Without `with_states` only the tags are set.
   virtual expected<std::vector<stored_state>>

@@ -54,9 +54,9 @@ namespace sqlite_impl {
 class session;
 } // namespace sqlite_impl
 
-/// Thread-safe. Each call is one transaction, which takes a mutex and then the file's lock. Both
-/// are free between calls. Errors of SQLite are `invalid_state`, with the file and SQLite's
-/// message.
+/// Thread-safe. Each call is one transaction, and holds no lock afterwards. Reads have a
+/// connection of their own, and do not wait for the file's write lock. Errors of SQLite are
+/// `invalid_state`, with the file and SQLite's message.
 class sqlite_store final : public transactional_store,
                            public detail::batching_store,
                            public detail::json_store {
@@ -140,6 +140,7 @@ public:
   expected<std::shared_ptr<detail::erasure_tables>>
   begin_purge(const std::string& type, std::chrono::milliseconds grace) override;
   [[nodiscard]] std::size_t concurrent_calls_max() const override;
+  [[nodiscard]] bool has_one_writer() const override;
   expected<std::vector<stored_state>>
   load_batch(std::span<const detail::typed_rows<std::string>> parts, bool with_states) override;
   std::vector<write_result>

@@ -71,7 +71,9 @@ public:
   }
 
   result<void> open(const std::string& path) {
-    if (const int code = sqlite3_open(path.c_str(), &handle_); code != SQLITE_OK)
+    // With a shared cache, which the program may have enabled, a write would lock out our reads.
+    constexpr int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_PRIVATECACHE;
+    if (const int code = sqlite3_open_v2(path.c_str(), &handle_, flags, nullptr); code != SQLITE_OK)
       return last_failure(code);
     sqlite3_busy_handler(handle_, on_busy, this);
     return {};

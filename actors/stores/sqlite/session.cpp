@@ -8,44 +8,49 @@
 namespace caf_gossip::sqlite_impl {
 
 expected<void> session::connect() {
-  database_.deadline(connection::clock::now() + open_timeout);
-  return database_.open(path_)
-      .and_then([&] { return checkpointer_.open(database_.file_name()); })
+  database().deadline(connection::clock::now() + open_timeout);
+  return database()
+      .open(path_)
+      .and_then([&] { return checkpointer_.open(database().file_name()); })
       .and_then([&] {
-        database_.track_log();
-        return migrate(database_);
+        database().track_log();
+        return migrate(database());
       })
       .and_then([&](const std::string& id) {
-        identity_ = "sqlite:" + id + ":" + file_location(database_.file_name());
-        return database_.query("PRAGMA encoding");
+        identity_ = "sqlite:" + id + ":" + file_location(database().file_name());
+        return database().query("PRAGMA encoding");
       })
       .map([&](const row& encoding) { is_utf16_ = encoding.at(0).bytes != "UTF-8"; })
+      .and_then([&] { return open_reader(); })
       .map_error(
           [&](const failure& cause) { return to_error(explain_open_failure(path_, cause)); });
 }
 
-expected<std::optional<std::string>>
-session::query_value(const char* begin, const char* sql,
-                     std::initializer_list<parameter> parameters) {
-  std::optional<std::string> value;
-  const auto read = [&] {
-    return database_.query(sql, parameters).map([&](const row& found) {
-      if (!found.empty())
-        value = found[0].bytes;
+result<void> session::open_reader() {
+  return database().query("PRAGMA journal_mode").and_then([&](const row& mode) -> result<void> {
+    if (mode.at(0).bytes != "wal")
+      return {};
+    reader_ = &own_reader_;
+    auto& reader = own_reader_.database;
+    reader.deadline(connection::clock::now() + open_timeout);
+    // The first read opens the log, whose name may later belong to another file.
+    return reader.open(database().file_name()).and_then([&] {
+      return reader.execute_script("PRAGMA query_only = ON; SELECT 1 FROM caf_gossip_meta");
     });
-  };
-  return transact(begin, read).map([&] { return std::move(value); });
+  });
 }
 
 expected<void> session::prepare_groups() {
-  return read_flag([&] { return effects_.are_current(); }).and_then([&](bool has_tables) {
-    return has_tables ? expected<void>{} : transact(begin_write, [&] { return effects_.create(); });
-  });
+  return read_value<bool>([](connection& reader) { return effect_tables{reader}.are_current(); })
+      .and_then([&](bool has_tables) {
+        return has_tables ? expected<void>{}
+                          : write([&] { return effect_tables{database()}.create(); });
+      });
 }
 
 result<void> session::overwrite(const std::string& type, const std::string& key,
                                 const std::string& state) {
-  auto rows = rows_of(type);
+  auto rows = rows_of(database(), type);
   return rows.read(key, false).and_then([&](const entity_rows::entry& current) {
     std::uniform_int_distribution<write_tag> tags{first_write_tag, detail::last_unordered_tag};
     const auto shard = static_cast<shard_id>(current.shard.value_or(shard_of(key, shard_count)));
@@ -57,8 +62,10 @@ result<void> session::overwrite(const std::string& type, const std::string& key,
 }
 
 void session::checkpoint() {
-  (void)database_.transact(begin_write,
-                           [&] { return checkpointer_.execute("PRAGMA wal_checkpoint(PASSIVE)"); });
+  (void)database().transact(begin_write, [&] {
+    const std::lock_guard guard{own_reader_.mutex};
+    return checkpointer_.execute("PRAGMA wal_checkpoint(PASSIVE)");
+  });
 }
 
 error session::to_error(const failure& cause) const {

@@ -40,10 +40,12 @@ public:
 
   expected<std::vector<detail::row_status>> look_up(std::span<const std::string> keys) override {
     std::vector<detail::row_status> statuses;
-    const auto read = [&](const std::string& key) {
-      return rows_.status_of(key, epoch_).map([&](auto status) { statuses.push_back(status); });
+    const auto read = [&](connection& reader, const std::string& key) {
+      return tombstones{reader, type_}.status_of(key, epoch_).map([&](auto status) {
+        statuses.push_back(status);
+      });
     };
-    return session_.transact_each(begin_read, keys, read).map([&] { return std::move(statuses); });
+    return session_.read_all(keys, read).map([&] { return std::move(statuses); });
   }
 
   expected<detail::record_page> read_records(const row_id& cursor) override {
@@ -58,15 +60,15 @@ public:
       page.is_last = ++examined < tombstones::page_rows && bytes < detail::record_page::bytes_max;
       return page.is_last;
     };
-    const auto read = [&] {
-      return session_.database().scan(record_page_sql, {cursor.type, cursor.key}, add);
+    const auto read = [&](connection& reader) {
+      return reader.scan(record_page_sql, {cursor.type, cursor.key}, add);
     };
-    return session_.transact(begin_read, read).map([&] { return std::move(page); });
+    return session_.read(read).map([&] { return std::move(page); });
   }
 
   expected<void> sweep_page(const hash_filter& may_remove,
                             detail::tombstone_sweep& progress) override {
-    return session_.transact(begin_write, [&] {
+    return session_.write([&] {
       if (has_groups_ && !effects_.is_done())
         return effects_.purge_page(progress.receipts);
       return stamping_.is_done ? remove_page(may_remove, progress) : rows_.stamp_page(stamping_);
@@ -107,7 +109,7 @@ expected<void> sqlite_store::enable_erasure(const std::string& type) {
   // Types share rows there, and `caf_gossip_utf16_owners` must keep their keys.
   if (session_->is_utf16())
     return fail(errc::invalid_argument, description() + ": erasure needs a file in UTF-8");
-  return session_->transact(sqlite_impl::begin_write, [&] {
+  return session_->write([&] {
     return sqlite_impl::tombstones{session_->database(), type}.enable();
   });
 }
@@ -127,12 +129,14 @@ expected<std::shared_ptr<detail::erasure_tables>>
 sqlite_store::begin_purge(const std::string& type, std::chrono::milliseconds grace) {
   sqlite_impl::tombstones rows{session_->database(), type};
   std::int64_t epoch = 0;
-  return session_->read_flag([&] { return rows.is_enabled(); })
+  return session_
+      ->read_value<bool>([&](auto& reader) {
+        return sqlite_impl::tombstones{reader, type}.is_enabled();
+      })
       .and_then([&](bool is_enabled) -> expected<void> {
         if (!is_enabled)
           return fail(errc::invalid_argument, detail::erasure_disabled_error(type));
-        return session_->transact(sqlite_impl::begin_write,
-                                  [&] { return rows.advance_epoch(grace, epoch); });
+        return session_->write([&] { return rows.advance_epoch(grace, epoch); });
       })
       .and_then([&] { return session_->prepare_existing_groups(); })
       .map([&](bool has_groups) -> std::shared_ptr<detail::erasure_tables> {

@@ -74,8 +74,8 @@ public:
                   session_.description() + " is in UTF-16; the event feed needs UTF-8");
     if (auto prepared = session_.prepare_groups(); !prepared)
       return prepared;
-    return session_.read_flag([&] { return has_feed_tables(database_); }).and_then([&](bool exist) {
-      return exist ? expected<void>{} : session_.transact(begin_write, [&] { return create(); });
+    return session_.read_value<bool>(has_feed_tables).and_then([&](bool exist) {
+      return exist ? expected<void>{} : session_.write([&] { return create(); });
     });
   }
 
@@ -96,24 +96,25 @@ public:
                        : database_.execute("DELETE FROM caf_gossip_inbox WHERE type = ?", {type});
           });
     };
-    return prepare_feed()
-        .and_then([&] { return session_.transact(begin_write, move_events); })
-        .map([&] { return detail::feed_progress{static_cast<std::size_t>(count)}; });
+    return prepare_feed().and_then([&] { return session_.write(move_events); }).map([&] {
+      return detail::feed_progress{static_cast<std::size_t>(count)};
+    });
   }
 
   expected<std::vector<detail::feed_values>> execute(const feed_statement& request) override {
     std::vector<detail::feed_values> rows;
-    const auto body = [&]() -> result<void> {
-      if (const auto exist = has_feed_tables(database_); !exist.value_or(false))
+    const auto body = [&](connection& database) -> result<void> {
+      if (const auto exist = has_feed_tables(database); !exist.value_or(false))
         return exist.map([](bool) {});
       if (!request.guard.empty())
-        if (auto done = run(request.guard, request.arguments, rows);
-            !done || database_.changes() == 0)
+        if (auto done = run(database, request.guard, request.arguments, rows);
+            !done || database.changes() == 0)
           return done;
-      return run(request.sql, request.arguments, rows);
+      return run(database, request.sql, request.arguments, rows);
     };
-    return session_
-        .transact(request.mode == feed_statement::access::read ? begin_read : begin_write, body)
+    return (request.mode == feed_statement::access::read
+                ? session_.read(body)
+                : session_.write([&] { return body(database_); }))
         .map([&] { return std::move(rows); });
   }
 
@@ -124,9 +125,10 @@ private:
     });
   }
 
-  result<void> run(const std::string& sql, std::vector<parameter> arguments,
-                   std::vector<detail::feed_values>& rows) {
-    arguments.emplace_back(database_.now_ms());
+  static result<void> run(connection& database, const std::string& sql,
+                          std::vector<parameter> arguments,
+                          std::vector<detail::feed_values>& rows) {
+    arguments.emplace_back(database.now_ms());
     // SQLite accepts no argument behind the last one that the statement names.
     const auto* translated = detail::intern_sql(
         detail::replace_in_sql("WITH unused AS (SELECT {now}) " + sql,
@@ -144,7 +146,7 @@ private:
                                 {"{inbox_values}", "{now}, context"},
                                 {"{in_order}", "1"},
                                 {"{now}", '?' + std::to_string(arguments.size())}}));
-    return database_.scan(translated, arguments, [&](row&& found) {
+    return database.scan(translated, arguments, [&](row&& found) {
       auto& values = rows.emplace_back();
       for (auto& value : found)
         values.push_back({value.is_null, value.integer, std::move(value.bytes)});

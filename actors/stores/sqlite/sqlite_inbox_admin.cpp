@@ -71,9 +71,9 @@ public:
 
   expected<std::vector<std::string>> list_types(const std::set<std::string>& excluded,
                                                 std::size_t limit) override {
-    return query<std::vector<std::string>>([&](auto& types) -> result<void> {
+    return query<std::vector<std::string>>([&](connection& reader, auto& types) -> result<void> {
       for (std::string type; types.size() < limit;) {
-        const auto next = database_.query(
+        const auto next = reader.query(
             "SELECT type FROM caf_gossip_inbox WHERE type > ? ORDER BY type LIMIT 1", {type});
         if (!next || next->empty())
           return next.map([](const row&) {});
@@ -86,21 +86,21 @@ public:
   }
 
   expected<std::vector<std::string>> list_entity_types() override {
-    return query<std::vector<std::string>>([&](auto& types) {
-      return database_.scan("SELECT type, key_type FROM caf_gossip_key_types ORDER BY type", {},
-                            [&](row&& found) {
-                              if (detail::names_entity_type(found[0].bytes, found[1].bytes))
-                                types.push_back(std::move(found[0].bytes));
-                              return true;
-                            });
+    return query<std::vector<std::string>>([&](connection& reader, auto& types) {
+      return reader.scan("SELECT type, key_type FROM caf_gossip_key_types ORDER BY type", {},
+                         [&](row&& found) {
+                           if (detail::names_entity_type(found[0].bytes, found[1].bytes))
+                             types.push_back(std::move(found[0].bytes));
+                           return true;
+                         });
     });
   }
 
   expected<detail::inbox_rows> read(const detail::inbox_range& range) override {
     const auto after = range.after.value_or(detail::inbox_position{});
-    return query<detail::inbox_rows>([&](detail::inbox_rows& page) {
+    return query<detail::inbox_rows>([&](connection& reader, detail::inbox_rows& page) {
       std::size_t examined = 0;
-      const auto add = [&, now = database_.now_ms()](row&& found) {
+      const auto add = [&, now = reader.now_ms()](row&& found) {
         const auto take = [&](std::size_t column) { return std::move(found[column].bytes); };
         page.add(range, ++examined,
                  {take(0),
@@ -114,11 +114,10 @@ public:
                   found[7].integer});
         return !page.next;
       };
-      return database_.scan(inbox_page_sql,
-                            {range.type, after.key, after.position,
-                             std::int64_t{range.is_one_inbox}, std::int64_t{range.selects_parked},
-                             std::int64_t{range.selects_waiting}},
-                            add);
+      return reader.scan(inbox_page_sql,
+                         {range.type, after.key, after.position, std::int64_t{range.is_one_inbox},
+                          std::int64_t{range.selects_parked}, std::int64_t{range.selects_waiting}},
+                         add);
     });
   }
 
@@ -137,15 +136,13 @@ public:
             return is_applied.back() && edit.goes_back() ? send_back(type, edit) : result<void>{};
           });
     };
-    return session_.transact_each(begin_write, edits, step).map([&] {
-      return std::move(is_applied);
-    });
+    return session_.write_all(edits, step).map([&] { return std::move(is_applied); });
   }
 
   expected<void> add_marker(const row_id& entity) override {
     if (const auto found = session_.prepare_existing_groups(); !found.value_or(false))
       return found.map([](bool) {});
-    return session_.transact(begin_write, [&] {
+    return session_.write([&] {
       return database_.execute(
           add_marker_sql,
           {entity.type, entity.key, detail::key_hash(entity.key), deletion_marker::receipt_id,
@@ -155,20 +152,20 @@ public:
 
   expected<std::vector<deletion_marker>> list_markers(const std::string& type,
                                                       const deletion_marker& after) override {
-    return query<std::vector<deletion_marker>>([&](auto& markers) {
-      return database_.scan(list_markers_sql,
-                            {type, deletion_marker::receipt_id, after.version, after.key_hash,
-                             deletion_marker::page_size},
-                            [&](row&& found) {
-                              markers.push_back({found[0].integer, std::move(found[1].bytes)});
-                              return true;
-                            });
+    return query<std::vector<deletion_marker>>([&](connection& reader, auto& markers) {
+      return reader.scan(list_markers_sql,
+                         {type, deletion_marker::receipt_id, after.version, after.key_hash,
+                          deletion_marker::page_size},
+                         [&](row&& found) {
+                           markers.push_back({found[0].integer, std::move(found[1].bytes)});
+                           return true;
+                         });
     });
   }
 
   expected<void> remove_markers(const std::string& type,
                                 std::span<const deletion_marker> markers) override {
-    return session_.transact_each(begin_write, markers, [&](const deletion_marker& marker) {
+    return session_.write_all(markers, [&](const deletion_marker& marker) {
       return database_.execute(
           remove_marker_sql, {type, marker.key_hash, deletion_marker::receipt_id, marker.version});
     });
@@ -181,8 +178,9 @@ private:
     Result filled;
     return session_.prepare_existing_groups()
         .and_then([&](bool has_tables) {
-          return has_tables ? session_.transact(begin_read, [&] { return fill(filled); })
-                            : expected<void>{};
+          return has_tables
+                     ? session_.read([&](connection& reader) { return fill(reader, filled); })
+                     : expected<void>{};
         })
         .map([&] { return std::move(filled); });
   }

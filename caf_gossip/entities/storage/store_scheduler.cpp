@@ -16,6 +16,34 @@ bool excludes_jobs(store_lane lane) {
   return lane == store_lane::write || lane == store_lane::write_retry;
 }
 
+enum class write_need : std::uint8_t { none, sometimes, always };
+
+write_need write_need_of(store_lane lane) {
+  switch (lane) {
+    case store_lane::load:
+    case store_lane::check:
+    case store_lane::load_retry:
+    case store_lane::check_retry:
+    case store_lane::poll:
+    case store_lane::receipt:
+    case store_lane::round:
+      return write_need::none;
+    case store_lane::lookup:         // Marks messages.
+    case store_lane::scan:           // Deletes expired receipts.
+    case store_lane::background_job: // Changes messages for an operator.
+      return write_need::sometimes;
+    case store_lane::write:
+    case store_lane::write_retry:
+    case store_lane::bulk:
+    case store_lane::probe:
+    case store_lane::job:
+    case store_lane::commit:
+    case store_lane::respond:
+      break;
+  }
+  return write_need::always;
+}
+
 } // namespace
 
 store_scheduler::store_scheduler(options settings, std::uint64_t seed)
@@ -60,16 +88,30 @@ bool store_scheduler::is_retrying() const {
       [this](store_lane lane) { return state_of(lane).is_in_flight; });
 }
 
+bool store_scheduler::waits_for_writer(store_lane lane) const {
+  const auto need = write_need_of(lane);
+  if (!options_.has_one_writer || need == write_need::none)
+    return false;
+  std::size_t possible_writers = 0;
+  for (const auto& other : lanes_) {
+    const auto other_need = other.is_in_flight ? write_need_of(other.lane) : write_need::none;
+    if (need == write_need::always && other_need == write_need::always)
+      return true;
+    possible_writers += other_need != write_need::none ? 1U : 0U;
+  }
+  return possible_writers > 0 && possible_writers + 1 >= options_.calls_max;
+}
+
 time_point store_scheduler::due(const lane_state& source) const {
   const auto lane = source.lane;
   const bool has_work = lane == store_lane::probe ? !source.is_isolated : !source.clients.empty();
-  if (!has_work || source.is_in_flight || calls_ >= options_.calls_max
+  if (!has_work || source.is_in_flight || calls_ >= options_.calls_max || waits_for_writer(lane)
       || (source.may_take_long() && long_calls_ > 0 && long_calls_ + 1 >= options_.calls_max))
     return never;
   if (is_periodic_lane(lane))
     return std::max(periodic_due(source),
                     lane == store_lane::scan ? scan_pause_end_ : time_point{});
-  if (is_retry(lane) && is_retrying())
+  if (is_retry(lane) && !options_.has_one_writer && is_retrying())
     return never;
   if (lane == store_lane::job)
     return is_writing() ? never : time_point{};
@@ -82,7 +124,7 @@ time_point store_scheduler::due(const lane_state& source) const {
 }
 
 time_point store_scheduler::periodic_due(const lane_state& source) const {
-  if (is_large_ && std::ranges::any_of(lanes_, [](const lane_state& other) {
+  if (rations_periodic_calls() && std::ranges::any_of(lanes_, [](const lane_state& other) {
         return other.is_in_flight && is_periodic_lane(other.lane);
       }))
     return never;
@@ -96,12 +138,15 @@ time_point store_scheduler::periodic_due(const lane_state& source) const {
 }
 
 bool store_scheduler::must_yield(const lane_state& source, time_point now) const {
-  const bool is_rationed = is_large_ && is_periodic_lane(source.lane);
-  if (!is_rationed && !source.may_take_long())
+  const bool is_rationed = rations_periodic_calls() && is_periodic_lane(source.lane);
+  const bool is_writer =
+      options_.has_one_writer && write_need_of(source.lane) == write_need::always;
+  if (!is_rationed && !is_writer && !source.may_take_long())
     return false;
   return std::ranges::any_of(lanes_, [&](const lane_state& other) {
     const bool competes = (is_rationed && is_periodic_lane(other.lane))
-                          || (source.may_take_long() && other.may_take_long());
+                          || (source.may_take_long() && other.may_take_long())
+                          || (is_writer && write_need_of(other.lane) == write_need::always);
     return competes && other.last_start < source.last_start && due(other) <= now;
   });
 }
@@ -193,10 +238,11 @@ void store_scheduler::note_outcome(const store_ticket& ticket, std::size_t failu
     if (options_.probe_interval)
       next_probe_ = std::min(next_probe_, now + (is_large_ ? 2 : 1) * *options_.probe_interval);
   }
-  if (is_large_ && is_periodic_lane(ticket.lane))
+  if (rations_periodic_calls() && is_periodic_lane(ticket.lane))
     periodic_pause_end_ =
         now + std::clamp<duration>(pause_factor * (elapsed - slow_call), {}, pause_max);
-  if (ticket.lane == store_lane::scan && options_.calls_max == 1 && elapsed > slow_call)
+  const bool has_one_reader = options_.calls_max == 1 || options_.has_one_writer;
+  if (ticket.lane == store_lane::scan && has_one_reader && elapsed > slow_call)
     scan_pause_end_ = now + elapsed;
   // A failed scan needs no probe, because a role may lack only its tables.
   if (failures > 0 && failures >= ticket.size.rows && !is_retry(ticket.lane)

@@ -19,6 +19,9 @@
 ///   there is only one, slow scans get at most half of the time.
 /// * The lane `job` never overlaps with `write` and `write_retry`, and neither starves the other.
 /// * The types of a lane take turns.
+/// * If the store has one writer, the lanes that write take turns, and the calls that may write
+///   leave one call to pure reads. So no read is queued behind a write that waits for its lock.
+///   Such a store has no server to overload, so its retries and periodic calls may overlap.
 /// * In a large cluster, polls, scans and probes take turns too, and pause after a slow one.
 ///   Otherwise these *periodic* calls of all hosts would keep a slow database overloaded.
 ///
@@ -117,6 +120,7 @@ public:
     bool is_conditional = true;
     /// Nothing: the store is only probed after a failure.
     std::optional<duration> probe_interval{};
+    bool has_one_writer = false;
   };
 
   store_scheduler(options settings, std::uint64_t seed);
@@ -174,6 +178,10 @@ private:
   [[nodiscard]] bool must_yield(const lane_state& source, time_point now) const;
   [[nodiscard]] bool is_writing() const;
   [[nodiscard]] bool is_retrying() const;
+  [[nodiscard]] bool waits_for_writer(store_lane lane) const;
+  [[nodiscard]] bool rations_periodic_calls() const {
+    return is_large_ && !options_.has_one_writer;
+  }
   void isolate_failures(store_ticket& ticket, time_point now);
   void adapt(const store_ticket& ticket, std::size_t failures, time_point now);
 

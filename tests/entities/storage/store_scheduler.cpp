@@ -73,6 +73,55 @@ struct three_types {
 
 BOOST_FIXTURE_TEST_SUITE(store_scheduler, three_types)
 
+BOOST_AUTO_TEST_CASE(with_one_writer_no_read_is_queued_behind_waiting_writes) {
+  detail::store_scheduler file{{.calls_max = 5, .has_one_writer = true}, 1};
+  const auto client = file.add_client();
+  file.set_member_count(40);
+  for (const auto target : {lane::write_retry, lane::scan, lane::lookup, lane::background_job}) {
+    file.offer(client, target, now);
+    BOOST_TEST((file.start(now).value().lane == target));
+  }
+  for (const auto target : {lane::write, lane::bulk, lane::job, lane::commit, lane::respond})
+    file.offer(client, target, now);
+  BOOST_TEST((file.next_deadline() == never));
+  for (const auto target : {lane::load, lane::check, lane::load_retry, lane::check_retry,
+                            lane::poll, lane::receipt, lane::round}) {
+    file.offer(client, target, now);
+    auto ticket = file.start(now).value();
+    BOOST_TEST((ticket.lane == target));
+    ticket.served = 1;
+    file.finish(ticket);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(with_one_writer_reads_that_may_write_leave_a_call_to_loads) {
+  detail::store_scheduler file{{.calls_max = 2, .has_one_writer = true}, 1};
+  const auto client = file.add_client();
+  file.offer(client, lane::write, now);
+  BOOST_TEST(file.start(now).has_value());
+  file.offer(client, lane::lookup, now);
+  BOOST_TEST(!file.start(now));
+  file.offer(client, lane::load, now);
+  BOOST_TEST((file.start(now).value().lane == lane::load));
+}
+
+BOOST_AUTO_TEST_CASE(with_one_writer_the_writing_lanes_take_turns_between_loads) {
+  detail::store_scheduler file{{.calls_max = 5, .has_one_writer = true}, 1};
+  const auto client = file.add_client();
+  file.offer(client, lane::write, now);
+  file.offer(client, lane::commit, now);
+  for (const auto expected_lane : {lane::write, lane::commit, lane::write, lane::commit}) {
+    const auto write = file.start(now += 1ms).value();
+    BOOST_TEST((write.lane == expected_lane));
+    BOOST_TEST(!file.start(now));
+    file.offer(client, lane::load, now);
+    auto load = file.start(now).value();
+    load.served = 1;
+    file.finish(load);
+    file.finish(write); // Its client is not served, and so keeps its offer.
+  }
+}
+
 BOOST_AUTO_TEST_CASE(periodic_calls_of_a_large_cluster_take_turns_and_pause_when_slow) {
   scheduler.set_member_count(40);
   offer_all(lane::poll);
