@@ -23,7 +23,7 @@ namespace {
 
 /// A retry keeps the last error, so an operator can still deliver a parked return.
 bool is_new_return(const inbox_message& message) {
-  return is_returned(message.payload) && message.last_error.empty();
+  return is_returned(message.payload) && !message.has_failed();
 }
 
 /// Purges one page of markers.
@@ -142,7 +142,7 @@ private:
         purged_key_ = is_epoch_tag(tags->front()) ? checked_key : std::nullopt;
       }
       // With `block_sender`, further returns wait behind the parked ones.
-      if (purged_key_ == row.key && (row.is_parked || row.last_error.empty()))
+      if (purged_key_ == row.key && (row.is_parked || !row.has_failed()))
         edits.push_back({row, inbox_edit::action::discard, row.is_parked});
       else
         is_needed_[key_hash(row.key)] = true;
@@ -215,7 +215,7 @@ expected<void> park_after_deletions(transactional_store& store,
   for (std::size_t index = 0; index < pages.size(); ++index) {
     const bool is_deleted = deleted->contains(queries[index].receiver);
     for (auto& message : pages[index].messages)
-      if (const bool is_refusal = is_withheld(message.payload) && message.last_error.empty();
+      if (const bool is_refusal = is_withheld(message.payload) && !message.has_failed();
           is_refusal || (is_deleted && is_new_return(message))) {
         message.mark = message_mark::parked;
         message.last_error = is_refusal

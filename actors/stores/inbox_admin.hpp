@@ -49,6 +49,9 @@ struct inbox_row {
   std::string last_error{};
   /// As in `inbox_message`.
   std::int64_t sent_at = 0;
+
+  /// As in `inbox_message`.
+  [[nodiscard]] bool has_failed() const { return !last_error.empty(); }
 };
 
 /// Both times are milliseconds of the database's clock. A `sent_at` of 0 is unknown.

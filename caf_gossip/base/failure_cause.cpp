@@ -34,6 +34,7 @@ constexpr auto cause_suffixes = std::array{
     cause_suffix{failure_cause::key_mismatch, errc::invalid_argument,
                  "the idempotency key was used for a different request; use one key per request"}};
 constexpr std::string_view unknown_outcome_prefix = "the outcome is unknown: ";
+constexpr std::string_view entity_label_prefix = "entity ";
 
 failure_cause cause_of_code(errc code) {
   return code == errc::application_error   ? failure_cause::application
@@ -80,6 +81,14 @@ call_outcome effect_after_delivery(const entity_failure& failure) {
   return unknown;
 }
 
+bool is_commit_in_doubt(const entity_failure& failure) {
+  constexpr std::array codes{errc::timeout, errc::invalid_state, errc::limit_reached};
+  const bool has_library_prefix = failure.text.starts_with(entity_label_prefix)
+                                  || failure.text.starts_with(unknown_outcome_prefix);
+  return failure.effect == call_outcome::unknown && has_library_prefix
+         && std::ranges::count(codes, failure.code) > 0;
+}
+
 } // namespace
 
 error encode_failure(errc code, failure_cause cause, std::string text) {
@@ -100,6 +109,8 @@ entity_failure decode_failure(const error& failure, bool was_delivered) {
   }
   if (was_delivered)
     decoded.effect = effect_after_delivery(decoded);
+  decoded.is_commit_in_doubt = is_commit_in_doubt(decoded);
+  decoded.has_rollout_hint = decoded.text.ends_with(rollout_hint);
   return decoded;
 }
 

@@ -42,12 +42,19 @@ enum class call_outcome : std::uint8_t {
   unknown,
 };
 
+/// Ends the text if the host does not know the message. It is on the wire.
+inline constexpr const char* rollout_hint = "; during a rollout, repeat the request later";
+
 struct entity_failure {
   errc code = errc::none;
   failure_cause cause = failure_cause::none;
   call_outcome effect = call_outcome::unknown;
   /// For people only; without the suffix.
   std::string text{};
+  /// It has the form in which an entity or a keyed handle reports a possible commit.
+  bool is_commit_in_doubt = false;
+  /// `text` ends with `rollout_hint`.
+  bool has_rollout_hint = false;
 
   friend bool operator==(const entity_failure&, const entity_failure&) = default;
 };

@@ -106,6 +106,9 @@ struct inbox_message {
   /// From `outbox_message::context`. Not compared.
   std::string context{};
 
+  /// Has a failure ever been stored? An operator's retry resets the attempts, but keeps the text.
+  [[nodiscard]] bool has_failed() const { return !last_error.empty(); }
+
   friend bool operator==(const inbox_message& left, const inbox_message& right) {
     return left.id == right.id && left.sender == right.sender && left.payload == right.payload
            && left.mark == right.mark && left.attempts == right.attempts

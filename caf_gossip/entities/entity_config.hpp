@@ -101,10 +101,13 @@ struct entity_config {
   }
   /// Does the core need each change and each response of an activation?
   [[nodiscard]] bool tracks_changes() const { return has_store() || replicas > 0; }
+  /// `doctor` finds it in the gossiped problem of a host.
+  static constexpr const char* store_failure_infix = " has failed: ";
   /// Returns "STORE has failed: CAUSE", and names the store only once.
   [[nodiscard]] std::string store_failure(const std::string& cause) const {
     const auto name = store_name + ": ";
-    return store_name + " has failed: " + cause.substr(cause.starts_with(name) ? name.size() : 0);
+    return store_name + store_failure_infix
+           + cause.substr(cause.starts_with(name) ? name.size() : 0);
   }
 };
 

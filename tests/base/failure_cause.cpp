@@ -69,6 +69,22 @@ BOOST_AUTO_TEST_CASE(the_last_attempt_does_not_settle_an_unknown_outcome) {
           text);
 }
 
+BOOST_AUTO_TEST_CASE(a_commit_is_in_doubt_only_in_the_forms_of_the_library) {
+  const std::string labeled = "entity cart 7: x [write_conflict]";
+  BOOST_TEST(decode_failure({errc::invalid_state, labeled}).is_commit_in_doubt);
+  BOOST_TEST(decode_failure(detail::unknown_outcome(errc::timeout, "x")).is_commit_in_doubt);
+  BOOST_TEST(!decode_failure({errc::invalid_state, labeled}, false).is_commit_in_doubt);
+  BOOST_TEST(!decode_failure({errc::network_error, labeled}).is_commit_in_doubt);
+  BOOST_TEST(!decode_failure({errc::invalid_state, "x [write_conflict]"}).is_commit_in_doubt);
+}
+
+BOOST_AUTO_TEST_CASE(finds_the_rollout_hint_before_the_cause) {
+  const std::string text = "x; during a rollout, repeat the request later";
+  BOOST_TEST(decode_failure({errc::wrong_interface, text}).has_rollout_hint);
+  BOOST_TEST(decode_failure({errc::invalid_argument, text + " [unreadable]"}).has_rollout_hint);
+  BOOST_TEST(!decode_failure({errc::wrong_interface, text + "."}).has_rollout_hint);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

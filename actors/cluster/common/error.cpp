@@ -98,7 +98,8 @@ error from_caf(const caf::error& what) {
     return {errc::not_started, "the actor has dropped the request, or has terminated"};
   if (what == caf::sec::unknown_type && !what.context().empty())
     return {errc::network_error, text};
-  if (what == caf::sec::unexpected_message && text.ends_with(rollout_hint))
+  if (what == caf::sec::unexpected_message
+      && detail::decode_failure({errc::application_error, text}).has_rollout_hint)
     return {errc::wrong_interface, text};
   if (has_rollback_suffix(text))
     return {errc::entity_failed, text};
@@ -152,9 +153,9 @@ caf::error as_passed_on(const caf::error& failure) {
 
 caf::error with_rollout_hint(const caf::error& failure) {
   if (failure == errc::wrong_interface || failure == caf::sec::unexpected_message)
-    return with_text(failure, text_of(failure) + rollout_hint);
+    return with_text(failure, text_of(failure) + detail::rollout_hint);
   const auto decoded = failure_of(failure);
-  if (decoded.cause != detail::failure_cause::unreadable || !decoded.text.ends_with(rollout_hint))
+  if (decoded.cause != detail::failure_cause::unreadable || !decoded.has_rollout_hint)
     return failure;
   return with_text(compat::with_context(to_caf({errc::wrong_interface, {}}), failure.context()),
                    decoded.text);

@@ -50,7 +50,6 @@ using compat::fulfil;
 /// reports no rollback.
 [[nodiscard]] caf::error as_passed_on(const caf::error& failure);
 
-inline constexpr const char* rollout_hint = "; during a rollout, repeat the request later";
 /// For the error of a keyed request. If the host does not know the message, the result ends with
 /// `rollout_hint`, and `from_caf` makes it wrong_interface. Other errors stay.
 [[nodiscard]] caf::error with_rollout_hint(const caf::error& failure);

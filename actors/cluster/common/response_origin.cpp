@@ -11,17 +11,6 @@ namespace {
 
 thread_local const caf::error* delivered_library_error = nullptr;
 
-/// Has it the form in which an entity or a keyed handle reports a possible commit? Without its
-/// cause, such an error could count as a refusal.
-bool is_commit_in_doubt(const caf::error& failure) {
-  const auto decoded = failure_of(failure);
-  return decoded.effect == detail::call_outcome::unknown
-         && (decoded.code == errc::timeout || decoded.code == errc::invalid_state
-             || decoded.code == errc::limit_reached)
-         && (decoded.text.starts_with("entity ")
-             || decoded.text.starts_with(detail::unknown_outcome(decoded.code, "").text));
-}
-
 } // namespace
 
 response_origin::response_origin(const caf::message& content, bool has_responder) {
@@ -42,8 +31,9 @@ bool response_origin::is_library(const caf::error& failure) {
 }
 
 caf::error as_actor_error(const caf::error& failure) {
-  return not_delivered(failure) || is_commit_in_doubt(failure) ? as_passed_on(failure)
-                                                               : as_own_error(failure);
+  // Without its cause, a possible commit could count as a refusal.
+  return not_delivered(failure) || failure_of(failure).is_commit_in_doubt ? as_passed_on(failure)
+                                                                          : as_own_error(failure);
 }
 
 caf::error received_error(const caf::mailbox_element& response) {

@@ -1,10 +1,14 @@
 /// What `doctor` reports: a problem, and what an operator can do about it.
 #pragma once
 
+#include <cstdint>
 #include <set>
 #include <string>
 
 namespace caf_gossip {
+
+/// The gossiped findings that `doctor` treats specially. Hosts up to 0.6.0 report `refusals`.
+enum class finding_topic : std::uint8_t { other, paused_wakeups, parked_entity, refusals };
 
 struct finding {
   std::string what;
@@ -21,6 +25,8 @@ struct finding {
   /// Whom it concerns. Hosts do not gossip these.
   std::set<std::string> types{};
   std::set<std::string> hosts{};
+  /// Travels as the advice; `findings_in` decodes it.
+  finding_topic topic = finding_topic::other;
 
   friend bool operator==(const finding&, const finding&) = default;
 };

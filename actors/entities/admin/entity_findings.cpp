@@ -121,9 +121,9 @@ void check_feed(const detail::feed_report& feed, const std::string& store, findi
 /// Adds up the hosts of each type.
 void check_count(const count_check& check, const entity_reports& reports,
                  const counter_baseline& baseline, findings& to) {
-  const auto has_published = [&](const entity_stats& host, const char* advice) {
+  const auto has_published = [&](const entity_stats& host, finding_topic topic) {
     return std::ranges::any_of(reports.published, [&](const finding& found) {
-      return found.advice == advice && found.types.contains(host.kind)
+      return found.topic == topic && found.types.contains(host.kind)
              && found.hosts.contains(host.member);
     });
   };
@@ -136,12 +136,12 @@ void check_count(const count_check& check, const entity_reports& reports,
   std::map<std::string, type_total> totals;
   for (const auto& host : reports.hosts) {
     const auto count = check.is_counter ? baseline.growth(host, check.count) : host.*check.count;
-    if (count == 0 || (counts_reminders && has_published(host, paused_wakeups_advice)))
+    if (count == 0 || (counts_reminders && has_published(host, finding_topic::paused_wakeups)))
       continue;
     auto& total = totals[host.kind];
     total.count += count;
     total.hosts.insert(host.member);
-    total.has_parked |= counts_reminders && has_published(host, parked_entity_advice);
+    total.has_parked |= counts_reminders && has_published(host, finding_topic::parked_entity);
   }
   for (const auto& [type, total] : totals) {
     auto& found = to.emplace_back(finding{std::to_string(total.count) + " " + check.text,
@@ -177,8 +177,10 @@ std::vector<finding> entity_findings(const entity_reports& reports) {
   detail::store_findings stores{reports.profiles};
   findings result;
   for (const auto& host : reports.hosts) {
-    stores.add_host(host, baseline.growth(host, &entity_stats::store_failures));
-    if (!host.problem.empty() && !detail::has_store_failure(host))
+    const auto problem = problem_source_of(host);
+    stores.add_host(host, problem == problem_source::store,
+                    baseline.growth(host, &entity_stats::store_failures));
+    if (problem == problem_source::other)
       result.push_back(
           {.what =
                without_controls(host.problem)

@@ -8,7 +8,6 @@
 #include <string>
 
 #include "actors/entities/admin/delivery_summary.hpp"
-#include "actors/entities/region/published_stats.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/type_label.hpp"
 
@@ -52,7 +51,7 @@ std::string figures_suffix(const finding& found, const std::vector<entity_stats>
   if (!found.delivery_cause.empty())
     return " (in all: " + backlog_figures(total_backlog(hosts, *found.types.begin())) + ")";
   std::size_t waiting = 0;
-  if (found.advice == paused_wakeups_advice)
+  if (found.topic == finding_topic::paused_wakeups)
     for (const auto& type : found.types)
       waiting += total_backlog(hosts, type).inbox_messages;
   return waiting == 0 ? "" : "; " + std::to_string(waiting) + " durable messages wait too";

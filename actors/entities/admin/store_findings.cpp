@@ -7,12 +7,6 @@
 
 namespace caf_gossip::detail {
 
-bool has_store_failure(const entity_stats& host) {
-  // Loads and writes can fail while the probe works. See `entity_config::store_failure`.
-  return host.store_failing > 0
-         || (host.store_failures > 0 && host.problem.find(" has failed: ") != std::string::npos);
-}
-
 std::string store_findings::name_of_store(const std::string& type) const {
   const auto profile = profiles_.find(type);
   return profile == profiles_.end() ? "the store" : printable(profile->second.store_name);
@@ -37,8 +31,8 @@ store_findings::trouble* store_findings::add(severity level, const finding& repo
   return &store;
 }
 
-void store_findings::add_host(const entity_stats& host, std::uint64_t failures) {
-  const auto level = has_store_failure(host)   ? severity::failing
+void store_findings::add_host(const entity_stats& host, bool is_failing, std::uint64_t failures) {
+  const auto level = is_failing                ? severity::failing
                      : host.store_delay_ms > 0 ? severity::slow
                      : failures > 0            ? severity::counted
                                                : severity::none;

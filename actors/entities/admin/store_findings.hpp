@@ -15,16 +15,13 @@ namespace caf_gossip::detail {
 /// By entity type. A type may be missing.
 using type_profiles = std::map<std::string, host_profile>;
 
-/// Is the host's `problem` one of its store?
-[[nodiscard]] bool has_store_failure(const entity_stats& host);
-
 class store_findings {
 public:
   /// `profiles` must outlive this object.
   explicit store_findings(const type_profiles& profiles) : profiles_(profiles) {}
 
   /// `failures` are the host's failed calls and rows since the last check.
-  void add_host(const entity_stats& host, std::uint64_t failures);
+  void add_host(const entity_stats& host, bool is_failing, std::uint64_t failures);
   /// Puts the findings of the stores in front, and removes those that they explain.
   void apply_to(std::vector<finding>& findings);
 

@@ -40,7 +40,8 @@ detail::call_end call_end_of(const retried_call& call, const caf::error& failure
   if (call.schedule.is_in_doubt())
     return detail::call_end::unknown;
   // A coordinator that cannot read the arguments has not looked for the receipt of an earlier run.
-  if (!call.region && from_caf(failure).text.ends_with(rollout_hint))
+  if (const auto decoded = failure_of(failure);
+      !call.region && decoded.has_rollout_hint && decoded.cause == detail::failure_cause::none)
     return detail::call_end::shed;
   const auto kind = classify_attempt(failure);
   const bool is_final =

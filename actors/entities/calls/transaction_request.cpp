@@ -142,7 +142,7 @@ expected<void> transaction_request::decode(const keyed_request& request, bool is
   if (!arguments) // Callers of all releases try another coordinator after this code.
     return unreadable_arguments(
         arguments.error().text
-        + (arguments.error().code == errc::wrong_interface ? rollout_hint : ""));
+        + (arguments.error().code == errc::wrong_interface ? detail::rollout_hint : ""));
   arguments_ = std::move(*arguments);
   const auto ids = transaction_->definition.ids_in(arguments_);
   if (!ids)

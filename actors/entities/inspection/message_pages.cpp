@@ -344,14 +344,13 @@ expected<void> message_pages::count_contexts() {
 expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::action action) {
   // A report never runs. Without a last error, an earlier release has parked it like poison.
   if (action == inbox_edit::action::retry)
-    std::erase_if(rows, [](const inbox_row& row) {
-      return is_work_report(row.payload) && !row.last_error.empty();
-    });
+    std::erase_if(
+        rows, [](const inbox_row& row) { return is_work_report(row.payload) && row.has_failed(); });
   // A call without an error has no backoff to end, and its mark may be the only trace of an
   // attempt.
   if (action == inbox_edit::action::retry && query_.type.starts_with(service_type_prefix))
     if (const auto count = std::erase_if(rows, [](const inbox_row& row) {
-          return row.age_ms && !row.is_parked && row.last_error.empty();
+          return row.age_ms && !row.is_parked && !row.has_failed();
         })) {
       response_.changes.retried += count;
       changed_keys_.insert(call_queue_key());

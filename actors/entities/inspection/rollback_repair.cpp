@@ -15,7 +15,7 @@ namespace {
 
 /// A table without send times has no errors either, so it would make poison look like such a row.
 bool is_parked_by_rollback(const inbox_row& row) {
-  return row.age_ms && row.last_error.empty() && rules_of(row.payload).is_unknown_to_0_5;
+  return row.age_ms && !row.has_failed() && rules_of(row.payload).is_unknown_to_0_5;
 }
 
 expected<void> resume_rolled_back(shard_region& region, inbox_range& range) {

@@ -10,6 +10,7 @@
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/state_access.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -23,6 +24,14 @@ using finding_texts = std::vector<std::map<std::string, std::string>>;
 /// Hosts up to 0.6.0 report a high share of business refusals, with this advice.
 constexpr std::string_view refusal_advice =
     "the handlers respond with these errors; check the services that they call";
+
+finding_topic topic_of(std::string_view advice) {
+  if (advice == paused_wakeups_advice)
+    return finding_topic::paused_wakeups;
+  if (advice == parked_entity_advice)
+    return finding_topic::parked_entity;
+  return advice == refusal_advice ? finding_topic::refusals : finding_topic::other;
+}
 
 expected<merged_map> entries_of_type(const state_access& node, std::string_view key,
                                      std::string_view type) {
@@ -59,6 +68,15 @@ expected<entity_stats> decode_stats(const encoded_stats& encoded) {
     if (const auto found = values.find(std::string{field.name}); found != values.end())
       (*stats).*field.value = found->second;
   return stats;
+}
+
+problem_source problem_source_of(const entity_stats& host) {
+  // Loads and writes can fail while the probe works.
+  const bool names_store =
+      host.problem.find(entity_config::store_failure_infix) != std::string::npos;
+  if (host.store_failing > 0 || (host.store_failures > 0 && names_store))
+    return problem_source::store;
+  return host.problem.empty() ? problem_source::none : problem_source::other;
 }
 
 void publish_report_format(state_access& node) {
@@ -150,7 +168,7 @@ std::vector<finding> published_entity_findings(const state_access& node) {
       for (auto& found : findings_in(bytes).value_or(std::vector<finding>{})) {
         found.types = {type};
         found.hosts = {host};
-        if (found.advice != refusal_advice)
+        if (found.topic != finding_topic::refusals)
           result.push_back(std::move(found));
       }
   return result;
@@ -161,8 +179,14 @@ expected<std::vector<finding>> findings_in(const byte_buffer& value) {
     std::vector<finding> result;
     result.reserve(texts.size());
     for (auto& text : texts)
-      result.push_back({without_controls(text["what"]), without_controls(text["advice"]),
-                        text["delivery_cause"], text["cause"], text.contains("symptom")});
+      result.push_back({without_controls(text["what"]),
+                        without_controls(text["advice"]),
+                        text["delivery_cause"],
+                        text["cause"],
+                        text.contains("symptom"),
+                        {},
+                        {},
+                        topic_of(text["advice"])});
     return result;
   });
 }

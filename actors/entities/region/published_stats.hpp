@@ -34,8 +34,8 @@ inline constexpr std::string_view entity_reports_key = "caf.reports";
 /// The map key under `entity_reports_key`.
 inline constexpr const char* entity_report_format = "v1";
 
-/// `doctor` recognizes two gossiped findings by their advice, because their other text may quote
-/// the application.
+/// On the wire, these stand for a `finding_topic`. The other text of a finding may quote the
+/// application.
 inline constexpr const char* paused_wakeups_advice =
     "run `gossipctl wakeups resume HOST`, and unset gossip.wakeups-paused";
 inline constexpr const char* parked_entity_advice =
@@ -80,6 +80,10 @@ bool publish_if_changed(state_access& node, std::string_view key, const std::str
 [[nodiscard]] encoded_stats encode_stats(const entity_stats& stats);
 /// Errors: invalid_argument.
 [[nodiscard]] expected<entity_stats> decode_stats(const encoded_stats& encoded);
+
+enum class problem_source : std::uint8_t { none, store, other };
+/// Decodes `entity_stats::problem`.
+[[nodiscard]] problem_source problem_source_of(const entity_stats& host);
 
 /// Writes `entity_reports_key` unless this node has it.
 void publish_report_format(state_access& node);

@@ -18,7 +18,7 @@ std::uint64_t hash_of_request(const row_id& sender, call_number number) {
 
 /// A mark that is taken back leaves its evidence, and an operator's retry leaves the last error.
 bool has_had_mark(const inbox_message& call) {
-  return call.mark != message_mark::none || call.evidence != 0 || !call.last_error.empty();
+  return call.mark != message_mark::none || call.evidence != 0 || call.has_failed();
 }
 
 } // namespace

@@ -38,7 +38,7 @@ bool inbox_model::contains(const row_id& receiver, inbox_id id) const {
 
 bool inbox_model::is_unmarked(const row_id& receiver, inbox_id id) const {
   const auto& message = messages_of(receiver).at(id.position);
-  return message.mark == message_mark::none && message.evidence == 0 && message.last_error.empty();
+  return message.mark == message_mark::none && message.evidence == 0 && !message.has_failed();
 }
 
 std::vector<inbox_message> inbox_model::all() const {

@@ -101,7 +101,7 @@ BOOST_AUTO_TEST_CASE(merges_the_hosts_of_one_cause_and_adds_rate_and_age) {
   add("cart", "a", {"late", "", "late"});
   add("order", "a", {"stuck", ""});
   for (const auto* type : {"cart", "order"})
-    add(type, "b", {"paused", paused_wakeups_advice});
+    add(type, "b", {.what = "paused", .advice = "", .topic = finding_topic::paused_wakeups});
   reports.feeds.push_back(
       {.type = "order", .head = 5, .followers = {{"sum", "order", "cart", 0, 60, 2}}});
   const std::string figures = " (in all: 4 waiting, oldest 70 s, 0 parked, 1.5 delivered/s)";
