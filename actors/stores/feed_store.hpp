@@ -7,10 +7,11 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "actors/stores/feed_timeline.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/effects/erasure_search.hpp"
@@ -38,6 +39,7 @@ struct feed_row {
   row_id source;
   /// For `decode_event`. An erased event has no payload and no key.
   std::string payload;
+  bool is_erased = false;
 };
 
 struct feed_filter {
@@ -54,6 +56,24 @@ struct feed_page {
   bool has_more = false;
 };
 
+/// The column `is_dropped` has these numbers. 0.6.0 takes `deleted` for `incomplete`.
+enum class follower_state : std::uint8_t {
+  active = 0,
+  /// It can resume at its cursor.
+  dropped = 1,
+  /// Its entity lacks some events before its cursor.
+  incomplete = 2,
+  /// An operator has deleted its entity, which has got no event since.
+  deleted = 3,
+};
+
+/// Rows of `caf_gossip_followers` with such a name are *notes*, in which the feed keeps its own
+/// data. They count as dropped, so earlier releases and their tools keep and ignore them.
+inline constexpr std::string_view feed_note_prefix = "\001";
+inline constexpr std::string_view place_note_prefix = "\001p";
+inline constexpr std::string_view former_name_prefix = "\001n";
+inline constexpr std::string_view timeline_note = "\001timeline";
+
 struct feed_follower {
   std::string name;
   /// Empty for a consumer outside the cluster, which has only a name and a cursor.
@@ -62,6 +82,23 @@ struct feed_follower {
   feed_cursor cursor{};
   /// The age of the first event that it still has to get.
   std::optional<std::int64_t> lag_ms{};
+  follower_state state = follower_state::active;
+  /// Its cursor has neither expired, nor is it of another history.
+  bool is_valid = true;
+  /// The position before its first unread event, or else the head. The cursor can be lower, because
+  /// it does not move for events of other types.
+  std::int64_t read_up_to = 0;
+  /// When it was read, by the database's clock.
+  std::int64_t now_ms = 0;
+
+  [[nodiscard]] bool is_same_as(const feed_follower& other) const {
+    const bool is_same_consumer = !source_type.empty() || name == other.name;
+    return source_type == other.source_type && target == other.target && is_same_consumer;
+  }
+  /// A delivery would change its row.
+  [[nodiscard]] bool has_work() const {
+    return state == follower_state::active && (lag_ms || cursor.stamp < 0);
+  }
 };
 
 struct feed_status {
@@ -78,17 +115,26 @@ struct feed_progress {
   std::size_t events = 0;
   /// Work is left, so the caller should call again soon.
   bool has_more = false;
+  /// The events that a delivery has passed without a copy.
+  std::size_t skipped = 0;
+  /// The rows of a stalled inbox, which the next delivery has to count again.
+  std::size_t counted_rows = 0;
+};
+
+struct stored_timeline {
+  feed_timeline timeline;
+  /// By the database's clock.
+  std::int64_t saved_at_ms = 0;
 };
 
 /// Thread-safe, without state, and cheap to copy. It must not outlive its store. The calls block,
-/// and any host may make or repeat any call. Only `prepare`, `add_follower`, and a `number` that
-/// finds events create the tables.
+/// and any host may make or repeat any call. Only `prepare`, and a `number` that
+/// finds events, create the tables. `follower_table` has the followers.
 ///
 /// Errors: state_not_found for a cursor that has expired or is of another history; invalid_argument
 /// for a wrong argument or a missing privilege; invalid_state if the database fails.
 class feed_store {
 public:
-  static constexpr std::size_t followers_max = 1000;
   /// Of one statement.
   static constexpr std::size_t rows_max = 1000;
   static constexpr std::size_t bytes_max = std::size_t{4} << 20U;
@@ -119,19 +165,12 @@ public:
   /// For operators, because a bare position cannot reveal a restore.
   expected<feed_cursor> cursor_at(std::int64_t position) const;
 
-  /// A new follower gets the events behind `position`. An existing follower keeps its cursor, and
-  /// must have the same source and target.
-  expected<void> add_follower(const feed_follower& follower, std::int64_t position) const;
-  expected<void> move_follower(const std::string& name, std::int64_t position) const;
-  /// Also discards the events in its inbox. Only `move_follower` restores a dropped follower
-  /// entity.
-  expected<void> drop_follower(const std::string& name) const;
-  /// Copies the follower's next events into its inbox, as messages from their sources, and advances
-  /// its cursor in that commit. Copies nothing while the inbox has a backlog.
-  expected<feed_progress> deliver(const std::string& name, std::size_t inbox_max) const;
-
-  /// Deletes up to `rows_max` events that are older than `age`, and that all followers have passed.
-  expected<feed_progress> expire(std::chrono::milliseconds age) const;
+  expected<std::optional<stored_timeline>> load_timeline() const;
+  /// Changes nothing if the stored timeline has another time than `replaced`.
+  expected<void> save_timeline(const feed_timeline& timeline,
+                               std::chrono::milliseconds replaced) const;
+  /// Deletes up to `rows_max` events up to the position `last`, as far as no follower needs them.
+  expected<feed_progress> expire(std::int64_t last) const;
   /// For the purge: blanks the events of the entities that were deleted at least `grace` ago.
   expected<void> erase(const std::string& type, std::chrono::milliseconds grace,
                        const std::atomic<bool>& is_cancelled, purge_result& outcome) const;
@@ -143,9 +182,9 @@ public:
                                                    std::int64_t after) const;
   /// Also those that are dropped.
   expected<std::vector<searched_row>> list_follower_entities(const std::string& type) const;
-  /// See `erasure_source::erase_events`. The positions ascend.
-  expected<std::size_t> erase_passed(const std::string& type,
-                                     std::span<const std::int64_t> positions) const;
+
+  [[nodiscard]] transactional_store& store() const { return *store_; }
+  [[nodiscard]] feed_tables& tables() const { return *tables_; }
 
 private:
   feed_store(transactional_store& store, std::shared_ptr<feed_tables> tables);

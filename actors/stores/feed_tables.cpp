@@ -1,26 +1,24 @@
 #include "actors/stores/feed_tables.hpp"
 
-#include <mutex>
-#include <set>
+#include <chrono>
+#include <thread>
 
 namespace caf_gossip::detail {
 
-std::string
-replace_in_sql(std::string sql,
-               std::initializer_list<std::pair<std::string_view, std::string_view>> replacements) {
-  for (const auto& [pattern, text] : replacements)
-    for (auto at = sql.find(pattern); at != std::string::npos;
-         at = sql.find(pattern, at + text.size()))
-      sql.replace(at, pattern.size(), text);
-  return sql;
-}
-
-const char* intern_sql(std::string sql) {
-  static std::mutex mutex;
-  // Never destroyed, because a store's threads can outlive `main`.
-  static auto& texts = *new std::set<std::string>;
-  const std::lock_guard guard{mutex};
-  return texts.insert(std::move(sql)).first->c_str();
+expected<std::size_t> repeat_feed_write(feed_tables& tables, const feed_statement& request,
+                                        const std::atomic<bool>& is_cancelled) {
+  std::size_t changed = 0;
+  while (!is_cancelled) {
+    const auto begun = std::chrono::steady_clock::now();
+    const auto rows = tables.execute(request);
+    if (!rows)
+      return tl::unexpected<error>{rows.error()};
+    changed += rows->size();
+    if (rows->empty())
+      break;
+    std::this_thread::sleep_for(std::chrono::steady_clock::now() - begun);
+  }
+  return changed;
 }
 
 std::string feed_format_error(std::int64_t format) {

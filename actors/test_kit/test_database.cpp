@@ -154,9 +154,9 @@ public:
   expected<feed_progress> number_events(std::size_t pending) override {
     return write_feed([&] { return store_->feed()->number_events(pending); });
   }
-  expected<std::vector<feed_values>> execute(const feed_statement& request) override {
+  expected<feed_result> execute(const feed_statement& request) override {
     const auto run = [&] { return is_down() ? outage() : store_->feed()->execute(request); };
-    return request.mode == feed_statement::access::read ? run() : write_feed(run);
+    return access_of(request.query) == feed_access::read ? run() : write_feed(run);
   }
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,

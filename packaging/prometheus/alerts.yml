@@ -198,6 +198,20 @@ groups:
         annotations:
           summary: "Follower {{ $labels.follower }} lags by over a minute"
           description: "It holds back expiry and erasure. Run `gossipctl doctor`."
+      - alert: GossipFollowerStopped
+        expr: max by (job, type) (caf_gossip_feed_stopped_followers) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A follower of the type {{ $labels.type }} gets no events"
+          description: "Its state is out of date. `gossipctl doctor` says how to resume or rebuild it."
+      - alert: GossipFeedExpiryFailing
+        expr: max by (job) (caf_gossip_feed_expiry_failing) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Old events do not expire"
+          description: "Run `gossipctl doctor`."
       - alert: GossipFeedStalled
         expr: max by (job) (caf_gossip_feed_unnumbered_seconds) > 60
         for: 2m

@@ -165,12 +165,16 @@ tests:
       - {series: 'caf_gossip_feed_lag_seconds{job="c", instance="a", type="order", follower="slow"}', values: "0+60x20"}
       - {series: 'caf_gossip_feed_lag_seconds{job="c", instance="a", type="order", follower="fast"}', values: "2x20"}
       - {series: 'caf_gossip_feed_unnumbered_seconds{job="c", instance="a", type="order"}', values: "0+60x20"}
+      - {series: 'caf_gossip_feed_stopped_followers{job="c", instance="a", type="total"}', values: "1x20"}
+      - {series: 'caf_gossip_feed_expiry_failing{job="c", instance="a", type="order"}', values: "1x20"}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 11m
         exp_samples:
           - {labels: '{alertname="GossipFollowerLags"}', value: 1}
           - {labels: '{alertname="GossipFeedStalled"}', value: 1}
+          - {labels: '{alertname="GossipFollowerStopped"}', value: 1}
+          - {labels: '{alertname="GossipFeedExpiryFailing"}', value: 1}
   - name: messages that flow fire nothing
     interval: 1m
     input_series:

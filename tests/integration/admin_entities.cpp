@@ -26,7 +26,7 @@
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
 #include "actors/entities/region/published_stats.hpp"
-#include "actors/stores/feed_store.hpp"
+#include "actors/stores/follower_table.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
@@ -678,8 +678,9 @@ BOOST_AUTO_TEST_CASE(name_a_lagging_follower_among_many_and_a_stalled_feed) {
           "caf_gossip_followers");
   sql.run("UPDATE caf_gossip_inbox SET sent_at = sent_at - 60000");
   for (int index = 0; index < 32; ++index)
-    BOOST_REQUIRE(shop.feed.add_follower({"up-to-date-" + std::to_string(index)}, 3));
-  BOOST_REQUIRE(shop.feed.add_follower({"ware\"house"}, 1));
+    BOOST_REQUIRE(
+        detail::follower_table{shop.feed}.add({"up-to-date-" + std::to_string(index)}, 3));
+  BOOST_REQUIRE(detail::follower_table{shop.feed}.add({"ware\"house"}, 1));
   BOOST_REQUIRE(eventually(
       [&] { return mentions(http("GET /v1/feed?poll=true").body, "\"lagging\": true"); }));
   const auto findings = http("GET /v1/doctor").body;

@@ -34,7 +34,7 @@ const row_id order{"order", "anna"};
 const detail::feed_follower totals{"totals", "account", {"sum", "all"}};
 
 std::size_t delivered(const feed_probe& probe, std::size_t inbox_max = 100'000) {
-  return test::value_or_throw(probe.feed.deliver(totals.name, inbox_max)).events;
+  return probe.deliver(totals, inbox_max);
 }
 
 purge_result purged(const feed_probe& probe, std::chrono::milliseconds grace = 0ms) {
@@ -45,7 +45,7 @@ purge_result purged(const feed_probe& probe, std::chrono::milliseconds grace = 0
 
 void check_first_use(const feed_probe& probe) {
   BOOST_TEST(test::value_or_throw(probe.feed.number()).events == 0U);
-  BOOST_TEST(test::value_or_throw(probe.feed.expire(0ms)).events + purged(probe).erased_events
+  BOOST_TEST(test::value_or_throw(probe.feed.expire(INT64_MAX)).events + purged(probe).erased_events
              == 0U);
   auto stale = probe.change(bob, "r");
   stale.row.expected_tag = first_write_tag;
@@ -97,98 +97,60 @@ void check_pages(const feed_probe& probe) {
 }
 
 void check_followers(const feed_probe& probe) {
-  const auto& feed = probe.feed;
-  BOOST_TEST_REQUIRE(error_text(feed.add_follower(totals, feed_store::at_start)) == "");
+  BOOST_TEST_REQUIRE(error_text(probe.followers.add(totals, feed_store::at_start)) == "");
   probe.add(anna, "abc");
   probe.add(bob, "d");
   probe.add(order, "e");
-  BOOST_CHECK(feed.add_follower(totals, feed_store::at_head) && probe.status().followers[0].lag_ms);
-  BOOST_TEST(mentions(error_text(feed.add_follower({"totals", "order"}, 0)), "another source"));
+  BOOST_CHECK(probe.followers.add(totals, feed_store::at_head)
+              && probe.status().followers[0].lag_ms);
+  BOOST_TEST(mentions(error_text(probe.followers.add({"totals", "order"}, 0)), "another source"));
   BOOST_TEST(delivered(probe, 32) == 2U);
   BOOST_TEST(delivered(probe, 32) == 0U);
   const auto first = probe.inbox(totals.target).at(0);
   BOOST_CHECK(first.sender == anna && first.context == "trace");
   const mark_change park{totals.target, first.id, message_mark::parked};
   BOOST_CHECK(probe.transactional().mark_messages({&park, 1}));
-  BOOST_TEST(delivered(probe, 6) == 1U); // A held source does not stop the others.
-  BOOST_TEST(delivered(probe, 32) == 1U);
+  BOOST_TEST(delivered(probe, 400) == 2U); // A held source does not stop the others.
   BOOST_TEST(feed_probe::names_of(probe.inbox(totals.target)) == "-bcd");
+  BOOST_TEST(detail::decode_event(probe.inbox(totals.target).back().payload)->position == 4);
   BOOST_CHECK(probe.status().followers[0].cursor == probe.status().head);
   BOOST_CHECK(!probe.status().followers[0].lag_ms);
 
   auto message = probe.change(bob, "");
   message.sent = {{totals.target, 0, "values"}};
   probe.commit({message});
-  BOOST_TEST(error_text(feed.drop_follower("totals")) == "");
+  BOOST_TEST(error_text(probe.followers.drop("totals")) == "");
   BOOST_TEST((probe.inbox(totals.target).size() == 1 && probe.status().followers.empty()));
-  BOOST_TEST(mentions(error_text(feed.add_follower(totals, 0)), "was dropped"));
-  BOOST_CHECK(!feed.deliver("totals", 9) && !feed.drop_follower("totals"));
-  BOOST_TEST(mentions(error_text(feed.move_follower("other", 0)), "does not exist"));
-  BOOST_TEST(mentions(error_text(feed.move_follower("totals", 6)), "expected 0 to 5"));
-  BOOST_CHECK(feed.move_follower("totals", feed_store::at_head) && feed.move_follower("totals", 2));
+  BOOST_CHECK(probe.followers.add(totals, 0) && probe.status().followers.empty());
+  BOOST_CHECK(delivered(probe) == 0 && !probe.followers.drop("totals"));
+  BOOST_TEST(mentions(error_text(probe.followers.move("other", 0)), "does not exist"));
+  BOOST_TEST(mentions(error_text(probe.followers.move("totals", 6)), "expected 0 to 5"));
+  BOOST_CHECK(probe.followers.move("totals", feed_store::at_head)
+              && probe.followers.move("totals", 2));
   BOOST_TEST(delivered(probe) == 2U);
   probe.sql("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 998) "
             "INSERT INTO caf_gossip_followers (name) SELECT CAST(i AS TEXT) FROM n");
-  BOOST_CHECK(feed.add_follower({"last"}, 0) && !feed.add_follower({""}, 0));
-  BOOST_TEST(mentions(error_text(feed.add_follower({"more"}, 0)), "limit of 1000"));
-}
-
-void check_follower_names(const feed_probe& probe) {
-  const auto& feed = probe.feed;
-  const detail::feed_follower twin{"twin", totals.source_type, totals.target};
-  BOOST_REQUIRE(feed.add_follower(totals, 0) && feed.add_follower({"o", "order", twin.target}, 0));
-  BOOST_TEST(mentions(error_text(feed.add_follower(twin, 0)), "would repeat"));
-  BOOST_CHECK(feed.drop_follower("totals") && feed.add_follower(twin, 0));
-  BOOST_TEST(mentions(error_text(feed.move_follower("totals", 0)), "would repeat"));
-  BOOST_TEST(mentions(error_text(feed.add_follower({"\xff"}, 0)), "bytes of UTF-8"));
+  BOOST_CHECK(probe.followers.add({"last"}, 0) && !probe.followers.add({""}, 0));
+  BOOST_TEST(mentions(error_text(probe.followers.add({"more"}, 0)), "limit of 1000"));
+  BOOST_REQUIRE(probe.followers.drop("totals") && probe.followers.add({"more"}, 0));
+  BOOST_TEST(mentions(error_text(probe.followers.move("totals", 0)), "limit of 1000"));
 }
 
 void check_move_after_a_drop(const feed_probe& probe) {
-  const auto& feed = probe.feed;
   probe.add(anna, "abc");
   auto message = probe.change(bob, "");
   message.sent = {{totals.target, 0, "values"}};
   probe.commit({message});
-  BOOST_REQUIRE(feed.add_follower(totals, 1) && feed.drop_follower("totals"));
-  BOOST_TEST(error_text(feed.move_follower("totals", 1)) == "");
+  BOOST_REQUIRE(probe.followers.add(totals, 1) && probe.followers.drop("totals"));
+  BOOST_TEST(error_text(probe.followers.move("totals", 1)) == "");
   BOOST_TEST(delivered(probe) == 2U);
-  BOOST_CHECK(feed.drop_follower("totals") && !feed.drop_follower("totals"));
+  BOOST_CHECK(probe.followers.drop("totals") && !probe.followers.drop("totals"));
   for (const int position : {2, 3})
-    BOOST_TEST(mentions(error_text(feed.move_follower("totals", position)), "discarded unhandled"));
+    BOOST_TEST(
+        mentions(error_text(probe.followers.move("totals", position)), "discarded unhandled"));
   BOOST_CHECK(probe.status().followers.empty()
-              && feed.move_follower("totals", feed_store::at_start));
+              && probe.followers.move("totals", feed_store::at_start));
   BOOST_TEST(delivered(probe) == 3U);
-}
-
-void check_stalled_inbox(const feed_probe& probe) {
-  constexpr std::size_t inbox_max = 800;
-  const auto consume = [&](const std::string& count) {
-    probe.sql("DELETE FROM caf_gossip_inbox WHERE position IN (SELECT position FROM "
-              "caf_gossip_inbox ORDER BY position DESC LIMIT "
-              + count + ")");
-  };
-  const std::string shift_time = "UPDATE caf_gossip_inbox SET sent_at = sent_at ";
-  BOOST_REQUIRE(probe.feed.add_follower(totals, 0));
-  probe.add(anna, std::string(300, 'a'));
-  BOOST_TEST(delivered(probe, inbox_max) == 50U);
-  probe.sql(shift_time + "+ 3600000");
-  BOOST_TEST(delivered(probe, inbox_max) == 0U);
-  probe.sql(shift_time + "- 3610001");
-  BOOST_TEST(delivered(probe, inbox_max) == 250U);
-  probe.add(order, "o");
-  BOOST_TEST(delivered(probe, inbox_max) == 0U);
-
-  probe.add(bob, std::string(200, 'b'));
-  consume("30");
-  BOOST_TEST(delivered(probe, inbox_max) == 100U); // The credit; a count would find 130.
-  BOOST_TEST(delivered(probe, inbox_max) == 30U);
-  consume("3");
-  BOOST_TEST(delivered(probe, inbox_max) == 0U);
-  consume("200");
-  BOOST_TEST(delivered(probe, inbox_max) == 70U);
-  consume("400"); // The end of the stall voids the credit.
-  probe.add(bob, std::string(99, 'b'));
-  BOOST_TEST(delivered(probe, inbox_max) == 50U);
 }
 
 void keep_json_of_accounts(const feed_probe& probe) {
@@ -233,7 +195,7 @@ void check_start_from_states(const feed_probe& probe, const decltype(feed_probe:
 }
 
 void check_hold_beside_a_parked_return(const feed_probe& probe) {
-  BOOST_REQUIRE(probe.feed.add_follower(totals, 0));
+  BOOST_REQUIRE(probe.followers.add(totals, 0));
   probe.add(anna, "ab");
   delivered(probe);
   const mark_change park{totals.target, probe.inbox(totals.target).at(0).id, message_mark::parked};
@@ -249,21 +211,21 @@ void check_hold_beside_a_parked_return(const feed_probe& probe) {
 }
 
 void check_expiry(const feed_probe& probe) {
-  const auto expired = [&](auto age) {
-    return test::value_or_throw(probe.feed.expire(age)).events;
+  const auto expired = [&](std::int64_t last = INT64_MAX) {
+    return test::value_or_throw(probe.feed.expire(last)).events;
   };
   probe.add(anna, std::string(1500, 'a'));
   const auto cursor = probe.status().head;
   probe.add(anna, "bcd");
   BOOST_CHECK(probe.pages({}, 1) == std::string(1500, 'a') + " bcd");
   probe.sql("INSERT INTO caf_gossip_followers (name, position) VALUES ('mail', 1500)");
-  BOOST_TEST(expired(1h) == 0U);
-  BOOST_TEST(expired(0ms) == feed_store::rows_max);
-  BOOST_TEST(expired(0ms) == 500U);
+  BOOST_TEST(expired(0) == 0U);
+  BOOST_TEST(expired() == feed_store::rows_max);
+  BOOST_TEST(expired() == 500U);
   BOOST_TEST(probe.pages({}, 9, cursor) == "bcd");
   BOOST_TEST(mentions(error_text(probe.feed.read(feed_cursor{}, {}, 1)), "has expired"));
-  BOOST_CHECK(!probe.feed.add_follower(totals, 0) && probe.feed.drop_follower("mail"));
-  BOOST_TEST(expired(0ms) == 2U);
+  BOOST_CHECK(!probe.followers.add(totals, 0) && probe.followers.drop("mail"));
+  BOOST_TEST(expired() == 2U);
   BOOST_TEST(mentions(error_text(probe.feed.read(cursor, {}, 1)), "has expired"));
   probe.add(anna, "e");
   BOOST_TEST((probe.pages() == "de" && probe.status().head.position == 1504));
@@ -274,16 +236,16 @@ void check_expiry(const feed_probe& probe) {
 }
 
 void check_erasure(const feed_probe& probe) {
-  BOOST_REQUIRE(probe.feed.add_follower(totals, 0) && probe.feed.add_follower({"x", "order"}, 0));
+  BOOST_REQUIRE(probe.followers.add(totals, 0) && probe.followers.add({"x", "order"}, 0));
   probe.add(order, "oX");
   probe.add(bob, "b");
   probe.add(anna, std::string(600, 'a') + 'X' + std::string(600, 'a') + "Xn");
   auto outcome = purged(probe);
   BOOST_TEST((outcome.erased_events == 0 && outcome.unread_deletions == 2));
-  BOOST_REQUIRE(probe.feed.add_follower({"lagging", "account"}, 0));
+  BOOST_REQUIRE(probe.followers.add({"lagging", "account"}, 0));
   BOOST_TEST(delivered(probe) + delivered(probe) == 1204U);
   BOOST_TEST(purged(probe).unread_deletions == 2U);
-  BOOST_REQUIRE(probe.feed.drop_follower("lagging"));
+  BOOST_REQUIRE(probe.followers.drop("lagging"));
   BOOST_TEST(purged(probe, 1h).erased_events == 0U);
   BOOST_REQUIRE(probe.transactional().enable_erasure("account"));
   do // An old snapshot postpones a purge.
@@ -295,15 +257,15 @@ void check_erasure(const feed_probe& probe) {
   BOOST_TEST(probe.sql("SELECT count(coalesce(key, context)) FROM caf_gossip_events") == "4");
   BOOST_TEST(probe.sql("SELECT count(*) FROM caf_gossip_feed WHERE is_erased AND id IS NULL")
              == "1202");
-  BOOST_CHECK(probe.feed.drop_follower("totals") && purged(probe).unread_deletions == 0);
-  BOOST_CHECK(probe.feed.move_follower("totals", 0));
+  BOOST_CHECK(probe.followers.drop("totals") && purged(probe).unread_deletions == 0);
+  BOOST_CHECK(probe.followers.move("totals", 0));
   BOOST_TEST(delivered(probe) + delivered(probe) == 2U);
 }
 
 void check_competing_hosts(const feed_probe& probe) {
   const std::string names = "abcdefghijklmnopqrstuvwxyz";
   const auto host = [&](const std::string& key) {
-    test::value_or_throw(probe.feed.add_follower(totals, 0).map([] { return true; }));
+    test::value_or_throw(probe.followers.add(totals, 0));
     for (const char name : names) {
       probe.add({"account", key}, {name});
       delivered(probe);
@@ -320,11 +282,14 @@ void check_competing_hosts(const feed_probe& probe) {
   BOOST_TEST(feed_probe::names_of(probe.inbox(totals.target)) == probe.pages());
 }
 
-constexpr std::array contract{check_first_use,         check_pages,
-                              check_followers,         check_expiry,
-                              check_erasure,           check_competing_hosts,
-                              check_follower_names,    check_hold_beside_a_parked_return,
-                              check_move_after_a_drop, check_stalled_inbox};
+constexpr std::array contract{check_first_use,
+                              check_pages,
+                              check_followers,
+                              check_expiry,
+                              check_erasure,
+                              check_competing_hosts,
+                              check_hold_beside_a_parked_return,
+                              check_move_after_a_drop};
 
 struct feed_server : primary_server {
   [[nodiscard]] feed_probe open(const std::string& connection_string) const {
@@ -407,7 +372,7 @@ BOOST_FIXTURE_TEST_CASE(an_open_transaction_delays_no_other_event, feed_server) 
   BOOST_TEST(probe.pages({"account", "bob"}) == "LbcRd");
 
   BOOST_TEST(mentions(read_with_sql({before.position, before.stamp + 1}), "another history"));
-  BOOST_CHECK(probe.feed.expire(0ms));
+  BOOST_CHECK(probe.feed.expire(INT64_MAX));
   BOOST_TEST(mentions(read_with_sql({}), "has expired"));
   BOOST_CHECK_EXCEPTION(
       (void)server.sql("SELECT * FROM caf_gossip_read_feed(NULL, NULL, 1)"), std::runtime_error,
@@ -420,9 +385,9 @@ BOOST_FIXTURE_TEST_CASE(a_new_follower_stops_a_concurrent_expiry_and_erasure, fe
   probe.add(anna, "aXb");
   const auto blocker = begin("INSERT INTO caf_gossip_followers (name) VALUES ('totals')");
   const std::string waiting = "SELECT count(*) FILTER (WHERE NOT granted) = ";
-  auto added = std::async([&] { return probe.feed.add_follower(totals, 0); });
+  auto added = std::async([&] { return probe.followers.add(totals, 0); });
   server.await(waiting + "1 FROM pg_locks");
-  auto expired = std::async([&] { return probe.feed.expire(0ms); });
+  auto expired = std::async([&] { return probe.feed.expire(INT64_MAX); });
   auto erased = std::async([&] { return purged(probe); });
   server.await(waiting + "3 FROM pg_locks");
   PQclear(PQexec(blocker.get(), "ROLLBACK"));
@@ -470,18 +435,18 @@ BOOST_FIXTURE_TEST_CASE(a_batch_with_only_events_stores_the_json_of_its_states, 
   BOOST_TEST(probe.pages() == "baoao");
 }
 
-BOOST_FIXTURE_TEST_CASE(only_one_of_two_simultaneous_names_follows, feed_server) {
+BOOST_FIXTURE_TEST_CASE(two_simultaneous_names_share_one_cursor, feed_server) {
   const auto probe = open(server.connection_string());
   BOOST_REQUIRE(probe.feed.prepare());
   const auto blocker = begin("SELECT * FROM caf_gossip_feed_meta FOR UPDATE");
   const auto add = [&](const char* name) {
-    return error_text(probe.feed.add_follower({name, totals.source_type, totals.target}, 0));
+    return error_text(probe.followers.add({name, totals.source_type, totals.target}, 0));
   };
   auto first = std::async(add, "first");
   auto second = std::async(add, "second");
   server.await("SELECT count(*) FILTER (WHERE NOT granted) = 2 FROM pg_locks");
   PQclear(PQexec(blocker.get(), "ROLLBACK"));
-  BOOST_TEST(mentions(first.get() + second.get(), "would repeat"));
+  BOOST_TEST(first.get() + second.get() == "");
   BOOST_TEST(probe.status().followers.size() == 1U);
 }
 
@@ -522,7 +487,7 @@ BOOST_FIXTURE_TEST_CASE(only_hosts_need_privileges_and_the_standby, feed_server)
   server.sql("REVOKE CREATE ON SCHEMA public FROM PUBLIC; CREATE ROLE reader LOGIN; " + grant);
   const auto reader = open(server.connection_string("user=reader"));
   BOOST_TEST(mentions(error_text(reader.feed.number()), "owner of the schema"));
-  BOOST_REQUIRE(probe.feed.add_follower(totals, 0));
+  BOOST_REQUIRE(probe.followers.add(totals, 0));
   BOOST_TEST(mentions(error_text(reader.feed.status()), "grant this role"));
   server.sql(grant);
   BOOST_TEST(mentions(error_text(reader.feed.prepare()), "a host also needs"));
@@ -530,12 +495,13 @@ BOOST_FIXTURE_TEST_CASE(only_hosts_need_privileges_and_the_standby, feed_server)
   require_standby("absent");
   for (const auto& outcome :
        {interrupt("pg_cancel_backend", [&] { return probe.feed.number(); }),
-        interrupt("pg_cancel_backend", [&] { return probe.feed.deliver("totals", 99); })})
+        interrupt("pg_cancel_backend", [&] { return deliver_events(probe.feed, totals, {99}); })})
     BOOST_TEST(mentions(error_text(outcome), "synchronous standby"));
   BOOST_TEST(reader.pages() == "a");
   BOOST_TEST(open(server.connection_string("options=-cdefault_transaction_read_only=on")).pages()
              == "a");
-  BOOST_CHECK(reader.feed.number() && reader.feed.deliver("totals", 99) && reader.feed.expire(0ms));
+  BOOST_CHECK(reader.feed.number() && deliver_events(reader.feed, totals, {99})
+              && reader.feed.expire(INT64_MAX));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

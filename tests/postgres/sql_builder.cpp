@@ -13,9 +13,11 @@
 
 #include "actors/stores/postgres/commit_statement.hpp"
 #include "actors/stores/postgres/effect_statements.hpp"
+#include "actors/stores/postgres/feed_translation.hpp"
 #include "actors/stores/postgres/inbox_statements.hpp"
 #include "actors/stores/postgres/schema.hpp"
 #include "actors/stores/postgres/statements.hpp"
+#include "actors/stores/sqlite/feed_scripts.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 
 namespace caf_gossip::test {
@@ -108,6 +110,22 @@ BOOST_AUTO_TEST_CASE(inbox_statements_match_their_golden_files) {
   check_golden("scan_receivers", postgres::receivers_statement({}, {}));
   check_golden("inbox_writers", postgres::inbox_writers_statement());
   check_golden("repair_sequence", postgres::repair_sequence_statement({}));
+}
+
+BOOST_AUTO_TEST_CASE(the_feed_matches_its_golden_files_for_both_stores) {
+  auto for_postgres = "-- number_events" + std::string{postgres::number_events_text(true)} + ";\n";
+  std::string for_sqlite;
+  for (std::size_t index = 0; index < detail::feed_query_count; ++index) {
+    const auto query = static_cast<detail::feed_query>(index);
+    const auto title = "-- " + std::string{sql_of(query, detail::feed_dialect::sqlite).name} + '\n';
+    for_postgres += title + postgres::feed_statement_for({query}, {}, true).sql + ";\n";
+    const auto& script = sqlite_impl::feed_script_for(query);
+    for_sqlite += title + script.guard + (script.guard.empty() ? "" : ";\n");
+    for (const auto& step : script.steps)
+      for_sqlite += step + ";\n";
+  }
+  check_golden("feed_postgres", {for_postgres.c_str()});
+  check_golden("feed_sqlite", {for_sqlite.c_str()});
 }
 
 BOOST_AUTO_TEST_SUITE_END()

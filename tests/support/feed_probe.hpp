@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "actors/stores/feed_store.hpp"
+#include "actors/stores/follower_delivery.hpp"
+#include "actors/stores/follower_table.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "tests/support/conditional_stores.hpp"
 
@@ -21,6 +23,7 @@ struct feed_probe {
   /// Returns the first value of the result.
   std::function<std::string(const std::string&)> sql{};
   detail::feed_store feed = value_or_throw(detail::feed_store::of(store.get()));
+  detail::follower_table followers{feed};
 
   [[nodiscard]] transactional_store& transactional() const {
     return dynamic_cast<transactional_store&>(*store);
@@ -48,6 +51,12 @@ struct feed_probe {
   void add(const row_id& source, const std::string& names, std::size_t value_bytes = 3) const {
     commit({change(source, names, value_bytes)});
     value_or_throw(feed.number());
+  }
+
+  /// Returns the number of copies.
+  std::size_t deliver(const detail::feed_follower& follower,
+                      std::size_t inbox_max = 100'000) const {
+    return value_or_throw(deliver_events(feed, follower, {inbox_max})).events;
   }
 
   template <class Rows>

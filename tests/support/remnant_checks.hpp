@@ -127,8 +127,7 @@ inline void check_events_without_deletion(const conformance::group_probe& probe)
   add("live", "l");
   add("deleted", "b");
   const auto head = feed.status().head.position;
-  BOOST_REQUIRE(
-      feed.feed.add_follower({"lagging", probe.type, {probe.type, "follower"}}, head - 1));
+  BOOST_REQUIRE(feed.followers.add({"lagging", probe.type, {probe.type, "follower"}}, head - 1));
   delete_row(probe, "deleted");
   delete_row(probe, "follower");
   BOOST_TEST(remains(probe) == "2 tombstone;1 follower;");
@@ -138,7 +137,7 @@ inline void check_events_without_deletion(const conformance::group_probe& probe)
   add("deleted", "X");
   delete_row(probe, "deleted");
   BOOST_TEST(remains(probe, 3) == "2 tombstone;1 unread_deletion;1102 stateless_event;1 follower;");
-  BOOST_REQUIRE(feed.feed.drop_follower("lagging"));
+  BOOST_REQUIRE(feed.followers.drop("lagging"));
   BOOST_TEST(remains(probe) == "1 tombstone;1 follower;");
   BOOST_CHECK(feed.pages({probe.type}) == std::string(1100, '-') + "l--");
 }

@@ -50,8 +50,8 @@ BOOST_AUTO_TEST_CASE(a_copy_and_renames_keep_the_event_feed) {
     probe.add({"old", "bob"}, "bc");
     BOOST_REQUIRE(probe.transactional().enable_erasure("old")
                   && probe.transactional().purge_tombstones("old", 0ms));
-    BOOST_REQUIRE(probe.feed.add_follower({"totals", "old", {"old", "all"}}, 4));
-    BOOST_REQUIRE(probe.feed.add_follower({"mail"}, 1) && probe.feed.expire(0ms));
+    BOOST_REQUIRE(probe.followers.add({"totals", "old", {"old", "all"}}, 4));
+    BOOST_REQUIRE(probe.followers.add({"mail"}, 1) && probe.feed.expire(INT64_MAX));
     probe.commit({probe.change({"old", "bob"}, "d")});
     start = probe.status().start;
   }
@@ -64,7 +64,8 @@ BOOST_AUTO_TEST_CASE(a_copy_and_renames_keep_the_event_feed) {
   probe.add({"new", "bob"}, "e");
   BOOST_TEST(probe.pages({"new"}, 1, start) == "-- bc de");
   BOOST_TEST(probe.pages({"new", "bob"}) + probe.pages({"new", ""}) == "bcde");
-  BOOST_CHECK(probe.feed.deliver("totals", 999) && probe.status().followers.at(0).lag_ms);
+  BOOST_CHECK(probe.deliver({"totals", "new", {"new", "all"}}) == 3
+              && probe.status().followers.at(0).lag_ms);
   BOOST_TEST(feed_probe::names_of(probe.inbox({"new", "all"})) == "cde");
   server.sql("SET client_min_messages = warning; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
   BOOST_TEST_REQUIRE(copy() == "");

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string_view>
 #include <type_traits>
 #include <utility>
@@ -227,6 +228,21 @@ std::string feed_metrics_text(const cluster& node, const detail::feed_services& 
       [](const auto&, const auto& follower) { return follower.lag_seconds; });
   out.begin("feed_watches_stalled_total", "watches that have ended for lack of a response");
   out.add("", services.stalled_watches());
+  const auto faults = services.faults().all();
+  const auto add_faults = [&](std::string_view name, std::string_view help,
+                              detail::feed_fault::kind cause) {
+    std::map<std::string, std::size_t> counts;
+    for (const auto& fault : faults)
+      if (fault.cause == cause)
+        ++counts[fault.type];
+    out.begin(name, help);
+    for (const auto& [type, count] : counts)
+      out.add(type_label(type), count);
+  };
+  add_faults("feed_stopped_followers", "followers of this host that get no events",
+             detail::feed_fault::kind::stopped_follower);
+  add_faults("feed_expiry_failing", "whether this host fails to delete old events",
+             detail::feed_fault::kind::failing_expiry);
   return out.text();
 }
 

@@ -38,6 +38,8 @@ public:
   static constexpr std::chrono::milliseconds spacing{20};
   static constexpr std::chrono::seconds poll_interval{1};
   static constexpr std::chrono::seconds expiry_interval{10};
+  /// About ten times what the store needs to count a row.
+  static constexpr std::chrono::microseconds pause_per_counted_row{10};
 
   /// Without `is_spaced`, events arrive while the clock of a test stands still.
   explicit feed_schedule(bool is_spaced = true) : pause_(is_spaced ? spacing : duration{}) {}
@@ -60,12 +62,14 @@ public:
     assert(running_);
     auto& state = jobs_.at(*running_);
     const bool has_more = result && result->has_more;
-    const bool is_blocked = !result || (has_more && result->events == 0);
+    const bool is_blocked = !result || (has_more && result->events + result->skipped == 0);
     // Other hosts often hold the lock for numbering, but only briefly.
     const duration limit = result && running_->task == kind::number ? spacing : poll_interval;
     state.backoff =
         is_blocked ? std::clamp<duration>(2 * state.backoff, spacing, limit) : duration{};
-    state.earliest = now + (is_blocked || has_more ? state.backoff : pause_);
+    const auto counted_rows = static_cast<std::int64_t>(result ? result->counted_rows : 0);
+    const duration rest = pause_ == duration{} ? duration{} : counted_rows * pause_per_counted_row;
+    state.earliest = now + std::max(is_blocked || has_more ? state.backoff : pause_, rest);
     state.is_urgent = (is_blocked || has_more) && state.backoff < poll_interval;
     state.due = state.is_urgent                   ? state.earliest
                 : running_->task == kind::deliver ? never

@@ -8,6 +8,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_value.hpp"
 #include "actors/entities/types/entity_types.hpp"
+#include "actors/stores/follower_table.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -32,7 +33,8 @@ expected<void> feed_services::post(actor_map& actors, caf::actor_system& sys,
   return {};
 }
 
-expected<void> feed_services::add_source(caf::actor_system& sys, const entity_kind_type& type,
+expected<void> feed_services::add_source(caf::actor_system& sys, const std::string& name,
+                                         const entity_kind_type& type,
                                          const entity_options& options) {
   const auto feed = feed_store::of(options.store.get());
   if (!feed || options.save_after != entity_options::write_through)
@@ -41,7 +43,8 @@ expected<void> feed_services::add_source(caf::actor_system& sys, const entity_ki
   if (const auto id = save_message_value(sys, type.key_message({}), 0); !id)
     return fail(errc::invalid_argument, "events contain its ids, but " + id.error().text);
   return feed->prepare().and_then([&] {
-    return post<feed_writer>(writers_, sys, options.store, [](auto& writer) { writer.start(); });
+    return post<feed_writer>(writers_, sys, options.store,
+                             [name](auto& writer) { writer.start(name); });
   });
 }
 
@@ -49,7 +52,7 @@ expected<void> feed_services::add_follower(caf::actor_system& sys,
                                            const std::shared_ptr<entity_store>& store,
                                            const feed_follower& follower) {
   return post<feed_writer>(writers_, sys, store, [follower](feed_writer& writer) {
-    writer.start();
+    writer.start(follower.target.type);
     writer.add_follower(follower);
   });
 }
@@ -108,6 +111,29 @@ void admit_events(shard_region& followers, const feed_follower& follower, follow
   });
 }
 
+std::int64_t first_position_for(const follow_options& options) {
+  if (options.only_new_events)
+    return feed_store::at_head;
+  return options.accept_partial_history ? feed_store::at_start : 0;
+}
+
+void log_follower_change(shard_region& followers, const std::string& name, follower_change change) {
+  const auto log = [&](const char* text) {
+    followers.reports().note_operator_action("the follower " + in_quotes(name) + text);
+  };
+  switch (change) {
+    case follower_change::none:
+    case follower_change::added:
+      break;
+    case follower_change::renamed:
+      return log(" had another name; it keeps its position and its state");
+    case follower_change::resumed:
+      return log(" was dropped; it resumes at its position");
+    case follower_change::restarted:
+      return log(" begins anew, because its entity was deleted");
+  }
+}
+
 expected<void> start_follower(const std::string& name, shard_region& sources,
                               shard_region& followers, const caf::message& addressed,
                               const follow_options& options, const event_names& wanted) {
@@ -121,25 +147,27 @@ expected<void> start_follower(const std::string& name, shard_region& sources,
   if (!key)
     return fail(errc::invalid_argument,
                 "its id must have the key type of " + in_quotes(followers.name()));
-  const feed_follower follower{
-      name,
-      sources.name(),
-      {followers.name(), {key->begin(), key->end()}},
-      {options.only_new_events ? feed_store::at_head : feed_store::at_start}};
+  const feed_follower follower{name,
+                               sources.name(),
+                               {followers.name(), {key->begin(), key->end()}},
+                               {first_position_for(options)}};
   const std::shared_ptr<entity_store> store{followers.store().backend(),
                                             followers.store().transactional()};
+  auto& feeds = followers.services().entities().feeds();
   return followers.config()
       .require_effects("it")
       .and_then([&] { return check_followed_type(sources, followers); })
+      .and_then([&] { return feeds.follows().check_unique(follower.target, sources.name(), name); })
       .and_then([&] { return check_follower_hosts(followers, follower); })
       .and_then([&] { return feed_store::of(store.get()); })
       .and_then([&](const feed_store& feed) {
-        return feed.add_follower(follower, follower.cursor.position);
+        return follower_table{feed}.add(follower, follower.cursor.position).map([&](auto change) {
+          log_follower_change(followers, name, change);
+        });
       })
       .and_then([&] {
         admit_events(followers, follower,
                      {name, wanted, options.skip_unhandled, !options.only_new_events});
-        auto& feeds = followers.services().entities().feeds();
         return feeds.add_follower(followers.system(), store, follower);
       });
 }

@@ -11,6 +11,7 @@
 
 #include <caf/actor.hpp>
 
+#include "actors/entities/feed/feed_faults.hpp"
 #include "actors/entities/feed/follow_table.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entity_options.hpp"
@@ -26,7 +27,8 @@ public:
   static constexpr std::size_t watches_max = 20'000;
 
   /// For a hosted type with `entity_options::events`. Blocks for the store.
-  [[nodiscard]] expected<void> add_source(caf::actor_system& sys, const entity_kind_type& type,
+  [[nodiscard]] expected<void> add_source(caf::actor_system& sys, const std::string& name,
+                                          const entity_kind_type& type,
                                           const entity_options& options);
   /// The database has the follower's row.
   [[nodiscard]] expected<void> add_follower(caf::actor_system& sys,
@@ -39,6 +41,8 @@ public:
   void note_commit(const std::string& database);
   [[nodiscard]] follow_table& follows() { return follows_; }
   void clear();
+  [[nodiscard]] feed_faults& faults() { return faults_; }
+  [[nodiscard]] const feed_faults& faults() const { return faults_; }
 
   /// The watches that have ended because they did not respond.
   void count_stalled_watches(std::size_t ended) { stalled_watches_ += ended; }
@@ -61,6 +65,7 @@ private:
   const std::shared_ptr<const void> permit_ = std::make_shared<bool>();
   std::atomic<std::uint64_t> stalled_watches_{0};
   bool is_cleared_ = false;
+  feed_faults faults_;
 };
 
 } // namespace caf_gossip::detail

@@ -1,11 +1,14 @@
 #include "actors/entities/feed/feed_writer.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
+#include "actors/stores/follower_delivery.hpp"
+#include "actors/stores/follower_table.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
@@ -27,17 +30,24 @@ void feed_writer::note_commit(const caf::actor& writer) {
     });
 }
 
-void feed_writer::start() {
+void feed_writer::start(const std::string& type) {
   mismatches_.clear();
   next_comparison_ = clock().now() + feed_schedule::poll_interval; // The type is registered then.
   schedule_.request({feed_job::kind::number}, clock().now());
-  if (module_.status()->feed_retention.count() > 0)
-    schedule_.request({feed_job::kind::expire}, clock().now());
+  const auto retention =
+      std::chrono::ceil<std::chrono::milliseconds>(module_.status()->feed_retention);
+  if (expiry_ || retention.count() == 0)
+    return;
+  expiry_.emplace(*feed_, retention);
+  first_type_ = type;
+  // The program calls `follow` after it has hosted the sources.
+  schedule_.request({feed_job::kind::expire}, clock().now() + feed_schedule::poll_interval);
 }
 
 void feed_writer::add_follower(const feed_follower& follower) {
-  followers_[follower.name] = follower;
-  followed_since_.try_emplace(follower.name, clock().now());
+  followers_.try_emplace(follower.name, local_follower{follower, clock().now()})
+      .first->second.declared = follower;
+  next_fault_search_ = {};
   subscribe();
   schedule_.request({feed_job::kind::check_followers}, clock().now());
 }
@@ -45,15 +55,19 @@ void feed_writer::add_follower(const feed_follower& follower) {
 void feed_writer::on_exit() {
   if (has_commits_) // This may be the last host.
     (void)feed_->number();
+  expiry_.reset();
   feed_actor::on_exit();
 }
 
-/// The other hosts leave it to the follower's owner until their next poll.
+bool feed_writer::owns(const row_id& entity) const {
+  const auto region = module_.entities().find(entity.type);
+  return region && region->owner(entity.key) == region->own_id();
+}
+
 void feed_writer::on_notice() {
-  for (const auto& [name, follower] : followers_)
-    if (const auto region = module_.entities().find(follower.target.type);
-        region && region->owner(follower.target.key) == region->own_id())
-      schedule_.request({feed_job::kind::deliver, name}, clock().now());
+  const auto is_owned = [this](const auto& entry) { return owns(entry.second.declared.target); };
+  if (std::ranges::any_of(followers_, is_owned))
+    schedule_.request({feed_job::kind::check_followers}, clock().now());
 }
 
 /// A host announces the option by subscribing to a topic without messages.
@@ -108,11 +122,11 @@ expected<feed_progress> feed_writer::run(const feed_job& job) {
     case feed_job::kind::check_followers:
       return check_followers();
     case feed_job::kind::deliver:
-      return deliver(followers_.at(job.follower));
+      return deliver(followers_.at(job.follower).declared);
     case feed_job::kind::expire:
       break;
   }
-  return feed_->expire(module_.status()->feed_retention);
+  return expire();
 }
 
 expected<feed_progress> feed_writer::number() {
@@ -125,28 +139,68 @@ expected<feed_progress> feed_writer::number() {
   return progress;
 }
 
+/// Only the owner delivers, so a host whose program does not follow gets no copies.
 expected<feed_progress> feed_writer::check_followers() {
-  return feed_->status().map([this](const feed_status& status) {
-    for (auto& [name, follower] : followers_) {
-      const auto stored = std::ranges::find(status.followers, name, &feed_follower::name);
-      if (stored == status.followers.end()) { // A restore has lost it, or it was dropped.
-        follower.lag_ms = (clock().now() - followed_since_.at(name)) / std::chrono::milliseconds{1};
-        if (const auto added = feed_->add_follower(follower, follower.cursor.position); !added)
-          report("a follower gets no events", added.error());
-      } else if (stored->cursor != status.head) {
-        schedule_.request({feed_job::kind::deliver, name}, clock().now());
-      }
+  const auto active = follower_table{*feed_}.list_active();
+  if (!active)
+    return tl::unexpected<error>{active.error()};
+  std::map<std::pair<row_id, std::string>, bool> has_work;
+  for (const auto& stored : *active)
+    if (stored.is_valid)
+      has_work[{stored.target, stored.source_type}] = stored.has_work();
+  const auto now = clock().now();
+  const bool searches_faults = now >= next_fault_search_;
+  if (searches_faults)
+    next_fault_search_ = now + feed_schedule::poll_interval;
+  for (auto& [name, follower] : followers_) {
+    const auto& declared = follower.declared;
+    if (const auto found = has_work.find({declared.target, declared.source_type});
+        found != has_work.end()) {
+      follower.fault.reset();
+      if (found->second && owns(declared.target))
+        schedule_.request({feed_job::kind::deliver, name}, now);
+    } else if (searches_faults) {
+      auto fault = find_fault(follower);
+      if (!fault)
+        return tl::unexpected<error>{fault.error()};
+      follower.fault = std::move(*fault);
     }
-    return feed_progress{};
-  });
+  }
+  publish_faults();
+  return feed_progress{};
+}
+
+expected<std::optional<finding>> feed_writer::find_fault(const local_follower& follower) {
+  const follower_table table{*feed_};
+  auto declared = follower.declared;
+  const auto stored = table.find(declared);
+  if (!stored)
+    return tl::unexpected<error>{stored.error()};
+  if (*stored) {
+    const bool has_recovered = (*stored)->state == follower_state::active && (*stored)->is_valid;
+    return has_recovered ? std::nullopt : std::optional{describe_stopped(**stored)};
+  }
+  // A restore has lost its row, together with its state.
+  declared.lag_ms = (clock().now() - follower.since) / std::chrono::milliseconds{1};
+  const auto added = table.add(declared, declared.cursor.position);
+  if (added)
+    return std::nullopt;
+  if (added.error().code == errc::invalid_state)
+    return tl::unexpected<error>{added.error()};
+  return finding{"follower " + in_quotes(declared.name)
+                     + " gets no events, because the database has lost it, as after a restore",
+                 "it cannot be added again: " + added.error().text};
 }
 
 expected<feed_progress> feed_writer::deliver(const feed_follower& follower) {
   const auto region = module_.entities().find(follower.target.type);
-  if (!region)
+  if (!region || !owns(follower.target))
     return feed_progress{};
+  const delivery_terms terms{
+      region->config().inbox_max,
+      check_request_hosts(*region, region->name(), capability::set_aside_sources).has_value()};
   auto progress = check_follower_hosts(*region, follower).and_then([&] {
-    return feed_->deliver(follower.name, region->config().inbox_max);
+    return deliver_events(*feed_, follower, terms);
   });
   if (progress && progress->events > 0) {
     report_test_step(system(), "a delivery to the follower " + follower.name);
@@ -155,6 +209,44 @@ expected<feed_progress> feed_writer::deliver(const feed_follower& follower) {
     });
   }
   return progress;
+}
+
+expected<feed_progress> feed_writer::expire() {
+  auto progress = expiry_ ? expiry_->run(clock().now()) : feed_progress{};
+  expiry_fault_.reset();
+  if (!progress)
+    expiry_fault_ = {.what = "old events do not expire: " + printable(progress.error().text),
+                     .advice = "check the locks and privileges of the feed's tables",
+                     .cause = "feed expiry",
+                     .is_symptom = true};
+  publish_faults();
+  return progress;
+}
+
+void feed_writer::publish_faults() {
+  std::vector<feed_fault> faults;
+  for (const auto& [name, follower] : followers_)
+    if (follower.fault)
+      faults.push_back(
+          {feed_fault::kind::stopped_follower, follower.declared.target.type, *follower.fault});
+  for (const auto& fault : faults)
+    if (std::ranges::count(published_faults_, fault) == 0)
+      module_.directory()->report_loss("event feed",
+                                       fault.description.what + "; " + fault.description.advice);
+  if (expiry_fault_)
+    faults.push_back({feed_fault::kind::failing_expiry, first_type_, *expiry_fault_});
+  if (faults == published_faults_)
+    return;
+  module_.entities().feeds().faults().set(store_traits::of(store_.get()).conditional->identity(),
+                                          faults);
+  std::set<std::string> types;
+  for (const auto* list : {&faults, &published_faults_})
+    for (const auto& fault : *list)
+      types.insert(fault.type);
+  for (const auto& type : types) // Their managers gossip the findings.
+    if (const auto manager = module_.entities().hosting_manager(type))
+      compat::tell(manager, caf::update_atom{});
+  published_faults_ = std::move(faults);
 }
 
 } // namespace caf_gossip::detail

@@ -3,12 +3,16 @@
 
 #include <atomic>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
+#include "actors/entities/feed/feed_faults.hpp"
 #include "actors/entities/feed/feed_schedule.hpp"
+#include "actors/stores/feed_expiry.hpp"
 
 namespace caf_gossip {
 class shard_region;
@@ -23,7 +27,8 @@ public:
   /// Events have been committed. For any thread.
   static void note_commit(const caf::actor& writer);
 
-  void start();
+  /// For each hosted type that has events or followers.
+  void start(const std::string& type);
   void add_follower(const feed_follower& follower);
 
   void on_exit() override;
@@ -31,6 +36,14 @@ public:
   [[nodiscard]] const char* name() const override { return "caf_gossip.feed_writer"; }
 
 private:
+  struct local_follower {
+    /// As `follow` has passed it, with its initial position.
+    feed_follower declared;
+    time_point since{};
+    /// Why it gets no events.
+    std::optional<finding> fault{};
+  };
+
   void on_notice() override;
   time_point proceed(time_point now) override;
   /// Reports the hosts that lack `entity_options::events` for a type that has it here.
@@ -38,12 +51,24 @@ private:
   expected<feed_progress> run(const feed_job& job);
   expected<feed_progress> number();
   expected<feed_progress> check_followers();
+  /// For a follower without an active and valid row.
+  expected<std::optional<finding>> find_fault(const local_follower& follower);
+  [[nodiscard]] bool owns(const row_id& entity) const;
   expected<feed_progress> deliver(const feed_follower& follower);
+  expected<feed_progress> expire();
+  void publish_faults();
 
   feed_schedule schedule_{!is_deterministic(home_system())};
-  /// By name: those that this node has passed to `follow`, with their initial positions.
-  std::map<std::string, feed_follower> followers_;
-  std::map<std::string, time_point> followed_since_;
+  /// By name.
+  std::map<std::string, local_follower> followers_;
+  /// Notices are more frequent than the search for faults needs to be.
+  time_point next_fault_search_{};
+  /// Set if the node has a retention.
+  std::optional<feed_expiry> expiry_;
+  std::optional<finding> expiry_fault_;
+  /// The hosted type that reports `expiry_fault_`.
+  std::string first_type_;
+  std::vector<feed_fault> published_faults_;
   /// What the last `compare_hosts` has found. Gossip may be late, so only a repetition counts.
   std::set<std::string> mismatches_;
   time_point next_comparison_{};

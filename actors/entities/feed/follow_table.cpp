@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 
 namespace caf_gossip::detail {
@@ -13,6 +14,33 @@ bool is_wanted(const follow_rules& rules, const event_payload& event) {
 }
 
 } // namespace
+
+expected<void> follow_table::check_unique(const row_id& follower, const std::string& source_type,
+                                          const std::string& name) const {
+  const std::lock_guard guard{mutex_};
+  for (const auto& [entity, sources] : entries_)
+    for (const auto& [source, earlier] : sources) {
+      const bool is_same_follower = entity == follower && source == source_type;
+      if (is_same_follower && earlier.rules.name != name)
+        return fail(errc::invalid_argument, "its entity already gets these events as "
+                                                + in_quotes(earlier.rules.name)
+                                                + "; use another entity id");
+      if (!is_same_follower && earlier.rules.name == name)
+        return fail(errc::invalid_argument,
+                    "it already exists with another source or target; use a new name");
+    }
+  return {};
+}
+
+std::vector<std::string> follow_table::sources_without_history(const row_id& entity) const {
+  std::vector<std::string> source_types;
+  const std::lock_guard guard{mutex_};
+  if (const auto found = entries_.find(entity); found != entries_.end())
+    for (const auto& [source_type, followed] : found->second)
+      if (!followed.rules.needs_history)
+        source_types.push_back(source_type);
+  return source_types;
+}
 
 void follow_table::add(const row_id& follower, const std::string& source_type, follow_rules rules) {
   const std::lock_guard guard{mutex_};

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 
 namespace caf_gossip::detail {
@@ -38,6 +39,10 @@ public:
   /// Precedes the follower's name in such a report.
   static constexpr std::string_view quit_report_origin = "the read model of the follower ";
 
+  /// Fails if an earlier call has the same name for another entity or source type, or the reverse.
+  /// The database would take that for a rename.
+  [[nodiscard]] expected<void> check_unique(const row_id& follower, const std::string& source_type,
+                                            const std::string& name) const;
   /// Replaces the rules of an earlier call.
   void add(const row_id& follower, const std::string& source_type, follow_rules rules);
 
@@ -49,6 +54,8 @@ public:
                                              const inbox_message& message) const;
   /// The entity deletes itself. Returns the names of the followers that need a report.
   [[nodiscard]] std::vector<std::string> note_quit(const row_id& entity);
+  /// The source types that the entity follows with `only_new_events`.
+  [[nodiscard]] std::vector<std::string> sources_without_history(const row_id& entity) const;
 
 private:
   struct entry {

@@ -12,6 +12,7 @@
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/stores/feed_store.hpp"
+#include "actors/stores/follower_table.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/event_format.hpp"
@@ -41,10 +42,13 @@ expected<feed_report> make_feed_report(shard_region& region, const feed_store& f
           report.unnumbered_seconds =
               std::max<std::int64_t>((region.time_of_day() - sent) / std::chrono::seconds{1}, 0);
         for (const auto& follower : status->followers) {
-          const auto inbox = follower.source_type.empty() ? inbox_size{} : (++count)->size;
+          const bool is_entity = !follower.source_type.empty();
+          const auto inbox = is_entity ? (++count)->size : inbox_size{};
+          const auto position =
+              is_entity && follower.is_valid ? follower.read_up_to : follower.cursor.position;
           report.followers.push_back({follower.name, follower.source_type, follower.target.type,
-                                      follower.cursor.position, follower.lag_ms.value_or(0) / 1000,
-                                      inbox.waiting, inbox.parked});
+                                      position, follower.lag_ms.value_or(0) / 1000, inbox.waiting,
+                                      inbox.parked});
         }
         std::ranges::stable_sort(report.followers, std::greater{}, &follower_report::lag_seconds);
         return report;
@@ -108,8 +112,8 @@ expected<void> run_feed_request(shard_region& region, const feed_store& feed,
     if (region.now() >= deadline)
       return fail(errc::timeout, "the store is too slow; the follower is unchanged");
     return request.operation == feed_operation::move
-               ? feed.move_follower(request.follower, request.position)
-               : feed.drop_follower(request.follower);
+               ? follower_table{feed}.move(request.follower, request.position)
+               : follower_table{feed}.drop(request.follower);
   });
 }
 

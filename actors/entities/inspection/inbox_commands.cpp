@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/entities/id_text.hpp"
+#include "actors/entities/inspection/follower_stop.hpp"
 #include "actors/entities/inspection/message_pages.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
@@ -68,6 +69,8 @@ struct inbox_commands::deletion {
   /// The position of a message that the entity may still commit, or 0.
   std::int64_t running_message = 0;
   bool is_deleted = false;
+  /// For the jobs of the store.
+  std::shared_ptr<follower_stop> followers{};
 };
 
 bool inbox_commands::is_supported() const {
@@ -180,6 +183,7 @@ void inbox_commands::delete_entity(const inbox_request& request, std::string key
   const auto task =
       std::make_shared<deletion>(deletion{std::move(key), pages_for(request), std::move(erase),
                                           std::move(finish), region_.now() + timeout, timeout});
+  task->followers = std::make_shared<follower_stop>(region_, task->key);
   held_.insert(task->key);
   hold_inbox(task);
 }
@@ -211,18 +215,20 @@ void inbox_commands::clear_inbox(const std::shared_ptr<deletion>& task) {
   const auto has_more = std::make_shared<bool>();
   jobs_.run(
       [&region = region_, has_more, pages = task->pages, key = task->key, deadline = task->deadline,
-       is_deleted = task->is_deleted,
+       followers = task->followers, is_deleted = task->is_deleted,
        kept = task->is_deleted ? 0 : task->running_message]() -> expected<void> {
         if (region.now() >= deadline)
           return fail(errc::timeout, "its inbox was not cleared in time; repeat the deletion");
-        const auto marked = is_deleted ? pages->mark_deleted(key) : expected<void>{};
-        const auto more =
-            marked.and_then([&] { return pages->clear_inbox(key, is_deleted, kept); });
-        if (!more)
-          return fail_with(errc::invalid_state, failure_cause::store,
-                           region.config().store_failure(more.error().text));
-        *has_more = *more;
-        return {};
+        return (is_deleted ? pages->mark_deleted(key) : followers->begin())
+            .and_then([&] { return pages->clear_inbox(key, is_deleted, kept); })
+            .and_then([&](bool is_incomplete) {
+              *has_more = is_incomplete;
+              return is_deleted && !is_incomplete ? followers->finish() : expected<void>{};
+            })
+            .or_else([&](const error& failure) -> expected<void> {
+              return fail_with(errc::invalid_state, failure_cause::store,
+                               region.config().store_failure(failure.text));
+            });
       },
       [this, task, has_more](const expected<void>& result) {
         if (result && *has_more)

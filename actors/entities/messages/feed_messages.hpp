@@ -59,7 +59,7 @@ struct feed_request {
   std::string type{};
   std::string id{};
   std::uint32_t limit = 50;
-  /// As in `feed_store::move_follower`.
+  /// As in `follower_table::move`.
   std::string follower{};
   std::int64_t position = 0;
   /// A later start could undo the progress that a follower has made since a repeated command.

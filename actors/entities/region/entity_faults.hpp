@@ -58,7 +58,7 @@ struct host_notices {
   /// is false.
   std::string rival_cluster;
   bool has_claim = true;
-  /// Of the `delivery_monitor`.
+  /// Of the `delivery_monitor` and the feed.
   std::vector<finding> delivery{};
   /// Why the probe of the store fails.
   std::string store_failure{};

@@ -171,7 +171,7 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
       !valid)
     return tl::unexpected<error>{valid.error()};
   if (options.events && type.make)
-    if (const auto ready = feeds_.add_source(sys, type, options); !ready)
+    if (const auto ready = feeds_.add_source(sys, name, type, options); !ready)
       return fail(ready.error().code, "entity type " + in_quotes(name) + ": " + ready.error().text);
   const bool keeps_json = options.store_json && type.make;
   if (keeps_json)

@@ -275,6 +275,9 @@ void region_manager::publish_stats() {
   notices.store_failure = std::move(probe.failure);
   notices.delivery = deliveries_.update(sample, stats, clock().now());
   region_->waiters().expire(clock().now());
+  for (auto& fault : module_.entities().feeds().faults().all())
+    if (fault.type == region_->name())
+      notices.delivery.push_back(std::move(fault.description));
   const bool has_findings = region_->monitor().tick(node_, notices, clock().now());
   // An activation can get stuck in a message that its region does not see.
   if (is_store_slow || has_findings || stats.running > 0 || stats.store_failing > 0

@@ -46,7 +46,7 @@ struct event_query {
 };
 
 struct follow_options {
-  /// A new follower starts at the end of the feed, and not with the oldest retained event.
+  /// A new follower starts at the end of the feed, and not with its whole history.
   bool only_new_events = false;
   /// Skips and counts the events that match no handler. By default only `entity_deleted` is
   /// skipped, and other events wait for a release that handles them.
@@ -167,9 +167,10 @@ expected<void> add_event(const participant<State, Key>& source, const Values&...
 /// Lets each event of the type `sources` change the entity `id` of the type `followers` exactly
 /// once, in order for each source. Its handler gets the source's id and the event's values.
 ///
-/// The database keeps the position under `name`, so call it on each start of each host of
-/// `followers`; on other hosts the events wait. It blocks for the store. Errors: invalid_argument;
-/// wrong_protocol beside a host of 0.5.0; those of the store.
+/// The database keeps the position for this entity and `sources`; `name` is its label. Call it on
+/// each start of each host of `followers`, because on other hosts the events wait. It blocks for
+/// the store. Errors: invalid_argument; state_not_found for a new follower whose history has
+/// expired; wrong_protocol beside a host of 0.5.0; those of the store.
 template <class Key>
 [[nodiscard]] expected<void> follow(const cluster& node, const std::string& name,
                                     const any_actor& sources, const any_actor& followers,

@@ -37,6 +37,8 @@ enum class capability : std::uint8_t {
   next_attempts = 5,
   /// A service applies withdrawals, and a caller knows the codes of their refusals.
   withdrawals = 5,
+  /// Continues a follower whose held sources are set aside.
+  set_aside_sources = 5,
 };
 
 /// By revision: the last release that has no later one. No release has revision 2.

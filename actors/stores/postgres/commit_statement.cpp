@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/stores/feed_tables.hpp"
+#include "actors/stores/feed_statements.hpp"
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
 #include "caf_gossip/entities/event_format.hpp"
@@ -175,17 +175,18 @@ effects_verified AS MATERIALIZED (
     FROM sent) m))";
 
 sql_template commit_template(bool has_only_events) {
-  static const auto* const for_effects = detail::intern_sql(detail::replace_in_sql(
+  // Never destroyed, because a store's threads can outlive `main`.
+  static const auto& for_effects = *new std::string(detail::replace_in_sql(
       commit_sql, {{"{json_parameters}", "$24::bytea[], $25::bytea[], $26::bytea[], $27::bigint[]"},
                    {"{effect_inputs}", effect_inputs_sql},
                    {"{effect_checks}", effect_checks_sql},
                    {"{effect_writes}", effect_writes_sql}}));
-  static const auto* const for_events = detail::intern_sql(detail::replace_in_sql(
+  static const auto& for_events = *new std::string(detail::replace_in_sql(
       commit_sql, {{"{json_parameters}", "$20::bytea[], $21::bytea[], $22::bytea[], $23::bigint[]"},
                    {"{effect_inputs}", ""},
                    {"{effect_checks}", ""},
                    {"{effect_writes}", event_writes_sql}}));
-  return {has_only_events ? for_events : for_effects};
+  return {(has_only_events ? for_events : for_effects).c_str()};
 }
 
 /// A row of `effects`. For "send", the entity is the receiver, and `name` is the sender's key.

@@ -4,16 +4,15 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "actors/stores/feed_tables.hpp"
 #include "actors/stores/postgres/binary_format.hpp"
+#include "actors/stores/postgres/feed_translation.hpp"
 #include "actors/stores/postgres/group_tables.hpp"
 #include "actors/stores/postgres/optional_migrations.hpp"
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/schema.hpp"
-#include "actors/stores/postgres/sql_builder.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
@@ -31,31 +30,6 @@ SELECT pg_is_in_recovery(), bool_and(has_table_privilege('caf_gossip_' || name, 
   AND has_function_privilege('caf_gossip_lock_feed()', 'EXECUTE')
 FROM unnest(ARRAY['events', 'followers']) AS name,
      unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege)";
-
-// The deletion skips the events that the previous holder of the lock has moved since the snapshot.
-// The floor $4 holds only on the server and the tables on which it was found.
-constexpr sql_template number_events_sql{R"(
-WITH batch AS MATERIALIZED (
-  SELECT caf_gossip_lock_feed() AS head,
-         hashtextextended(gen_random_uuid()::text, 0) & 4503599627370495 AS stamp,
-         CASE ${origin_hash:pg_relation_filenode(${inbox_sequence})} WHEN $3::bigint THEN $4::bigint
-              ELSE 0 END AS floor
-  WHERE ${write_settings}),
-moved AS (
-  DELETE FROM caf_gossip_inbox
-  WHERE type = $2::bytea AND key_hash = sha256('')
-    AND position > (SELECT floor FROM batch WHERE head IS NOT NULL)
-  RETURNING position, sender_type, sender_key, payload${if_details:, context}),
-numbered AS (
-  INSERT INTO caf_gossip_events (position, stamp, batch_end, time_ms, inbox_position, is_deletion,
-                                 type, key_hash, key, payload${if_details:, context})
-  SELECT head + row_number() OVER (ORDER BY position), stamp, head + (SELECT count(*) FROM moved),
-         ${statement_ms}, position, (substr(payload, 1, 2) = 'fd')::integer, sender_type,
-         sha256(sender_key), sender_key, payload${if_details:, context}
-  FROM batch, moved RETURNING 1)
-SELECT (SELECT count(*) FROM moved), head IS NULL FROM batch, (
-  SELECT (SELECT count(*) FROM moved) - count(*) AS missing FROM numbered) counted
-WHERE ${abort_if_missing})"};
 
 class postgres_feed final : public detail::feed_tables {
 public:
@@ -78,7 +52,7 @@ public:
     const auto known = pool_.floors().begin(deadline_clock::now());
     const auto receiver = detail::feed_receiver();
     const statement request{
-        build_sql(number_events_sql, {.details = pool_.has_inbox_details()}),
+        number_events_text(pool_.has_inbox_details()),
         {lock_timeout(), receiver.type, binary_bigint(known.origin),
          binary_bigint(pool_.floors().ranges(known, receiver, 0).front().after)},
         "number events",
@@ -90,14 +64,16 @@ public:
         });
   }
 
-  expected<std::vector<detail::feed_values>> execute(const feed_statement& request) override {
-    std::vector<detail::feed_values> found;
+  expected<detail::feed_result> execute(const feed_statement& request) override {
+    detail::feed_result found;
     if (const auto exists = find(); !exists.value_or(false))
       return exists.map([&](bool) { return found; });
-    const auto mode = request.mode == feed_statement::access::read ? access::read : access::write;
-    return run(translate(request), mode).map([&](const row_set& rows) {
+    const bool is_read = access_of(request.query) == detail::feed_access::read;
+    const auto translated =
+        feed_statement_for(request, pool_.limits().lock_timeout, pool_.has_inbox_details());
+    return run(translated, is_read ? access::read : access::write).map([&](const row_set& rows) {
       for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 1); ++row) {
-        auto& values = found.emplace_back();
+        auto& values = found.emplace_back().columns;
         for (int column = 2; column < rows.columns(); ++column) {
           const auto bytes = rows.bytes(row, column);
           const auto number = bytes.size() <= 8 ? rows.number(row, column) : 0;
@@ -110,48 +86,6 @@ public:
   }
 
 private:
-  /// The result has two further columns, of which the second is NULL if there is no row.
-  [[nodiscard]] statement translate(const feed_statement& request) const {
-    const bool is_read = request.mode == feed_statement::access::read;
-    auto sql = detail::replace_in_sql(
-        "WITH " + (request.guard.empty() ? "" : "guard AS (" + request.guard + " RETURNING 1), ")
-            + "main AS (" + request.sql + ") SELECT "
-            + (is_read ? "pg_is_in_recovery()" : "(SELECT ${write_settings})")
-            + ", r.* FROM (SELECT) AS always LEFT JOIN (SELECT true, * FROM main) r ON true",
-        {{"{now}", "${statement_ms}"},
-         {"{name}", "convert_from(?1, 'UTF8')"},
-         {"{key}", "key_hash"},
-         {"{by_type}", "position + 0"},
-         {"{by_entity}", "position - 0"},
-         {"{hash}", "sha256"},
-         {"{blank_key}", "key = NULL, key_hash = NULL"},
-         {"{guarded}", "EXISTS (TABLE guard)"},
-         {"{in}", "= ANY (ARRAY"},
-         {"{events_with}", ", LATERAL (SELECT position FROM caf_gossip_events e WHERE"},
-         {"{end}", "ORDER BY position - 0) e"},
-         {"{inbox_columns}", "key_hash${if_details:, context}"},
-         {"{inbox_values}", "(SELECT sha256(?3))${if_details:, context}"},
-         {"{in_order}", "${in_order}"}});
-    statement translated;
-    if (!is_read)
-      translated.parameters.push_back(lock_timeout());
-    for (int index = 0; const auto& argument : request.arguments) {
-      const auto* number = std::get_if<std::int64_t>(&argument);
-      translated.parameters.push_back(number != nullptr ? binary_bigint(*number)
-                                                        : std::string{std::get<0>(argument)});
-      const auto parameter = '$' + std::to_string(translated.parameters.size())
-                             + (number != nullptr ? "::bigint" : "::bytea");
-      sql = detail::replace_in_sql(std::move(sql), {{'?' + std::to_string(++index), parameter}});
-    }
-    translated.sql =
-        build_sql({detail::intern_sql(std::move(sql))}, {.details = pool_.has_inbox_details()});
-    if (request.mode == feed_statement::access::long_write) {
-      translated.subject = request.sql;
-      translated.rows = detail::feed_store::rows_max;
-    }
-    return translated;
-  }
-
   expected<bool> find() {
     if (pool_.has_feed_tables())
       return true;

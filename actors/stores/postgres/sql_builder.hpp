@@ -8,7 +8,7 @@ namespace caf_gossip::postgres {
 /// SQL in which `${name}` or `${name:argument}` stands for a fragment of sql_fragments.hpp.
 /// `${if_json:text}` keeps the text only with that feature, and so on. Placeholders may be nested.
 struct sql_template {
-  /// Must be a literal.
+  /// Must stay valid, like a literal.
   const char* text = nullptr;
 };
 

@@ -8,6 +8,7 @@
 
 #include "actors/stores/feed_tables.hpp"
 #include "actors/stores/sqlite/connection.hpp"
+#include "actors/stores/sqlite/feed_scripts.hpp"
 #include "actors/stores/sqlite/schema.hpp"
 #include "actors/stores/sqlite/session.hpp"
 #include "caf_gossip/entities/event_format.hpp"
@@ -101,20 +102,23 @@ public:
     });
   }
 
-  expected<std::vector<detail::feed_values>> execute(const feed_statement& request) override {
-    std::vector<detail::feed_values> rows;
+  expected<detail::feed_result> execute(const feed_statement& request) override {
+    detail::feed_result rows;
+    const auto& script = feed_script_for(request.query);
     const auto body = [&](connection& database) -> result<void> {
       if (const auto exist = has_feed_tables(database); !exist.value_or(false))
         return exist.map([](bool) {});
-      if (!request.guard.empty())
-        if (auto done = run(database, request.guard, request.arguments, rows);
+      if (!script.guard.empty())
+        if (auto done = run(database, script.guard, request.arguments, rows);
             !done || database.changes() == 0)
           return done;
-      return run(database, request.sql, request.arguments, rows);
+      for (const auto& sql : script.steps)
+        if (auto done = run(database, sql, request.arguments, rows); !done)
+          return done;
+      return {};
     };
-    return (request.mode == feed_statement::access::read
-                ? session_.read(body)
-                : session_.write([&] { return body(database_); }))
+    const bool is_read = access_of(request.query) == detail::feed_access::read;
+    return (is_read ? session_.read(body) : session_.write([&] { return body(database_); }))
         .map([&] { return std::move(rows); });
   }
 
@@ -126,28 +130,10 @@ private:
   }
 
   static result<void> run(connection& database, const std::string& sql,
-                          std::vector<parameter> arguments,
-                          std::vector<detail::feed_values>& rows) {
+                          std::vector<parameter> arguments, detail::feed_result& rows) {
     arguments.emplace_back(database.now_ms());
-    // SQLite accepts no argument behind the last one that the statement names.
-    const auto* translated = detail::intern_sql(
-        detail::replace_in_sql("WITH unused AS (SELECT {now}) " + sql,
-                               {{"{name}", "CAST(?1 AS TEXT)"},
-                                {"{key}", "key"},
-                                {"{by_type}", "position"},
-                                {"{by_entity}", "position"},
-                                {"{hash}", ""},
-                                {"{blank_key}", "key = NULL"},
-                                {"{guarded}", "true"},
-                                {"{in}", "IN (SELECT * FROM"},
-                                {"{events_with}", "CROSS JOIN caf_gossip_events e ON"},
-                                {"{end}", ""},
-                                {"{inbox_columns}", "sent_at, context"},
-                                {"{inbox_values}", "{now}, context"},
-                                {"{in_order}", "1"},
-                                {"{now}", '?' + std::to_string(arguments.size())}}));
-    return database.scan(translated, arguments, [&](row&& found) {
-      auto& values = rows.emplace_back();
+    return database.scan(sql.c_str(), arguments, [&](row&& found) {
+      auto& values = rows.emplace_back().columns;
       for (auto& value : found)
         values.push_back({value.is_null, value.integer, std::move(value.bytes)});
       return true;

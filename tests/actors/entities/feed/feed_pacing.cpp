@@ -82,6 +82,14 @@ BOOST_AUTO_TEST_CASE(a_rebuild_continues_at_once_but_yields_to_numbering) {
   BOOST_TEST(run(deliver, feed_progress{5}) == 0);
 }
 
+BOOST_AUTO_TEST_CASE(passing_a_held_source_is_progress_and_a_long_count_has_a_pause) {
+  schedule.request(deliver, now);
+  run(deliver, feed_progress{.has_more = true, .skipped = 1000});
+  BOOST_TEST(run(deliver, feed_progress{.events = 9, .has_more = true, .counted_rows = 50'000})
+             == 0);
+  BOOST_TEST(run(deliver, feed_progress{}) == 500);
+}
+
 BOOST_AUTO_TEST_CASE(a_page_of_the_tail_ends_with_a_batch) {
   const auto tail = sample_tail();
   const auto first = tail.read({10, 7}, {}, 1);

@@ -1,0 +1,84 @@
+/// The followers of a feed, and their life: added, renamed, moved, dropped, deleted and resumed.
+/// Docs: internals/protocol/feed.md.
+///
+/// A row belongs to an entity and a source type, and its name is a label. Invariant: the entity's
+/// state and inbox have each event up to the cursor of an active row once, unless an operator has
+/// moved the cursor.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "actors/stores/feed_store.hpp"
+
+namespace caf_gossip::detail {
+
+struct feed_statement;
+
+/// What `follower_table::add` has done.
+enum class follower_change : std::uint8_t {
+  none,
+  added,
+  renamed,
+  /// It was dropped, and continues at its cursor.
+  resumed,
+  /// Its entity was deleted, so it begins like a new follower.
+  restarted,
+};
+
+/// Thread-safe, without state. It has the errors of `feed_store`, and must not outlive its store.
+class follower_table {
+public:
+  /// The statements contain this number.
+  static constexpr std::size_t followers_max = 1000;
+  static constexpr std::size_t name_bytes_max = 255;
+
+  using source_types = std::span<const std::string>;
+
+  explicit follower_table(feed_store feed) : feed_(std::move(feed)) {}
+
+  /// Those that get events, with the consumers outside the cluster.
+  expected<std::vector<feed_follower>> list_active() const;
+  /// Returns the row of the entity and source type of `follower`, in any state.
+  expected<std::optional<feed_follower>> find(const feed_follower& follower) const;
+
+  /// A new follower gets the events behind `position`, so 0 fails once its history has expired. An
+  /// existing follower takes the name, and resumes if that repeats and skips no event. Otherwise it
+  /// stays inactive, which is no error, so that the rollback of a program starts.
+  expected<follower_change> add(const feed_follower& follower, std::int64_t position) const;
+  expected<void> move(const std::string& name, std::int64_t position) const;
+  /// Also discards the events in its inbox. A former name of a follower is only forgotten.
+  expected<void> drop(const std::string& name) const;
+
+  // An operator's deletion calls both, before it empties the entity's inbox and after its last
+  // step. They stop the entity's followers, except those of `spared_sources`. Without the second
+  // call, these count as incomplete.
+
+  expected<void> begin_deletion(const row_id& entity, source_types spared_sources) const;
+  expected<void> end_deletion(const row_id& entity, source_types spared_sources) const;
+
+private:
+  expected<std::vector<feed_follower>> load(const feed_statement& request) const;
+  expected<std::vector<feed_follower>> load_matching(const feed_follower& follower) const;
+  expected<feed_follower> find_by_name(const std::string& name) const;
+  /// These three return false if the table has changed since it was read, or is full.
+  expected<bool> insert(const feed_follower& follower, std::int64_t position) const;
+  expected<bool> activate(const std::string& name, std::int64_t position, follower_state lowest,
+                          follower_state highest) const;
+  expected<bool> place(std::int64_t position, feed_statement request) const;
+  expected<std::int64_t> first_position(const feed_follower& follower, std::int64_t position) const;
+  expected<follower_change> revive(const feed_follower& stored, const feed_follower& follower,
+                                   std::int64_t position) const;
+  /// Gives the entity's rows that have a state of `lowest` to `highest` the state `next`.
+  expected<void> mark(const row_id& entity, source_types spared_sources, follower_state lowest,
+                      follower_state highest, follower_state next) const;
+
+  feed_store feed_;
+};
+
+} // namespace caf_gossip::detail
