@@ -100,9 +100,10 @@ constexpr const char* rename_follower_sql = R"(
 INSERT INTO caf_gossip_followers (name, is_dropped) SELECT ?3, 1 WHERE {guarded}
 ON CONFLICT (name) DO UPDATE SET is_dropped = 1 RETURNING 1)";
 
+// An active follower becomes dropped, and a deleted one retired.
 constexpr const char* drop_follower_sql = R"(
-UPDATE caf_gossip_followers SET is_dropped = 1, credit = 0
-WHERE name = ?1 AND is_dropped = 0 RETURNING 1)";
+UPDATE caf_gossip_followers SET is_dropped = is_dropped + 1, credit = 0
+WHERE name = ?1 AND is_dropped IN (0, 3) RETURNING 1)";
 
 // `is_dropped` becomes 2 in the commit that discards an event, so no move can miss the loss.
 // Arguments: name, target type, target key, source type, the first byte of an event, limit.
@@ -236,6 +237,11 @@ FROM caf_gossip_feed_meta)";
 constexpr const char* erase_events_guard =
     "UPDATE caf_gossip_feed_meta SET version = version WHERE version = ?5";
 
+// A dropped follower that has not got these deletions would keep the erased data.
+constexpr const char* note_missed_deletions_sql = R"(
+UPDATE caf_gossip_followers SET is_dropped = 2
+WHERE {guarded} AND is_dropped = 1 AND source_type = ?1 AND position < ?3)";
+
 // Arguments: type, the range of the deletions, limit, version, whether to erase the deletions.
 constexpr const char* postgres_erase_events_sql = R"(
 UPDATE caf_gossip_events
@@ -310,7 +316,7 @@ feed_sql_table make_feed_sql(bool is_postgres) {
     {"expire_events", "iii", expire_events_sql, long_write, expire_events_guard, {pass_other_types_sql}},
 
     {"erasure_bound", "biii", erasure_bound_sql},
-    {"erase_events", "biiiii", is_postgres ? postgres_erase_events_sql : sqlite_erase_events_sql, long_write, erase_events_guard},
+    {"erase_events", "biiiii", is_postgres ? postgres_erase_events_sql : sqlite_erase_events_sql, long_write, erase_events_guard, {note_missed_deletions_sql}},
     {"event_sources", "bii", event_sources_sql},
     {"unread_deletions", "bib", unread_deletions_sql}});
   // clang-format on

@@ -56,7 +56,7 @@ struct feed_page {
   bool has_more = false;
 };
 
-/// The column `is_dropped` has these numbers. 0.6.0 takes `deleted` for `incomplete`.
+/// The column `is_dropped` has these numbers. 0.6.0 takes the last two for `incomplete`.
 enum class follower_state : std::uint8_t {
   active = 0,
   /// It can resume at its cursor.
@@ -65,6 +65,8 @@ enum class follower_state : std::uint8_t {
   incomplete = 2,
   /// An operator has deleted its entity, which has got no event since.
   deleted = 3,
+  /// The same, when no program followed it, or after a drop. The next `follow` starts it anew.
+  retired = 4,
 };
 
 /// Rows of `caf_gossip_followers` with such a name are *notes*, in which the feed keeps its own

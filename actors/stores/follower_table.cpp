@@ -17,7 +17,7 @@ namespace {
 
 /// Later releases may add states, which get no events either.
 follower_state to_follower_state(std::int64_t column, std::int64_t stamp) {
-  if (column < 0 || column > static_cast<std::int64_t>(follower_state::deleted))
+  if (column < 0 || column > static_cast<std::int64_t>(follower_state::retired))
     return follower_state::incomplete;
   const auto state = static_cast<follower_state>(column);
   // No single position describes a follower whose sources are set aside.
@@ -205,20 +205,25 @@ expected<follower_change> follower_table::add(const feed_follower& follower,
       });
 }
 
+expected<bool> follower_table::has_state(const row_id& entity) const {
+  return feed_.store().load_rows(entity.type, {&entity.key, 1}).map([](const auto& rows) {
+    return !rows.empty() && !rows.front().state.empty();
+  });
+}
+
 expected<follower_change> follower_table::revive(const feed_follower& stored,
                                                  const feed_follower& follower,
                                                  std::int64_t position) const {
   if (stored.state == follower_state::active)
     return follower_change::none;
-  const auto rows = feed_.store().load_rows(stored.target.type, {&stored.target.key, 1});
-  if (!rows)
-    return tl::unexpected<error>{rows.error()};
+  const auto is_stored = has_state(stored.target);
+  if (!is_stored)
+    return tl::unexpected<error>{is_stored.error()};
   // Without a stored state, the entity has either no use for one, or was deleted unnoticed: by
   // 0.6.0, or by `quit()`. Only an operator can tell which.
-  const bool has_state = !rows->empty() && !rows->front().state.empty();
-  const bool is_anew = stored.state == follower_state::deleted;
+  const bool is_anew = stored.state == follower_state::retired;
   const bool fits_state =
-      has_state || position == feed_store::at_head || stored.cursor.position == 0;
+      *is_stored || position == feed_store::at_head || stored.cursor.position == 0;
   const bool can_resume = stored.state == follower_state::dropped && stored.is_valid && fits_state;
   if (!is_anew && !can_resume)
     return follower_change::none;
@@ -236,28 +241,43 @@ expected<follower_change> follower_table::revive(const feed_follower& stored,
       });
 }
 
-expected<void> follower_table::move(const std::string& name, std::int64_t position) const {
-  const auto follower = find_by_name(name);
-  const auto current = follower.and_then([this](const auto& named) { return find(named); });
+/// Refuses the moves that would repeat events, although they need not look like a move back.
+expected<void> follower_table::check_move(const feed_follower& follower,
+                                          std::int64_t position) const {
+  const auto& name = follower.name;
+  const auto current = find(follower);
   if (!current)
     return tl::unexpected<error>{current.error()};
   if (*current && (*current)->name != name && (*current)->state == follower_state::active)
     return follower_error(name, "would repeat the events that its entity gets as "
                                     + in_quotes((*current)->name) + "; use another entity id");
-  const auto highest = position <= 0 ? follower_state::deleted : follower_state::dropped;
-  const bool is_allowed = follower->state <= highest;
-  const auto is_moved = activate(name, position, follower_state::active,
-                                 is_allowed ? highest : follower_state::active);
-  if (is_moved.value_or(true))
-    return is_moved.map([](bool) {});
-  if (follower->source_type.empty())
-    return unknown_follower_error(name);
-  if (!is_allowed)
-    return follower_error(name, "cannot resume at a position, because a drop or a deletion has "
-                                "discarded unhandled events or its state; delete its entity and "
-                                "move it to 0 to rebuild it, or move it to end to accept the loss");
-  return follower_error(name, "has changed meanwhile, or the feed has its limit of "
-                                  + std::to_string(followers_max) + " followers");
+  if (position == feed_store::at_head)
+    return {};
+  if (follower.state == follower_state::active && follower.cursor.stamp < 0 && position > 0)
+    return follower_error(name, "has no single position, because one source waits while the others "
+                                "go on; retry or discard its event with gossipctl messages");
+  if (follower.state < follower_state::incomplete)
+    return {};
+  const auto is_stored =
+      follower.state == follower_state::incomplete ? has_state(follower.target) : false;
+  if (!is_stored || (!*is_stored && position <= 0))
+    return is_stored.map([](bool) {});
+  return follower_error(name, "cannot resume there, because a drop, a purge or a deletion has "
+                              "discarded unhandled events or its state; delete its entity and "
+                              "move it to 0 to rebuild it, or move it to end to accept the loss");
+}
+
+expected<void> follower_table::move(const std::string& name, std::int64_t position) const {
+  return find_by_name(name).and_then([&](const feed_follower& follower) {
+    return check_move(follower, position)
+        .and_then([&] { return activate(name, position, follower_state::active, follower.state); })
+        .and_then([&](bool is_moved) -> expected<void> {
+          if (is_moved)
+            return {};
+          return follower_error(name, "has changed meanwhile, or the feed has its limit of "
+                                          + std::to_string(followers_max) + " followers");
+        });
+  });
 }
 
 expected<void> follower_table::drop(const std::string& name) const {
@@ -288,42 +308,54 @@ expected<void> follower_table::drop(const std::string& name) const {
   });
 }
 
-expected<void> follower_table::mark(const row_id& entity, source_types spared_sources,
-                                    follower_state lowest, follower_state highest,
-                                    follower_state next) const {
-  const auto followers = load({feed_query::followers_of_entity, {entity.type, entity.key}});
-  if (!followers)
-    return tl::unexpected<error>{followers.error()};
-  for (const auto& follower : *followers)
-    if (std::ranges::count(spared_sources, follower.source_type) == 0)
-      if (const auto marked =
-              feed_.tables().execute({feed_query::mark_followers,
-                                      {entity.type, entity.key, follower.source_type,
-                                       to_column(lowest), to_column(highest), to_column(next)}});
-          !marked)
-        return tl::unexpected<error>{marked.error()};
-  return {};
+expected<std::vector<feed_follower>>
+follower_table::load_affected(const row_id& entity, const followed_sources& followed) const {
+  auto followers = load({feed_query::followers_of_entity, {entity.type, entity.key}});
+  if (followers)
+    std::erase_if(*followers, [&](const feed_follower& follower) {
+      return std::ranges::count(followed.only_new_events, follower.source_type) > 0;
+    });
+  return followers;
+}
+
+expected<void> follower_table::mark(const feed_follower& follower, follower_state lowest,
+                                    follower_state highest, follower_state next) const {
+  return feed_.tables()
+      .execute({feed_query::mark_followers,
+                {follower.target.type, follower.target.key, follower.source_type, to_column(lowest),
+                 to_column(highest), to_column(next)}})
+      .map([](const feed_result&) {});
 }
 
 expected<void> follower_table::begin_deletion(const row_id& entity,
-                                              source_types spared_sources) const {
+                                              const followed_sources& followed) const {
   using enum follower_state;
-  return mark(entity, spared_sources, active, deleted, incomplete);
+  const auto followers = load_affected(entity, followed);
+  if (!followers)
+    return tl::unexpected<error>{followers.error()};
+  for (const auto& follower : *followers)
+    if (auto marked = mark(follower, active, retired, incomplete); !marked)
+      return marked;
+  return {};
 }
 
 expected<void> follower_table::end_deletion(const row_id& entity,
-                                            source_types spared_sources) const {
+                                            const followed_sources& followed) const {
   using enum follower_state;
-  const auto followers = load({feed_query::followers_of_entity, {entity.type, entity.key}});
-  if (!followers || followers->empty())
-    return followers.map([](const auto&) {});
+  const auto followers = load_affected(entity, followed);
+  if (!followers)
+    return tl::unexpected<error>{followers.error()};
   // A follower that was added or moved meanwhile may have got events before or after the deletion.
-  const bool has_raced = std::ranges::any_of(*followers, [&](const feed_follower& follower) {
-    return follower.state == active
-           && std::ranges::count(spared_sources, follower.source_type) == 0;
-  });
-  return has_raced ? begin_deletion(entity, spared_sources)
-                   : mark(entity, spared_sources, incomplete, incomplete, deleted);
+  if (std::ranges::count(*followers, active, &feed_follower::state) > 0)
+    return begin_deletion(entity, followed);
+  for (const auto& follower : *followers) {
+    // The operator moves a follower that runs, which must not have begun anew by then.
+    const bool is_followed = std::ranges::count(followed.with_history, follower.source_type) > 0;
+    if (auto marked = mark(follower, incomplete, incomplete, is_followed ? deleted : retired);
+        !marked)
+      return marked;
+  }
+  return {};
 }
 
 } // namespace caf_gossip::detail

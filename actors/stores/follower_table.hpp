@@ -10,7 +10,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -31,14 +30,19 @@ enum class follower_change : std::uint8_t {
   restarted,
 };
 
+/// The source types that a host's program follows with one entity.
+struct followed_sources {
+  std::vector<std::string> with_history{};
+  /// These make no claim about earlier events, so they go on after a deletion.
+  std::vector<std::string> only_new_events{};
+};
+
 /// Thread-safe, without state. It has the errors of `feed_store`, and must not outlive its store.
 class follower_table {
 public:
   /// The statements contain this number.
   static constexpr std::size_t followers_max = 1000;
   static constexpr std::size_t name_bytes_max = 255;
-
-  using source_types = std::span<const std::string>;
 
   explicit follower_table(feed_store feed) : feed_(std::move(feed)) {}
 
@@ -56,11 +60,10 @@ public:
   expected<void> drop(const std::string& name) const;
 
   // An operator's deletion calls both, before it empties the entity's inbox and after its last
-  // step. They stop the entity's followers, except those of `spared_sources`. Without the second
-  // call, these count as incomplete.
+  // step. They stop the entity's followers, which count as incomplete without the second call.
 
-  expected<void> begin_deletion(const row_id& entity, source_types spared_sources) const;
-  expected<void> end_deletion(const row_id& entity, source_types spared_sources) const;
+  expected<void> begin_deletion(const row_id& entity, const followed_sources& followed) const;
+  expected<void> end_deletion(const row_id& entity, const followed_sources& followed) const;
 
 private:
   expected<std::vector<feed_follower>> load(const feed_statement& request) const;
@@ -74,9 +77,14 @@ private:
   expected<std::int64_t> first_position(const feed_follower& follower, std::int64_t position) const;
   expected<follower_change> revive(const feed_follower& stored, const feed_follower& follower,
                                    std::int64_t position) const;
-  /// Gives the entity's rows that have a state of `lowest` to `highest` the state `next`.
-  expected<void> mark(const row_id& entity, source_types spared_sources, follower_state lowest,
-                      follower_state highest, follower_state next) const;
+  expected<bool> has_state(const row_id& entity) const;
+  expected<void> check_move(const feed_follower& follower, std::int64_t position) const;
+  /// Without those that a deletion spares.
+  expected<std::vector<feed_follower>> load_affected(const row_id& entity,
+                                                     const followed_sources& followed) const;
+  /// Changes the state if it is in the range from `lowest` to `highest`.
+  expected<void> mark(const feed_follower& follower, follower_state lowest, follower_state highest,
+                      follower_state next) const;
 
   feed_store feed_;
 };

@@ -69,7 +69,7 @@ std::pair<const char*, const char*> explain_remnant(remnant_kind kind) {
               "store a state, and delete it"};
     case follower:
       return {"follower", "its row in caf_gossip_followers has the id; drop the follower, and "
-                          "delete that row once no program calls follow with its name"};
+                          "delete that row once no program calls follow for that entity"};
     case unsearched_table:
       break;
   }

@@ -115,9 +115,13 @@ private:
   }
 
   result exchange(const route& to, const http_call& call) {
-    if (can_reuse_connection(to))
-      if (auto reply = attempt(to, call); !was_closed_while_idle(reply))
+    if (can_reuse_connection(to)) {
+      auto reply = attempt(to, call);
+      if (!reply && reply.error().reason == cause::timeout) // The server may have vanished.
+        return tl::unexpected{http_failure{cause::disconnected, reply.error().text}};
+      if (!was_closed_while_idle(reply))
         return reply;
+    }
     connection_.reset();
     return attempt(to, call);
   }

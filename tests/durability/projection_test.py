@@ -200,19 +200,22 @@ class ProjectionLife:
         self.drop_first()
         self.cluster.crash(0)
         pause_delivery(self.cluster.directory, 1, False)
-        self.expect_stopped(self.first, "a drop or an unfinished deletion has discarded some of its events")
-        self.expect_refusal("cannot resume at a position", "feed", "move", "first-0", position)
+        self.expect_stopped(self.first, "a drop, a purge or an unfinished deletion has discarded some of its events")
+        self.expect_refusal("cannot resume there", "feed", "move", "first-0", position)
 
     def deleted_and_rolled_back(self):
         """After the drop and the deletion, a start of its release rebuilds it."""
+        self.cluster.roll_out(self.without_first)
         self.delete_first()
         self.cluster.crash(1)
+        self.cluster.roll_out(self.with_first)
         self.expect_equal_after_load(self.first, self.renamed)
 
     def deleted_while_running(self):
         """It stops until an operator asks for the rebuild."""
         self.cluster.await_payments()
         self.delete_first()
+        self.cluster.crash(1)
         self.expect_stopped(self.first, "its entity was deleted")
         for name in self.first.followers():
             self.operate("feed", "move", name, 0)

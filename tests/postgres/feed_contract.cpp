@@ -124,9 +124,9 @@ void check_followers(const feed_probe& probe) {
   BOOST_CHECK(probe.followers.add(totals, 0) && probe.status().followers.empty());
   BOOST_CHECK(delivered(probe) == 0 && !probe.followers.drop("totals"));
   BOOST_TEST(mentions(error_text(probe.followers.move("other", 0)), "does not exist"));
+  BOOST_CHECK(probe.followers.move("totals", feed_store::at_head));
   BOOST_TEST(mentions(error_text(probe.followers.move("totals", 6)), "expected 0 to 5"));
-  BOOST_CHECK(probe.followers.move("totals", feed_store::at_head)
-              && probe.followers.move("totals", 2));
+  BOOST_CHECK(probe.followers.move("totals", 2));
   BOOST_TEST(delivered(probe) == 2U);
   probe.sql("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 998) "
             "INSERT INTO caf_gossip_followers (name) SELECT CAST(i AS TEXT) FROM n");

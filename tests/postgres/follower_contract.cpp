@@ -1,7 +1,7 @@
 // The cursors of followers and the retention, on SQLite and on PostgreSQL.
 #include <array>
+#include <atomic>
 #include <chrono>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -133,34 +133,47 @@ void check_drop_with_a_loss(const feed_probe& probe) {
 }
 
 void check_deletion(const feed_probe& probe) {
-  const feed_follower orders{"orders", "order", totals.target};
-  BOOST_REQUIRE(probe.followers.add(totals, 0) && probe.followers.add(orders, 0));
+  const auto& followers = probe.followers;
+  const detail::followed_sources running{{"account"}, {"order"}};
+  BOOST_REQUIRE(followers.add(totals, 0) && followers.add({"orders", "order", totals.target}, 0));
   probe.add(anna, "ab");
   catch_up(probe);
-  const std::array spared{orders.source_type};
-  BOOST_REQUIRE(probe.followers.begin_deletion(totals.target, spared));
+  BOOST_REQUIRE(followers.begin_deletion(totals.target, running));
   probe.add(anna, "c");
-  BOOST_TEST((adds(probe, totals, follower_change::none) && catch_up(probe).empty()),
-             "the state may still exist");
-  BOOST_TEST(probe.status().followers.at(0).name == "orders");
+  BOOST_TEST((adds(probe, totals, follower_change::none) && !followers.move("totals", 0)),
+             "the state still exists");
+  BOOST_TEST((probe.status().followers.at(0).name == "orders" && catch_up(probe).empty()));
   erase_state(probe);
-  BOOST_REQUIRE(probe.followers.end_deletion(totals.target, spared)
-                && probe.followers.drop("totals"));
-  BOOST_TEST(mentions(error_text(probe.followers.move("totals", 2)), "move it to 0"));
-  BOOST_TEST(adds(probe, totals, follower_change::restarted));
+  BOOST_REQUIRE(followers.end_deletion(totals.target, running));
+  BOOST_TEST(adds(probe, totals, follower_change::none), "it waits for the operator's move");
+  BOOST_TEST(mentions(error_text(followers.move("totals", 2)), "move it to 0"));
+  BOOST_TEST((followers.drop("totals") && adds(probe, totals, follower_change::restarted)));
   BOOST_TEST(catch_up(probe) == "abc");
 
-  BOOST_REQUIRE(probe.followers.begin_deletion(totals.target, {})
-                && probe.followers.move("totals", 0));
-  BOOST_REQUIRE(probe.followers.end_deletion(totals.target, {}));
+  BOOST_REQUIRE(followers.begin_deletion(totals.target, {})
+                && followers.move("totals", feed_store::at_head));
+  BOOST_REQUIRE(followers.end_deletion(totals.target, {}));
   BOOST_TEST((state_of_totals(probe) == follower_state::incomplete), "it was moved too early");
-  BOOST_REQUIRE(probe.followers.end_deletion(totals.target, {}));
-  BOOST_REQUIRE(probe.followers.begin_deletion(totals.target, {}));
+  erase_state(probe);
+  BOOST_REQUIRE(followers.end_deletion(totals.target, {})
+                && followers.begin_deletion(totals.target, {}));
   BOOST_TEST(adds(probe, totals, follower_change::none), "a second deletion is under way");
-  BOOST_REQUIRE(probe.followers.end_deletion(totals.target, {}));
+  BOOST_REQUIRE(followers.end_deletion(totals.target, {}));
   BOOST_TEST(expire_all(probe) == 2U);
-  BOOST_TEST((adds(probe, totals, follower_change::none) && !probe.followers.move("totals", 0)));
-  BOOST_CHECK(state_of_totals(probe) == follower_state::deleted);
+  BOOST_TEST(adds(probe, totals, follower_change::none));
+  BOOST_TEST(mentions(error_text(followers.move("totals", 0)), "has expired"));
+  BOOST_CHECK(state_of_totals(probe) == follower_state::retired);
+}
+
+void check_purge_after_a_drop(const feed_probe& probe) {
+  BOOST_REQUIRE(probe.followers.add(totals, 0));
+  probe.add(anna, "a");
+  BOOST_REQUIRE(catch_up(probe) == "a" && probe.followers.drop("totals"));
+  probe.add(anna, "X");
+  purge_result outcome;
+  BOOST_REQUIRE(probe.feed.erase("account", 0ms, std::atomic<bool>{}, outcome));
+  BOOST_TEST((outcome.erased_events == 2 && adds(probe, totals, follower_change::none)));
+  BOOST_CHECK(state_of_totals(probe) == follower_state::incomplete);
 }
 
 void check_expired_history(const feed_probe& probe) {
@@ -212,6 +225,7 @@ void check_held_source(const feed_probe& probe) {
   BOOST_TEST(probe.inbox(totals.target).size() == 6U);
   const auto lagging = probe.status().followers.at(0);
   BOOST_TEST((lagging.read_up_to == 7 && lagging.lag_ms && lagging.cursor.stamp < 0));
+  BOOST_TEST(mentions(error_text(probe.followers.move("totals", 8)), "no single position"));
   BOOST_TEST(expire_all(probe) == 7U);
   BOOST_TEST(probe.sql("SELECT count(*) FROM caf_gossip_followers") == "2");
 
@@ -329,12 +343,19 @@ void check_lag_behind_a_future_event(const feed_probe& probe) {
   BOOST_TEST(!probe.followers.drop(std::string{detail::timeline_note}));
 }
 
-constexpr std::array follower_checks{check_rename,           check_rows_of_earlier_names,
-                                     check_drop_with_a_loss, check_deletion,
-                                     check_expired_history,  check_idle_followers,
-                                     check_held_source,      check_held_sources_at_the_limits,
-                                     check_wrong_clocks,     check_several_expiring_hosts,
-                                     check_first_expiry,     check_lag_behind_a_future_event};
+constexpr std::array follower_checks{check_rename,
+                                     check_rows_of_earlier_names,
+                                     check_drop_with_a_loss,
+                                     check_deletion,
+                                     check_purge_after_a_drop,
+                                     check_expired_history,
+                                     check_idle_followers,
+                                     check_held_source,
+                                     check_held_sources_at_the_limits,
+                                     check_wrong_clocks,
+                                     check_several_expiring_hosts,
+                                     check_first_expiry,
+                                     check_lag_behind_a_future_event};
 
 } // namespace
 

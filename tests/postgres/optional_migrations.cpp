@@ -113,6 +113,7 @@ BOOST_AUTO_TEST_CASE(grants_dependents_and_properties_survive) {
              "CREATE MATERIALIZED VIEW page AS SELECT * FROM caf_gossip_read_feed(0, 0, 9);"
              "CREATE TABLE archive (event caf_gossip_feed);"
              "ALTER VIEW caf_gossip_feed SET (security_barrier);"
+             "ALTER FUNCTION caf_gossip_lock_feed SECURITY DEFINER SET search_path = '', public;"
              "ALTER FUNCTION caf_gossip_read_feed SECURITY DEFINER");
   const std::string properties =
       "SELECT concat(relacl, reloptions, ARRAY(SELECT (proname, proacl, prosecdef) FROM pg_proc "
@@ -122,6 +123,8 @@ BOOST_AUTO_TEST_CASE(grants_dependents_and_properties_survive) {
   BOOST_TEST(start_host("postgres").empty());
   BOOST_TEST(has_new_function());
   BOOST_TEST(server.sql(properties) == before);
+  BOOST_TEST(server.sql("SELECT proconfig[1] FROM pg_proc WHERE proname = 'caf_gossip_lock_feed'")
+             == R"(search_path="", public)");
   BOOST_TEST(server.sql("SELECT proowner::regrole FROM pg_proc WHERE proname = 'caf_gossip_text'")
              == "keeper");
   BOOST_TEST(

@@ -197,6 +197,13 @@ class Http(CollectorTest):
         self.assertEqual(self.await_counted(FIRST_SPANS + 6), (FIRST_SPANS + 6, 0))
         self.assertEqual(len(collector.server_names), 3)
 
+    def test_a_batch_is_retried_if_a_reused_connection_stays_silent(self):
+        collector = self.listen(response(200), b"")
+        self.start_node(0, EXPORTER_OTLP_ENDPOINT=f"http://127.0.0.1:{collector.port}", EXPORTER_OTLP_TIMEOUT=3000,
+                        BSP_MAX_EXPORT_BATCH_SIZE=1)
+        self.request()
+        self.assertEqual(self.await_counted(), EXPORTED)
+
     def test_a_warning_of_the_collector_is_logged(self):
         self.assertEqual(self.export_to(response(200, '{"partialSuccess": {"errorMessage": "near the quota"}}')),
                          EXPORTED)

@@ -133,6 +133,7 @@ bool feed_reader::catch_up() {
   // Catching up delays the other watchers by about this time.
   const auto end = clock().now() + feed_schedule::spacing;
   const auto earlier_reads = reads_;
+  const bool has_new_watches = !untried.empty();
   bool waits = false;
   while (!known.empty() || !untried.empty()) {
     // Of four reads, one is for the newest untried watch, and one for the oldest.
@@ -141,7 +142,7 @@ bool feed_reader::catch_up() {
     auto& queue = is_known ? known : untried;
     const auto id = is_newest ? queue.back() : queue.front();
     queue.erase(is_newest ? queue.end() - 1 : queue.begin());
-    if (!read_for(id)) {
+    if (!read_for(id, has_new_watches)) {
       waits = true;
       continue;
     }
@@ -158,9 +159,10 @@ bool feed_reader::catch_up() {
   return reads_ != earlier_reads;
 }
 
-bool feed_reader::read_for(watch_id id) {
+bool feed_reader::read_for(watch_id id, bool has_new_watches) {
   auto& watch = watches_.at(id);
-  const auto limit = budget_.page_size(watch.query.page_size, !watch.filter);
+  const auto limit =
+      budget_.page_size(watch.query.page_size, watch.watcher->id(), !watch.filter, has_new_watches);
   if (limit == 0 && !is_in_tail(watch))
     return false;
   const auto filter = watch.filter ? *watch.filter : load_event_filter(*store_, watch.query);
@@ -177,7 +179,7 @@ bool feed_reader::read_for(watch_id id) {
       bytes += sizeof(feed_event) + row.payload.size();
     send_page(id, outgoing_page{*page});
     if (watch.awaits_response)
-      budget_.add(id, bytes, clock().now());
+      budget_.add(id, bytes, clock().now(), watch.watcher->id());
   } else if (ends_watch(page.error())) {
     compat::tell(watch.watcher, watch_failed{page.error().text, page.error().code});
     remove(id);

@@ -57,7 +57,7 @@ private:
   void serve_from_tail();
   /// Both return whether they have served a watch.
   bool catch_up();
-  bool read_for(watch_id id);
+  bool read_for(watch_id id, bool has_new_watches);
   [[nodiscard]] bool is_in_tail(const event_watch& watch) const;
   void send_page(watch_id id, const outgoing_page& page);
   void request(watch_id id, caf::message content);

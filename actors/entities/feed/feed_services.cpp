@@ -153,11 +153,14 @@ expected<void> start_follower(const std::string& name, shard_region& sources,
                                {first_position_for(options)}};
   const std::shared_ptr<entity_store> store{followers.store().backend(),
                                             followers.store().transactional()};
+  const follow_rules rules{name, wanted, options.skip_unhandled, !options.only_new_events,
+                           followers.store().identity()};
   auto& feeds = followers.services().entities().feeds();
   return followers.config()
       .require_effects("it")
       .and_then([&] { return check_followed_type(sources, followers); })
-      .and_then([&] { return feeds.follows().check_unique(follower.target, sources.name(), name); })
+      .and_then(
+          [&] { return feeds.follows().check_unique(follower.target, sources.name(), rules); })
       .and_then([&] { return check_follower_hosts(followers, follower); })
       .and_then([&] { return feed_store::of(store.get()); })
       .and_then([&](const feed_store& feed) {
@@ -166,8 +169,7 @@ expected<void> start_follower(const std::string& name, shard_region& sources,
         });
       })
       .and_then([&] {
-        admit_events(followers, follower,
-                     {name, wanted, options.skip_unhandled, !options.only_new_events});
+        admit_events(followers, follower, rules);
         return feeds.add_follower(followers.system(), store, follower);
       });
 }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/stores/follower_table.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 
@@ -16,30 +17,32 @@ bool is_wanted(const follow_rules& rules, const event_payload& event) {
 } // namespace
 
 expected<void> follow_table::check_unique(const row_id& follower, const std::string& source_type,
-                                          const std::string& name) const {
+                                          const follow_rules& rules) const {
   const std::lock_guard guard{mutex_};
   for (const auto& [entity, sources] : entries_)
     for (const auto& [source, earlier] : sources) {
       const bool is_same_follower = entity == follower && source == source_type;
-      if (is_same_follower && earlier.rules.name != name)
+      if (is_same_follower && earlier.rules.name != rules.name)
         return fail(errc::invalid_argument, "its entity already gets these events as "
                                                 + in_quotes(earlier.rules.name)
                                                 + "; use another entity id");
-      if (!is_same_follower && earlier.rules.name == name)
+      const bool has_same_name =
+          earlier.rules.name == rules.name && earlier.rules.database == rules.database;
+      if (!is_same_follower && has_same_name)
         return fail(errc::invalid_argument,
                     "it already exists with another source or target; use a new name");
     }
   return {};
 }
 
-std::vector<std::string> follow_table::sources_without_history(const row_id& entity) const {
-  std::vector<std::string> source_types;
+followed_sources follow_table::sources_of(const row_id& entity) const {
+  followed_sources sources;
   const std::lock_guard guard{mutex_};
   if (const auto found = entries_.find(entity); found != entries_.end())
     for (const auto& [source_type, followed] : found->second)
-      if (!followed.rules.needs_history)
-        source_types.push_back(source_type);
-  return source_types;
+      (followed.rules.needs_history ? sources.with_history : sources.only_new_events)
+          .push_back(source_type);
+  return sources;
 }
 
 void follow_table::add(const row_id& follower, const std::string& source_type, follow_rules rules) {

@@ -16,6 +16,8 @@
 
 namespace caf_gossip::detail {
 
+struct followed_sources;
+
 /// As in `feed_event::name`.
 using event_names = std::set<std::string, std::less<>>;
 
@@ -26,6 +28,8 @@ struct follow_rules {
   event_names wanted{};
   bool skips_unhandled = false;
   bool needs_history = true;
+  /// The store's identity, within which `name` is unique.
+  std::string database{};
 };
 
 enum class event_action : std::uint8_t { handle, wait, skip, skip_and_warn };
@@ -42,7 +46,7 @@ public:
   /// Fails if an earlier call has the same name for another entity or source type, or the reverse.
   /// The database would take that for a rename.
   [[nodiscard]] expected<void> check_unique(const row_id& follower, const std::string& source_type,
-                                            const std::string& name) const;
+                                            const follow_rules& rules) const;
   /// Replaces the rules of an earlier call.
   void add(const row_id& follower, const std::string& source_type, follow_rules rules);
 
@@ -54,8 +58,7 @@ public:
                                              const inbox_message& message) const;
   /// The entity deletes itself. Returns the names of the followers that need a report.
   [[nodiscard]] std::vector<std::string> note_quit(const row_id& entity);
-  /// The source types that the entity follows with `only_new_events`.
-  [[nodiscard]] std::vector<std::string> sources_without_history(const row_id& entity) const;
+  [[nodiscard]] followed_sources sources_of(const row_id& entity) const;
 
 private:
   struct entry {

@@ -25,27 +25,36 @@ namespace caf_gossip::detail {
 class watch_budget {
 public:
   using watch_id = std::uint64_t;
+  using watcher_id = std::uint64_t;
 
   /// Of the open pages. Above it, stalled watches end.
   static constexpr std::size_t open_bytes_max = std::size_t{64} << 20U;
   /// Of all pages. New watches leave a quarter to the watches that have shown that they respond.
   static constexpr std::size_t bytes_max = 4 * open_bytes_max;
   static constexpr std::size_t first_page_bytes_max = bytes_max / 4 * 3;
+  /// Of one actor's pages, so that a blocked actor leaves capacity to the others.
+  static constexpr std::size_t watcher_bytes_max = 2 * open_bytes_max;
   /// Longer than a round trip to a distant client. A read may wait this long for capacity.
   static constexpr std::chrono::seconds response_timeout{2};
 
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
   /// Returns the events that the next read may ask for. 0 means that it must wait.
-  [[nodiscard]] std::size_t page_size(std::size_t wanted, bool is_first_page) const {
-    if (bytes_ >= (is_first_page ? first_page_bytes_max : bytes_max))
+  [[nodiscard]] std::size_t page_size(std::size_t wanted, watcher_id watcher, bool is_first_page,
+                                      bool has_new_watches) const {
+    // Busy watches must let the pages fall to where a waiting new watch gets its first page.
+    const bool yields = has_new_watches && bytes_ - open_bytes_ < first_page_bytes_max;
+    const auto own = bytes_by_watcher_.find(watcher);
+    const bool is_watcher_full = own != bytes_by_watcher_.end() && own->second >= watcher_bytes_max;
+    if (is_watcher_full || bytes_ >= (is_first_page || yields ? first_page_bytes_max : bytes_max))
       return 0;
     return is_first_page && bytes_ >= open_bytes_max / 2 ? 1 : wanted;
   }
 
-  void add(watch_id id, std::size_t bytes, time_point now) {
+  void add(watch_id id, std::size_t bytes, time_point now, watcher_id watcher) {
     assert(!pages_.contains(id));
-    pages_.emplace(id, page{bytes, open_.insert(open_.end(), {id, now})});
+    pages_.emplace(id, page{bytes, open_.insert(open_.end(), {id, now}), watcher});
+    bytes_by_watcher_[watcher] += bytes;
     bytes_ += bytes;
     open_bytes_ += bytes;
   }
@@ -55,7 +64,9 @@ public:
     const auto released = pages_.extract(id);
     if (!released)
       return;
-    const auto& [bytes, open] = released.mapped();
+    const auto& [bytes, open, watcher] = released.mapped();
+    if ((bytes_by_watcher_[watcher] -= bytes) == 0)
+      bytes_by_watcher_.erase(watcher);
     bytes_ -= bytes;
     if (!open)
       return;
@@ -90,11 +101,13 @@ private:
   struct page {
     std::size_t bytes = 0;
     std::optional<std::list<open_page>::iterator> open;
+    watcher_id watcher = 0;
   };
 
   /// The oldest first.
   std::list<open_page> open_;
   std::map<watch_id, page> pages_;
+  std::map<watcher_id, std::size_t> bytes_by_watcher_;
   std::size_t bytes_ = 0;
   std::size_t open_bytes_ = 0;
 };

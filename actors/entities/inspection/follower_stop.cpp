@@ -20,19 +20,18 @@ expected<void> unless_denied(const expected<void>& result) {
 follower_stop::follower_stop(shard_region& region, std::string key)
     : entity_{region.name(), std::move(key)},
       feed_(feed_store::of(region.store().transactional())),
-      spared_sources_(
-          region.services().entities().feeds().follows().sources_without_history(entity_)) {}
+      followed_(region.services().entities().feeds().follows().sources_of(entity_)) {}
 
 expected<void> follower_stop::begin() {
   if (has_begun_ || !feed_)
     return {};
-  return unless_denied(follower_table{*feed_}.begin_deletion(entity_, spared_sources_)).map([this] {
+  return unless_denied(follower_table{*feed_}.begin_deletion(entity_, followed_)).map([this] {
     has_begun_ = true;
   });
 }
 
 expected<void> follower_stop::finish() const {
-  return feed_ ? unless_denied(follower_table{*feed_}.end_deletion(entity_, spared_sources_))
+  return feed_ ? unless_denied(follower_table{*feed_}.end_deletion(entity_, followed_))
                : expected<void>{};
 }
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "actors/stores/follower_table.hpp"
 
@@ -26,8 +25,7 @@ public:
 private:
   const row_id entity_;
   const expected<feed_store> feed_;
-  /// A follower of new events only makes no claim about earlier events, so it goes on.
-  const std::vector<std::string> spared_sources_;
+  const followed_sources followed_;
   bool has_begun_ = false;
 };
 

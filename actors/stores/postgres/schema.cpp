@@ -145,6 +145,7 @@ DECLARE
   old_view record;
   definer regprocedure;
   definers regprocedure[];
+  lock_path text;
 BEGIN
 PERFORM set_config('synchronous_commit', 'off', true);
 PERFORM pg_advisory_xact_lock(x'636166676f737370'::bigint);
@@ -179,6 +180,8 @@ FROM pg_class WHERE oid = to_regclass('caf_gossip_feed');
 definers := ARRAY(SELECT oid FROM pg_proc WHERE prosecdef AND oid IN (
   to_regprocedure('caf_gossip_lock_feed()'),
   to_regprocedure('caf_gossip_read_feed(bigint, bigint, bigint)')));
+lock_path := (SELECT setting FROM pg_proc, unnest(proconfig) AS setting
+              WHERE oid = to_regprocedure('caf_gossip_lock_feed()') AND setting ^@ 'search_path=');
 CREATE OR REPLACE FUNCTION caf_gossip_text(utf8 bytea, backslashes integer) RETURNS text
 LANGUAGE plpgsql STABLE STRICT AS $body$
 BEGIN
@@ -262,6 +265,9 @@ END $body$;
 -- A replacement resets these properties.
 IF old_view.options IS NOT NULL THEN
   EXECUTE format('ALTER VIEW caf_gossip_feed SET (%s)', old_view.options);
+END IF;
+IF lock_path IS NOT NULL THEN
+  EXECUTE 'ALTER FUNCTION caf_gossip_lock_feed() SET ' || replace(lock_path, '""', '''''');
 END IF;
 FOREACH definer IN ARRAY definers LOOP
   EXECUTE format('ALTER FUNCTION %s SECURITY DEFINER', definer);

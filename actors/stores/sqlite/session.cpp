@@ -63,7 +63,10 @@ result<void> session::overwrite(const std::string& type, const std::string& key,
 
 void session::checkpoint() {
   (void)database().transact(begin_write, [&] {
-    const std::lock_guard guard{own_reader_.mutex};
+    // Beside a slow read the log stays, and the next commit tries again. ThreadSanitizer
+    // knows only the timed lock of the system clock.
+    const std::unique_lock guard{own_reader_.mutex,
+                                 std::chrono::system_clock::now() + reader_timeout};
     return checkpointer_.execute("PRAGMA wal_checkpoint(PASSIVE)");
   });
 }

@@ -156,19 +156,21 @@ private:
   static constexpr std::chrono::seconds lock_timeout{2};
   /// Longer, because no caller retries `open`.
   static constexpr std::chrono::seconds open_timeout{10};
+  /// How long a checkpoint waits for this store's own read, while all writers wait for it.
+  static constexpr std::chrono::milliseconds reader_timeout{20};
   /// SQLite's default.
   static constexpr int checkpoint_pages = 1000;
 
   struct shared_connection {
     /// The time spent waiting for other threads counts, so their timeouts do not add up.
-    [[nodiscard]] std::unique_lock<std::mutex> lock() {
+    [[nodiscard]] std::unique_lock<std::timed_mutex> lock() {
       const auto deadline = connection::clock::now() + lock_timeout;
       std::unique_lock guard{mutex};
       database.deadline(deadline);
       return guard;
     }
 
-    std::mutex mutex;
+    std::timed_mutex mutex;
     connection database;
   };
 

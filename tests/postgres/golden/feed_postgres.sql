@@ -209,8 +209,8 @@ SELECT (SELECT set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_co
 FROM (SELECT) AS always LEFT JOIN (SELECT true, * FROM main) r ON true;
 -- drop_follower
 WITH main AS (
-UPDATE caf_gossip_followers SET is_dropped = 1, credit = 0
-WHERE name = convert_from($2::bytea, 'UTF8') AND is_dropped = 0 RETURNING 1)
+UPDATE caf_gossip_followers SET is_dropped = is_dropped + 1, credit = 0
+WHERE name = convert_from($2::bytea, 'UTF8') AND is_dropped IN (0, 3) RETURNING 1)
 SELECT (SELECT set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL), r.*
 FROM (SELECT) AS always LEFT JOIN (SELECT true, * FROM main) r ON true;
 -- remove_row
@@ -327,6 +327,9 @@ SELECT pg_is_in_recovery(), r.*
 FROM (SELECT) AS always LEFT JOIN (SELECT true, * FROM main) r ON true;
 -- erase_events
 WITH guard AS (UPDATE caf_gossip_feed_meta SET version = version WHERE version = $6::bigint RETURNING 1),
+side_1 AS (
+UPDATE caf_gossip_followers SET is_dropped = 2
+WHERE EXISTS (TABLE guard) AND is_dropped = 1 AND source_type = $2::bytea AND position < $4::bigint),
 main AS (
 UPDATE caf_gossip_events
 SET key = NULL, key_hash = NULL, payload = NULL, context = NULL, is_deletion = 0

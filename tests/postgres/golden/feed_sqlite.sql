@@ -155,8 +155,8 @@ INSERT INTO caf_gossip_followers (name, is_dropped) SELECT CAST(?3 AS TEXT), 1 W
 ON CONFLICT (name) DO UPDATE SET is_dropped = 1 RETURNING 1;
 -- drop_follower
 WITH unused AS (SELECT ?2)
-UPDATE caf_gossip_followers SET is_dropped = 1, credit = 0
-WHERE name = CAST(?1 AS TEXT) AND is_dropped = 0 RETURNING 1;
+UPDATE caf_gossip_followers SET is_dropped = is_dropped + 1, credit = 0
+WHERE name = CAST(?1 AS TEXT) AND is_dropped IN (0, 3) RETURNING 1;
 -- remove_row
 WITH unused AS (SELECT ?2) DELETE FROM caf_gossip_followers WHERE name = CAST(?1 AS TEXT) AND source_type IS NULL RETURNING 1;
 -- discard_copies
@@ -248,6 +248,9 @@ SELECT version, (SELECT max(position) FROM (
 FROM caf_gossip_feed_meta;
 -- erase_events
 WITH unused AS (SELECT ?7) UPDATE caf_gossip_feed_meta SET version = version WHERE version = ?5;
+WITH unused AS (SELECT ?7)
+UPDATE caf_gossip_followers SET is_dropped = 2
+WHERE true AND is_dropped = 1 AND source_type = ?1 AND position < ?3;
 WITH unused AS (SELECT ?7)
 UPDATE caf_gossip_events SET key = NULL, payload = NULL, context = NULL, is_deletion = 0
 WHERE position IN (

@@ -169,6 +169,8 @@ BOOST_AUTO_TEST_CASE(deleting_its_entity_stops_a_follower_until_it_is_rebuilt) {
   pay(1, 5);
   BOOST_TEST((total() == 0 && has_finding("'v1' gets no events, because its entity was deleted")));
   BOOST_TEST(output.text().find("its entity was deleted") != std::string::npos);
+  roll_out(release(first));
+  BOOST_TEST(total() == 0);
   BOOST_REQUIRE(table().move("v1", 0));
   BOOST_TEST((total() == 55 && findings().empty()));
 }

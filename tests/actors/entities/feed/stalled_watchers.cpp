@@ -26,7 +26,7 @@ namespace {
 
 constexpr std::size_t mebibyte = std::size_t{1} << 20U;
 
-/// One actor with any number of watches.
+/// Any number of watches, which two actors share.
 struct watching_clients {
   /// After so many pages, it keeps all promises.
   std::size_t responses = 0;
@@ -71,8 +71,8 @@ struct watched_feed {
                 ++clients->ended;
               }};
     };
-    actors.push_back(nodes.system().spawn(make));
-    watch(actors.back(), count, query);
+    for (const auto share : {count / 2, count - count / 2})
+      watch(actors.emplace_back(nodes.system().spawn(make)), share, query);
     return clients;
   }
 
@@ -101,9 +101,9 @@ BOOST_AUTO_TEST_CASE(only_the_oldest_pages_above_the_limit_end_their_watches) {
   watch_budget budget;
   const time_point start{1h};
   for (std::uint64_t id = 1; id <= 64; ++id)
-    budget.add(id, mebibyte, start);
+    budget.add(id, mebibyte, start, id);
   BOOST_TEST(!budget.take_stalled(start + 1h));
-  budget.add(65, 2 * mebibyte, start + 1s);
+  budget.add(65, 2 * mebibyte, start + 1s, 65);
   BOOST_TEST(!budget.take_stalled(start + 1999ms));
   for (const std::uint64_t id : {1U, 2U, 0U})
     BOOST_TEST(budget.take_stalled(start + 2s).value_or(0) == id);
@@ -117,7 +117,7 @@ BOOST_AUTO_TEST_CASE(a_burst_that_waits_for_a_cpu_has_no_stalled_watch) {
   watch_budget budget;
   time_point now{1h};
   for (std::uint64_t id = 1; id <= 190; ++id)
-    budget.add(id, mebibyte, now);
+    budget.add(id, mebibyte, now, id);
   for (std::uint64_t id = 1; id <= 10; ++id) {
     BOOST_TEST(!budget.take_stalled(now += 1s));
     budget.release(id, now);
@@ -130,11 +130,13 @@ BOOST_AUTO_TEST_CASE(first_pages_shrink_and_leave_capacity) {
   watch_budget budget;
   std::string sizes;
   for (const std::size_t added : {31U, 1U, 159U, 1U, 63U, 1U}) {
-    budget.add(sizes.size(), added * mebibyte, {});
-    sizes += std::to_string(budget.page_size(9, true)) + std::to_string(budget.page_size(9, false));
+    budget.add(sizes.size(), added * mebibyte, {}, sizes.size());
+    sizes += std::to_string(budget.page_size(9, 99, true, true));
+    for (const bool has_new_watches : {false, true})
+      sizes += std::to_string(budget.page_size(9, 99, false, has_new_watches));
     sizes += ' ';
   }
-  BOOST_TEST(sizes == "99 19 19 09 09 00 ");
+  BOOST_TEST(sizes == "999 199 199 090 090 000 ");
 }
 
 BOOST_FIXTURE_TEST_CASE(many_clients_with_small_events_block_no_watcher, watched_feed) {
@@ -190,6 +192,12 @@ BOOST_FIXTURE_TEST_CASE(pages_in_a_blocked_mailbox_count_until_they_are_freed, w
   {
     const caf::scoped_actor blocked{nodes.system()};
     watch(caf::actor_cast<caf::actor>(blocked), 48);
+    nodes.advance(3s);
+    const auto beside_one = add_prompt();
+    nodes.run();
+    BOOST_TEST(beside_one->events == 1U);
+    const caf::scoped_actor also_blocked{nodes.system()};
+    watch(caf::actor_cast<caf::actor>(also_blocked), 16);
     nodes.advance(3s);
     catching_up = add_prompt();
     const auto live = add_prompt(at_head());
