@@ -73,6 +73,7 @@ if(TARGET caf_gossip_postgres)
                        LIBRARIES caf_gossip_postgres SQLite::SQLite3)
   caf_gossip_benchmark(transactions SOURCES entities/transactions.cpp LIBRARIES caf_gossip_postgres)
   caf_gossip_benchmark(requests SOURCES entities/requests.cpp LIBRARIES caf_gossip_postgres)
+  caf_gossip_benchmark(sagas_node SOURCES sagas/node.cpp LIBRARIES caf_gossip_postgres)
   foreach(name backlog feed overload growth)
     caf_gossip_benchmark(${name}_node SOURCES ${name}/node.cpp LIBRARIES caf_gossip_postgres)
     target_include_directories(bench_${name}_node

@@ -47,6 +47,7 @@ using namespace entity_benchmark;
 using std::chrono::steady_clock;
 
 constexpr int entity_count = 1000;
+constexpr int batch_size = 256; // the writes in flight, and the rows of the baseline's batch
 constexpr std::size_t state_bytes = 100;
 constexpr auto turn = 500ms;
 
@@ -66,21 +67,27 @@ struct measurement {
   [[nodiscard]] double latency() const { return quantile(latencies, 0.5); }
 };
 
-// -- the baseline: one prepared compare-and-set in each transaction
-// --------------------------------
+// -- the baseline: one prepared compare-and-set in each transaction, of one row or of a batch -----
 
 class plain_statements {
 public:
   explicit plain_statements(const std::string& connection_string)
       : connection_(PQconnectdb(connection_string.c_str()), PQfinish) {
-    const auto setup = "SET synchronous_commit = on;"
-                       "CREATE TABLE baseline (key int PRIMARY KEY, tag bigint, state bytea);"
+    const auto setup = "SET synchronous_commit = on; SET enable_seqscan = off;"
+                       "CREATE TABLE baseline (key int PRIMARY KEY, tag bigint, state bytea)"
+                       " WITH (fillfactor = 80);" // as the store's table
                        "INSERT INTO baseline SELECT key, 0, '' FROM generate_series(0, "
                        + std::to_string(entity_count - 1) + ") key";
     affected_rows(PQexec(connection_.get(), setup.c_str()));
     affected_rows(PQprepare(connection_.get(), "write",
                             "UPDATE baseline SET tag = tag + 1, state = $3"
                             " WHERE key = $1 AND tag = $2",
+                            3, nullptr));
+    affected_rows(PQprepare(connection_.get(), "write_batch",
+                            "UPDATE baseline SET tag = old_tag + 1, state = new_state"
+                            " FROM unnest($1::int[], $2::bigint[], $3::bytea[])"
+                            " AS writes (changed_key, old_tag, new_state)"
+                            " WHERE key = changed_key AND tag = old_tag",
                             3, nullptr));
   }
 
@@ -99,6 +106,34 @@ public:
     }
     result.seconds = seconds_since(begin);
     return result;
+  }
+
+  /// Returns writes per second.
+  double measure_batches() {
+    const std::string state(state_bytes, 'x');
+    const auto begin = steady_clock::now();
+    const auto writes_before = writes_;
+    while (steady_clock::now() < begin + turn) {
+      std::string keys;
+      std::string tags;
+      std::string states;
+      for (int row = 0; row < batch_size; ++row, ++writes_) {
+        const char separator = row == 0 ? '{' : ',';
+        keys += separator + std::to_string(writes_ % entity_count);
+        tags += separator + std::to_string(writes_ / entity_count);
+        states += separator + state;
+      }
+      const char* arrays[] = {(keys += '}').c_str(), (tags += '}').c_str(),
+                              (states += '}').c_str()};
+      if (affected_rows(
+              PQexecPrepared(connection_.get(), "write_batch", 3, arrays, nullptr, nullptr, 0))
+          != std::to_string(batch_size))
+        throw std::runtime_error{"the baseline statement has not updated all its rows"};
+    }
+    const auto rate = static_cast<double>(writes_ - writes_before) / seconds_since(begin);
+    // The dead rows would slow down the next measurement of the baseline.
+    affected_rows(PQexec(connection_.get(), "VACUUM baseline"));
+    return rate;
   }
 
 private:
@@ -226,7 +261,8 @@ void compare(member& sender, plain_statements& baseline, int rounds) {
   sender.measure({sender.durable, entity_count});
   std::map<std::string, std::vector<double>> rows;
   for (int round = 0; round < rounds; ++round) {
-    const auto batched = sender.measure({sender.durable, 256});
+    const auto batched = sender.measure({sender.durable, batch_size});
+    rows["8 rows per second, 256 in each statement"].push_back(baseline.measure_batches());
     const auto statements = baseline.measure();
     const auto single = sender.measure({sender.durable}).latency();
     const auto plain = sender.measure({sender.plain}).latency();

@@ -1,7 +1,7 @@
 """Puts the results of a run into the benchmarks page, and derives the README's headline from that page."""
 
 from sections import SECTIONS, SETUPS
-from tables import parse, read_block, render, replace_block
+from tables import NOT_MEASURED, parse, read_block, render, replace_block
 
 PAGE, README = "docs/reference/benchmarks.md", "README.md"
 
@@ -24,6 +24,7 @@ def headline(page: str) -> str:
     rows = {(name, label): cells for name in SECTIONS for label, *cells in parse(read_block(page, name))}
 
     def beside(peer: str, section: str, label: str) -> tuple[str, str]:
+        """Of two rows with this label, it takes the last, which has the scheduler policy `sharing`."""
         return rows[section, label][0], f"{peer}: {rows[section, label][1]}"
 
     return render([
@@ -31,6 +32,8 @@ def headline(page: str) -> str:
         ["16 nodes detect a killed process", *beside("serf", "membership", "all detect a killed process")],
         ["requests to a remote actor", *beside("Erlang", "actors", "256 in flight")],
         ["requests to remote entities", *beside("Erlang", "actors", "1 000 entities")],
-        ["durable writes on PostgreSQL", rows["writes", "writes, 256 in flight"][0],
-         f"SQL on one connection: {rows['writes', 'plain SQL'][0]}"],
-        ["transactions on PostgreSQL", *beside("SQL on 16 connections", "transactions", "transfer by transaction")]])
+        ["durable writes on PostgreSQL, 256 in flight", rows["writes", "writes, 256 in flight"][0],
+         "; ".join(f"SQL, {size}: {rate}" for size in ("one row in each commit", "256 rows in each commit")
+                   if (rate := rows["writes", f"plain SQL, {size}"][0]) != NOT_MEASURED) or NOT_MEASURED],
+        ["transactions on PostgreSQL, 256 in flight",
+         *beside("SQL on 16 connections", "transactions", "transfer by transaction")]])

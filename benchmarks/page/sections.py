@@ -5,7 +5,7 @@ The page describes these loads in prose, so change both together.
 
 import dataclasses
 
-from tables import Figure, OverRounds, Row, Table
+from tables import Figure, OverRounds, Row, Table, Versions
 
 # The page has two parts, which can be measured separately. Each has a block of this name for its setup.
 SETUPS = MEMBERSHIP_SETUP, ACTORS_SETUP = "membership-setup", "setup"
@@ -38,8 +38,11 @@ MEMBERSHIP = Section(
     ["benchmarks/vs_serf/run --node $build/tests/cluster_node --gossipd $build/tools/gossipd "
      "--rounds 3|1 --nodes 16|3 --idle 10|1 --updates 5|1 --pause-step 0.5|2"],
     [["measurement", "caf_gossip", "serf", "CAF scheduler"],
+     beside_serf("all nodes have an update", "update_all_default", "{} ms", "default"),
      beside_serf("all nodes have an update", "update_all", "{} ms"),
+     beside_serf("all detect a killed process", "kill_all_default", "{} ms", "default"),
      beside_serf("all detect a killed process", "kill_all", "{} ms"),
+     beside_serf("all see it after its restart", "restart_default", "{} ms", "default"),
      beside_serf("all see it after its restart", "restart", "{} ms"),
      beside_serf("the first node suspects a frozen process", "freeze_suspected", "{} ms ({}–{})"),
      beside_serf("all declare it dead", "freeze", "{} ms ({}–{})"),
@@ -53,21 +56,22 @@ MEMBERSHIP = Section(
     MEMBERSHIP_SETUP)
 
 
-def start_row(members: int, suffix: str = "") -> Row:
-    return [f"{members}{suffix}",
-            *(OverRounds(f"^seconds for {members} nodes, {side}{suffix}:", "{} s ({}–{})")
-              for side in ("ours", "memberlist")), "`sharing`"]
+def start_rows(members: int, suffix: str = "") -> list[Row]:
+    return [[f"{members}{suffix}",
+             *(OverRounds(f"^seconds for {members} nodes, {side}{suffix}:", "{} s ({}–{})")
+               for side in (ours, "memberlist")), scheduler]
+            for ours, scheduler in (("ours with CAF's default scheduler", "default"), ("ours", "`sharing`"))]
 
 
 START = Section(
     ["tests/cluster_node"],
     ["benchmarks/recovery/start --node $build/tests/cluster_node --nodes 16 100 --rounds 5|1"],
     [["members", "caf_gossip", "memberlist", "CAF scheduler"],
-     start_row(16), start_row(100), start_row(100, ", from the first start")],
+     *start_rows(16), *start_rows(100), *start_rows(100, ", from the first start")],
     MEMBERSHIP_SETUP)
 
-ERLANG_LOADS = ("1 in flight", "256 in flight", "one way", "1 000 requests a second", "1 MiB, encrypted",
-                "1 000 entities", "1 000 entities, one replica")
+ERLANG_LOADS = ("1 in flight", "256 in flight", "one way", "1 000 requests a second", "1 MiB, unencrypted",
+                "1 MiB, encrypted", "1 000 entities", "1 000 entities, one replica")
 
 
 def after_cells(label: str, count: int) -> str:
@@ -76,16 +80,18 @@ def after_cells(label: str, count: int) -> str:
 
 
 def beside_erlang(load: str) -> Row:
+    is_paced, defaults, cpu_times = load.endswith("a second"), f"{load}, defaults", r" \d+ /# \| \d+ /#"
     return [load, Figure(after_cells(load, 0) + "#", "{}/s"), Figure(after_cells(load, 1) + "#", "{}/s"),
-            "" if load.endswith("a second") else with_range(after_cells(load, 4)),
-            Figure(after_cells(load, 0) + r" \d+ /# \| \d+ /#", "{} / {}")]
+            "" if is_paced else with_range(after_cells(load, 4)), Figure(after_cells(load, 0) + cpu_times, "{} / {}"),
+            Figure(after_cells(defaults, 0) + cpu_times, "{} / {} CPU µs") if is_paced
+            else with_range(after_cells(defaults, 4))]
 
 
 ACTORS = Section(
     ["benchmarks/vs_erlang_node", "benchmarks/vs_erlang_tcp_node"],
-    ["benchmarks/vs_erlang/run --build $build --rounds 5|1 --milliseconds 1000|50 "
-     + " ".join(map(repr, ERLANG_LOADS))],
-    [["load", "caf_gossip", "Erlang", "ratio", "CPU µs per message, caf_gossip / Erlang"],
+    [f"benchmarks/vs_erlang/run --build $build --rounds 5|1 --milliseconds 1000|50 {tuning} "
+     + " ".join(map(repr, ERLANG_LOADS)) for tuning in ("--policy sharing", "--defaults")],
+    [["load", "caf_gossip", "Erlang", "ratio", "CPU µs per message, caf_gossip / Erlang", "ratio with defaults"],
      *map(beside_erlang, ERLANG_LOADS)])
 
 
@@ -130,7 +136,8 @@ WRITES = Section(
     ["benchmarks/entities/durable_writes $build 5|1"],
     [["measurement", "from another member", "from the host"],
      by_sender("writes, 256 in flight", "durable writes per second, 256 in flight", "{}/s"),
-     by_sender("plain SQL", "statements per second, one in each transaction", "{}/s"),
+     by_sender("plain SQL, 256 rows in each commit", "rows per second, 256 in each statement", "{}/s"),
+     by_sender("plain SQL, one row in each commit", "statements per second, one in each transaction", "{}/s"),
      by_sender("latency, one in flight", "durable write, one in flight, us", "{} µs"),
      by_sender("latency of plain SQL", "one commit, us", "{} µs"),
      by_sender("latency without a store", "plain entity request, us", "{} µs")])
@@ -148,7 +155,8 @@ STORE_JSON = Section(
 
 def beside_sql(label: str, workload: str, baseline: str) -> Row:
     return [label, Figure(f"^  {workload}, transfers/s#", "{}/s"), Figure(f"^  {baseline}, transfers/s#", "{}/s"),
-            with_range(rf"^  {workload} / {baseline} \(goal: [\d.]+\)")]
+            with_range(rf"^  {workload} / {baseline} \(goal: [\d.]+\)"),
+            with_range(f"^  {workload}, 16 in flight / {baseline}")]
 
 
 BANK = f"{WITH_DATABASE} benchmarks/entities/transactions $build {{}}"
@@ -156,9 +164,9 @@ BANK = f"{WITH_DATABASE} benchmarks/entities/transactions $build {{}}"
 TRANSACTIONS = Section(
     ["benchmarks/bench_transactions"],
     [f"{BANK} --only compare --rounds 3|1 --requests 10000|200"],
-    [["operation", "caf_gossip", "plain SQL", "ratio"],
-     ["deposit without a key", Figure("^  deposits/s#", "{}/s"), "", ""],
-     ["deposit by keyed request", Figure("^  keyed-deposits/s#", "{}/s"), "", ""],
+    [["operation", "caf_gossip", "plain SQL", "ratio", "ratio with 16 in flight"],
+     ["deposit without a key", Figure("^  deposits/s#", "{}/s"), "", "", ""],
+     ["deposit by keyed request", Figure("^  keyed-deposits/s#", "{}/s"), "", "", ""],
      beside_sql("transfer by durable message", "messages", "SQL"),
      beside_sql("transfer by transaction", "transactions", "SQL"),
      beside_sql("the same, one account pays all", "hot", "hot SQL")])
@@ -178,6 +186,37 @@ MESSAGES = Section(
     [["step", "rate"],
      ["durable message", Figure("^# messages/s", "{}/s")],
      ["durable request with its response", Figure(", # requests/s", "{}/s")]])
+
+
+def compared_rates(load: str, *sides: str) -> Row:
+    return [*(Figure(f"^{load}: {side}:#/s", "{}/s") for side in sides), with_range(f"^{load}: ratio:")]
+
+
+def beside_dbos(label: str) -> Row:
+    load = f"sagas, {label}"
+
+    def both(figure: str) -> Figure:
+        return Figure(rf"^{load}: caf_gossip:{figure}.*\n{load}: DBOS:{figure}", "{} / {}")
+
+    return [label, *compared_rates(load, "caf_gossip", "DBOS"),
+            both(".*,# commits"), both("# round trips"), both(".*,# bytes of WAL")]
+
+
+SAGAS = Section(
+    ["benchmarks/bench_sagas_node"],
+    ["benchmarks/sagas/run.py $build dbos --rounds 5|1 --milliseconds 3000|1"],
+    [["sagas", "caf_gossip", "DBOS", "ratio", "commits", "round trips", "bytes of WAL"],
+     *(beside_dbos(f"{count} in flight{tuning}") for count in (1, 256) for tuning in ("", ", defaults")),
+     ["version", "", Versions("^DBOS # on Node.js #", "{} on Node.js {}"), "", "", "", ""]])
+
+POOLER = Section(
+    ["benchmarks/bench_sagas_node"],
+    ["benchmarks/sagas/run.py $build pooler --rounds 5|1 --milliseconds 2000|1"],
+    [["load", "through pgbouncer", "direct", "ratio"],
+     *([f"{label}, {count} in flight", *compared_rates(f"{workload}, {count} in flight", "pooled", "direct")]
+       for label, workload in (("sagas", "sagas"), ("keyed requests", "keyed")) for count in (1, 256)),
+     ["version", Versions("^pgbouncer # keeps"), "", ""],
+     ["`max_prepared_statements`", Figure("keeps# prepared statements"), "", ""]])
 
 
 def drain_row(heading: str) -> Row:
@@ -207,4 +246,5 @@ FEED = Section(
 
 SECTIONS = {"membership": MEMBERSHIP, "start": START, "actors": ACTORS, "counts": COUNTS, "recovery": RECOVERY,
             "memory": MEMORY, "writes": WRITES, "store-json": STORE_JSON, "transactions": TRANSACTIONS,
-            "large-states": LARGE_STATES, "messages": MESSAGES, "backlog": BACKLOG, "feed": FEED}
+            "large-states": LARGE_STATES, "messages": MESSAGES, "backlog": BACKLOG, "sagas": SAGAS, "pooler": POOLER,
+            "feed": FEED}

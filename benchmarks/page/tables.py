@@ -53,6 +53,17 @@ class OverRounds(Figure):
         return figure if count[2] == count[3] else f"{figure}, converged in {count[1]}"
 
 
+class Versions(Figure):
+    """Each # of `pattern` captures a version, which fills a {} of `layout` as it is."""
+
+    def cell(self, output: str | None) -> str:
+        if output is None:
+            return NOT_MEASURED
+        if not (match := re.search(self.pattern.replace("#", r"(\d+(?:\.\d+)*)"), output, re.MULTILINE)):
+            raise BenchmarkError(f"the output has no match for: {self.pattern}")
+        return self.layout.format(*match.groups())
+
+
 Row = Sequence[str | Figure]
 Table = Sequence[Row]  # The first row is the header.
 

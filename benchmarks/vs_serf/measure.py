@@ -154,15 +154,23 @@ def idle_steps(cluster, options, _number):
     yield usage.of_idle(cluster, options.idle)
 
 
-def all_steps(cluster, options, number):
-    """Yields lists of samples by measurement."""
+def victim_of(cluster, number):
+    return cluster.names[1 + number % (len(cluster.names) - 1)]  # never the seed, it is a special case
+
+
+def steps_without_timeouts(cluster, options, number):
+    """Like `all_steps`, but ends before the freeze."""
     yield from idle_steps(cluster, options, number)
     for index in range(options.updates):
         yield update(cluster, f"update-{index + 1}")
-    victim = cluster.names[1 + number % (len(cluster.names) - 1)]  # never the seed, it is a special case
-    yield kill(cluster, victim)
-    yield restart(cluster, victim)
-    frozen = freeze(cluster, victim)
+    yield kill(cluster, victim_of(cluster, number))
+    yield restart(cluster, victim_of(cluster, number))
+
+
+def all_steps(cluster, options, number):
+    """Yields lists of samples by measurement."""
+    yield from steps_without_timeouts(cluster, options, number)
+    frozen = freeze(cluster, victim_of(cluster, number))
     yield frozen
     if math.isfinite(frozen["freeze"][0]) and math.isfinite(frozen["unfreeze"][0]):
         yield pauses(cluster, frozen["freeze_first"][0] / 1000, options.pause_step)

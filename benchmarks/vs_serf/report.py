@@ -13,9 +13,12 @@ ROWS = [
     ("start", "last start -> all see all, ms", 1 / 3),
     ("update_99", "update -> 99 % know, ms", 1 / 10),
     ("update_all", "update -> all know, ms", None),
+    ("update_all_default", "  with CAF's default scheduler", None),
     ("kill_first", "kill -9 -> first knows, ms", None),
     ("kill_all", "kill -9 -> all know, ms", 1 / 4),
+    ("kill_all_default", "  with CAF's default scheduler", None),
     ("restart", "restart 2 s later -> all see it, ms", 1),
+    ("restart_default", "  with CAF's default scheduler", None),
     ("freeze_suspected", "frozen -> first suspects, ms", None),
     ("freeze_first", "frozen -> first knows, ms", None),
     ("freeze", "frozen -> all know, ms", None),
@@ -31,8 +34,9 @@ ROWS = [
     ("rss_gossipd", "  of gossipd", 1),
     ("pss", "PSS per node, MB", None),
 ]
+WITH_DEFAULT_SCHEDULER = "update_all", "kill_all", "restart", "idle_cpu", "rss"
 # Serf has one configuration, so the variants of our side are compared with the same samples.
-SERF_KEYS = {"idle_cpu_default": "idle_cpu", "rss_default": "rss", "rss_gossipd": "rss"}
+SERF_KEYS = {f"{key}_default": key for key in WITH_DEFAULT_SCHEDULER} | {"rss_gossipd": "rss"}
 
 
 def number(value):

@@ -40,7 +40,8 @@ class Cells(unittest.TestCase):
 
     def test_each_row_shows_its_own_measurement(self):
         ours = {key: [1] for key, _, _ in report.ROWS} | {
-            "idle_cpu": [2], "idle_cpu_default": [3], "rss": [4], "rss_default": [5], "rss_gossipd": [6]}
+            "idle_cpu": [2], "idle_cpu_default": [3], "rss": [4], "rss_default": [5], "rss_gossipd": [6],
+            "update_all_default": [10]}
         serf = {key: [7] for key, _, _ in report.ROWS if key not in report.SERF_KEYS} | {"idle_cpu": [8], "rss": [9]}
         rounds = [{"side": "ours", **ours}, {"side": "serf", **serf},
                   {"side": "ours", **ours}, {"side": "serf", **serf, "update_all": [1, 1, math.inf], "pause": []}]
@@ -51,6 +52,7 @@ class Cells(unittest.TestCase):
                     ["resident memory per node", "5 MB", "9 MB", "default"],
                     ["resident memory of `gossipd`", "6 MB", "9 MB", "`sharing`"],
                     ["all nodes have an update", "1 ms", "7 ms, converged in 1 of 2 rounds", "`sharing`"],
+                    ["all nodes have an update", "10 ms", "7 ms, converged in 1 of 2 rounds", "default"],
                     ["longest pause survived", "1 s (1–1)", "7 s (7–7), converged in 1 of 2 rounds", "`sharing`"]):
             self.assertIn(row, rows)
 

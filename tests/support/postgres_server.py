@@ -171,15 +171,16 @@ class PostgresServer:
 
 
 @contextlib.contextmanager
-def pgbouncer(server):
+def pgbouncer(server, program="pgbouncer", extra_settings=""):
     """Runs a transaction pooler with 20 sessions beside the server. Yields an argument for `connection_string`."""
     pooler = types.SimpleNamespace(address=server.address, port=free_port())
     settings = server.directory / "pgbouncer.ini"
     settings.write_text(f"[databases]\npostgres = host={server.address} port={server.port} user=postgres\n"
                         f"[pgbouncer]\nlisten_addr = {pooler.address}\nlisten_port = {pooler.port}\nunix_socket_dir =\n"
-                        "auth_type = any\npool_mode = transaction\ndefault_pool_size = 20\nmax_client_conn = 2000\n")
+                        "auth_type = any\npool_mode = transaction\ndefault_pool_size = 20\nmax_client_conn = 2000\n"
+                        + extra_settings)
     settings.chmod(0o644)
-    with subprocess.Popen([*server.inside, *AS_OWNER, "pgbouncer", "--quiet", settings],
+    with subprocess.Popen([*server.inside, *AS_OWNER, program, "--quiet", settings],
                           stdin=subprocess.DEVNULL) as process:
         try:
             yield pooler  # A store retries while the pooler starts.
