@@ -139,21 +139,46 @@ void read_full_header(header_reader& reader, record_header& header) {
   }
 }
 
-} // namespace
-
-std::string encode_record(const record_header& header, std::string_view state) {
+/// Returns no bytes if the record is the bare state.
+std::string encode_body(const record_header& header, std::string_view state) {
   const bool is_plain = header.is_plain();
-  if (is_plain && (state.empty() || (header.type.fingerprint == 0 && !header_body(state))))
-    return std::string{state};
   std::string body;
+  if (is_plain && (state.empty() || (header.type.fingerprint == 0 && !header_body(state))))
+    return body;
   const auto full = header.items_version == 0 ? header_format::full : header_format::with_items;
   append_number(body, is_plain ? header_format::plain : full);
   append_number(body, header.type.fingerprint);
   if (!is_plain)
     append_full_header(body, header);
+  return body;
+}
+
+std::size_t guard_run(const record_header& header, std::string_view state) {
+  return record_guard_min
+         + (header.is_plain() ? 0 : std::min(state.size(), record_guard_extra_max));
+}
+
+} // namespace
+
+bool detail::is_record_of(std::string_view bytes, const record_header& header,
+                          std::string_view state) {
+  if (!bytes.ends_with(state))
+    return false;
+  const auto prefix = bytes.substr(0, bytes.size() - state.size());
+  const auto body = encode_body(header, state);
+  if (body.empty())
+    return prefix.empty();
+  const auto found = header_body(prefix);
+  return found && *found == body && header_size(prefix, *found) == prefix.size()
+         && prefix.find_first_not_of(record_guard) == guard_run(header, state);
+}
+
+std::string encode_record(const record_header& header, std::string_view state) {
+  const auto body = encode_body(header, state);
+  if (body.empty())
+    return std::string{state};
   std::string bytes;
-  const auto run =
-      record_guard_min + (is_plain ? 0 : std::min(state.size(), record_guard_extra_max));
+  const auto run = guard_run(header, state);
   bytes.reserve(run + record_magic.size() + 2 * sizeof(std::uint32_t) + body.size() + state.size());
   bytes.append(run, record_guard).append(record_magic);
   append_number(bytes, static_cast<std::uint32_t>(body.size()));

@@ -74,6 +74,14 @@ struct entity_record : record_header {
 /// Returns no bytes for a plain record without a state, which stands for "no entity".
 [[nodiscard]] std::string encode_record(const record_header& header, std::string_view state);
 
+namespace detail {
+
+/// Would `encode_record` return `bytes`? It copies no state.
+[[nodiscard]] bool is_record_of(std::string_view bytes, const record_header& header,
+                                std::string_view state);
+
+} // namespace detail
+
 /// Bytes without a header are a state of version 0 with an unknown fingerprint.
 /// Errors: invalid_argument, for a header of a later release.
 [[nodiscard]] expected<entity_record> decode_record(std::string_view bytes);

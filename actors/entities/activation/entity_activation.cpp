@@ -359,7 +359,10 @@ caf::invoke_message_result entity_activation::take_turn(entity_body& body,
   if (!is_skipped)
     trace_.end_handler(signature_);
   actor_adapter actor{self, *region_};
-  machine_.prepare(end_of(self, call), actor, [&] { return serialize(body); });
+  {
+    state_buffer buffer; // The responses are serialized into it next.
+    machine_.prepare(end_of(self, call), actor, [&] { return serialize(body, buffer.bytes()); });
+  }
   finish_turn(body, call);
   if (const auto origin = machine_.take_warning(); !origin.empty())
     reports().note_unfinished_work(key_, origin);
@@ -500,14 +503,21 @@ turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation&
 }
 
 serialized_state entity_activation::serialize(entity_body& body) {
+  state_buffer buffer;
+  return serialize(body, buffer.bytes()).map([](const std::optional<state_view>& state) {
+    return state ? std::optional{state->copy()} : std::nullopt;
+  });
+}
+
+buffered_state entity_activation::serialize(entity_body& body, std::vector<char>& buffer) {
   const auto& type = region_->type();
   if (!type.is_portable || first_message_ != nullptr)
     return std::nullopt;
-  auto state = save_entity_state(body, type);
+  const auto state = save_entity_state(body, type, buffer);
   if (!state)
-    return type.may_use_last_message ? serialized_state{} : tl::unexpected<error>{state.error()};
+    return type.may_use_last_message ? buffered_state{} : tl::unexpected<error>{state.error()};
   region_->reports().note_serialized(state->bytes.size());
-  return std::move(*state);
+  return *state;
 }
 
 expected<void> entity_activation::set_subscribed(const std::string& topic, bool is_subscribed) {

@@ -229,6 +229,7 @@ private:
   void call_handler(entity_body& body, caf::mailbox_element& element, invocation& call);
   [[nodiscard]] turn_end end_of(caf::scheduled_actor& self, const invocation& call) const;
   [[nodiscard]] serialized_state serialize(entity_body& body);
+  [[nodiscard]] buffered_state serialize(entity_body& body, std::vector<char>& buffer);
   /// Commits or rolls back the prepared turn, and lets the actor continue or terminate.
   void finish_turn(entity_body& body, const invocation& call);
   /// Passes the result of the prepared turn on, and returns the rest of it.

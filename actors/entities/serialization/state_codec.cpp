@@ -10,7 +10,6 @@
 #include <caf/sec.hpp>
 #include <caf/serializer.hpp>
 
-#include "actors/cluster/common/scratch_buffer.hpp"
 #include "actors/cluster/common/serialization/content.hpp"
 #include "actors/cluster/common/value_search.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
@@ -44,20 +43,31 @@ bool is_written_with(const value_writer& write, std::uint64_t fingerprint) {
   return is_saved && !trace.contradicts(fingerprint);
 }
 
+expected<state_view> save_and_check(caf::actor_system& sys, const state_schema& schema, void* state,
+                                    std::vector<char>& buffer) {
+  auto saved = schema.save(state, empty_bytes::are_a_deletion, buffer);
+  if (saved && holds_message(sys, [&](caf::serializer& sink) { return schema.write(sink, state); }))
+    return refuse_message();
+  return saved;
+}
+
 } // namespace
 
 expected<saved_value> save_state(const value_writer& write) {
+  state_buffer buffer;
+  return save_state(write, buffer.bytes()).map(&saved_view::copy);
+}
+
+expected<saved_view> save_state(const value_writer& write, std::vector<char>& buffer) {
   value_trace trace;
-  scratch_buffer<> scratch;
-  auto& bytes = scratch.bytes();
   caf::error failure;
   if (const auto thrown =
-          thrown_by([&] { failure = save_value(write, bytes, value_kind::entity_state, &trace); }))
+          thrown_by([&] { failure = save_value(write, buffer, value_kind::entity_state, &trace); }))
     return fail(errc::invalid_argument, "the state's `inspect` has thrown: " + *thrown);
   if (!failure) // With CAF 0.17, each comparison below allocates.
-    return saved_value{{bytes.data(), bytes.size()},
-                       trace.fingerprint.value(),
-                       trace.lists.may_have_empty_bit_vector()};
+    return saved_view{{buffer.data(), buffer.size()},
+                      trace.fingerprint.value(),
+                      trace.lists.may_have_empty_bit_vector()};
   if (failure == caf::sec::no_context)
     return fail(errc::invalid_argument,
                 "the state cannot be serialized, because it holds an actor handle or a message; "
@@ -112,15 +122,19 @@ bool holds_handle_or_message(entity_body& body, const entity_kind_type& type) {
 
 expected<typed_bytes> save_checked_state(caf::actor_system& sys, const state_schema& schema,
                                          void* state) {
-  auto saved = schema.save(state);
-  if (saved && holds_message(sys, [&](caf::serializer& sink) { return schema.write(sink, state); }))
-    return refuse_message();
-  return saved;
+  state_buffer buffer;
+  return save_and_check(sys, schema, state, buffer.bytes()).map(&state_view::copy);
 }
 
 expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type& type) {
   assert(type.schema);
   return save_checked_state(body.as_actor().system(), *type.schema, body.state_address());
+}
+
+expected<state_view> save_entity_state(entity_body& body, const entity_kind_type& type,
+                                       std::vector<char>& buffer) {
+  assert(type.schema);
+  return save_and_check(body.as_actor().system(), *type.schema, body.state_address(), buffer);
 }
 
 expected<void> load_entity_state(entity_body& body, const entity_kind_type& type,

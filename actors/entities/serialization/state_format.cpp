@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <caf/fwd.hpp>
 
@@ -49,11 +50,17 @@ bool state_format::are_equal(std::string_view converted, std::string_view origin
 }
 
 expected<saved_value> state_format::save(void* state, detail::field_pass* pass) const {
+  state_buffer buffer;
+  return save(state, pass, buffer.bytes()).map(&saved_view::copy);
+}
+
+expected<saved_view> state_format::save(void* state, detail::field_pass* pass,
+                                        std::vector<char>& buffer) const {
   const auto write_in_pass = [&](caf::serializer& sink) {
     const field_pass_scope scope{&sink, pass};
     return write(sink, state);
   };
-  auto saved = save_state(std::cref(write_in_pass)); // A copy would allocate.
+  auto saved = save_state(std::cref(write_in_pass), buffer); // A copy would allocate.
   if (pass != nullptr && pass->has_reserved_version)
     return version_conflict(*pass);
   if (!saved || !saved->may_have_empty_bit_vector)
@@ -67,16 +74,16 @@ expected<saved_value> state_format::save(void* state, detail::field_pass* pass) 
   return saved;
 }
 
-expected<typed_bytes> state_format::save_from(std::uint32_t version, void* state,
-                                              empty_bytes meaning) const {
+expected<state_view> state_format::save_from(std::uint32_t version, void* state,
+                                             empty_bytes meaning, std::vector<char>& buffer) const {
   for (detail::field_pass pass{version, version};;) {
-    auto saved = save(state, &pass);
+    const auto saved = save(state, &pass, buffer);
     if (!saved)
       return tl::unexpected<error>{saved.error()};
     const bool looks_deleted = saved->bytes.empty() && meaning == empty_bytes::are_a_deletion;
     const auto needed = looks_deleted ? pass.highest_omitted : pass.highest_changed;
     if (needed <= pass.version)
-      return typed_bytes{{pass.version, saved->fingerprint}, std::move(saved->bytes)};
+      return state_view{{pass.version, saved->fingerprint}, saved->bytes};
     pass = {needed, version};
   }
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <string_view>
+#include <vector>
 
 #include "actors/entities/serialization/state_codec.hpp"
 #include "caf_gossip/added_field.hpp"
@@ -32,9 +33,9 @@ public:
   }
   [[nodiscard]] expected<saved_value> save(void* state, detail::field_pass* pass = nullptr) const;
   /// Saves in the lowest version from `version` on that omits only fields with their defaults.
-  [[nodiscard]] expected<typed_bytes>
-  save_from(std::uint32_t version, void* state,
-            empty_bytes meaning = empty_bytes::are_a_deletion) const;
+  [[nodiscard]] expected<state_view> save_from(std::uint32_t version, void* state,
+                                               empty_bytes meaning,
+                                               std::vector<char>& buffer) const;
   /// `state` is newly constructed. After an error its value is unspecified.
   [[nodiscard]] expected<void> load(void* state, std::string_view bytes, std::uint64_t fingerprint,
                                     detail::field_pass* pass = nullptr) const;
@@ -45,6 +46,9 @@ public:
   [[nodiscard]] bool is_constant() const { return operations_->is_constant; }
 
 private:
+  [[nodiscard]] expected<saved_view> save(void* state, detail::field_pass* pass,
+                                          std::vector<char>& buffer) const;
+
   const state_class* operations_;
 };
 

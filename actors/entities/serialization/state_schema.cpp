@@ -136,8 +136,12 @@ expected<typed_bytes> state_schema::step::apply(void* state) const {
   if (!callable)
     return schema_error("this node is terminating");
   return call_conversion(*this, [&] {
-    return (*callable)(state).and_then(
-        [&](const auto& result) { return target.save_from(conversion.to, result.get()); });
+    return (*callable)(state).and_then([&](const auto& result) {
+      state_buffer buffer;
+      return target
+          .save_from(conversion.to, result.get(), empty_bytes::are_a_deletion, buffer.bytes())
+          .map(&state_view::copy);
+    });
   });
 }
 
@@ -193,7 +197,7 @@ expected<const state_schema::step*> state_schema::first_upgrade(const typed_byte
   const auto agrees = [&](const step* other) {
     const auto first = apply_upgrades(*fitting.front(), state);
     const auto second = apply_upgrades(*other, state);
-    return first && second && are_equal(*second, *first);
+    return first && second && are_equal(*second, {first->type, first->bytes});
   };
   if (!fitting.empty() && std::all_of(fitting.begin() + 1, fitting.end(), agrees))
     return fitting.front();
@@ -221,22 +225,30 @@ expected<typed_bytes> state_schema::apply_upgrades(const step& first, typed_byte
 
 // -- states ---------------------------------------------------------------------------------------
 
-bool state_schema::are_equal(const typed_bytes& converted, const typed_bytes& original) const {
+bool state_schema::are_equal(const typed_bytes& converted, state_view original) const {
   detail::field_pass pass{original.type.version};
   return converted.type.version == pass.version
          && format_.are_equal(converted.bytes, original.bytes, &pass);
 }
 
 expected<typed_bytes> state_schema::save(void* state, empty_bytes meaning) const {
-  auto present = format_.save_from(version_, state, meaning);
+  state_buffer buffer;
+  return save(state, meaning, buffer.bytes()).map(&state_view::copy);
+}
+
+expected<state_view> state_schema::save(void* state, empty_bytes meaning,
+                                        std::vector<char>& buffer) const {
+  auto present = format_.save_from(version_, state, meaning, buffer);
   if (!present || !downgrade_)
     return present;
   if (auto earlier = downgrade_->apply(state);
       earlier && (!earlier->bytes.empty() || meaning == empty_bytes::are_a_value)
       && earlier->type.version < upgrade_after(*downgrade_)->conversion.to)
     if (const auto restored = apply_upgrades(*upgrade_after(*downgrade_), *earlier);
-        restored && are_equal(*restored, *present))
-      return earlier;
+        restored && are_equal(*restored, *present)) {
+      buffer.assign(earlier->bytes.begin(), earlier->bytes.end());
+      return state_view{earlier->type, {buffer.data(), buffer.size()}};
+    }
   return present;
 }
 

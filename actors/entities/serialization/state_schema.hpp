@@ -37,6 +37,8 @@ public:
   /// Errors: invalid_argument.
   [[nodiscard]] expected<typed_bytes> save(void* state,
                                            empty_bytes meaning = empty_bytes::are_a_deletion) const;
+  [[nodiscard]] expected<state_view> save(void* state, empty_bytes meaning,
+                                          std::vector<char>& buffer) const;
   /// `state` is newly constructed. Errors: invalid_argument, with both versions and the remedy.
   [[nodiscard]] expected<void> load(void* state, state_type stored, std::string_view bytes) const;
   /// For bytes without a version: returns the versions in which `load` succeeds, among those that
@@ -87,7 +89,7 @@ private:
   [[nodiscard]] expected<typed_bytes> apply_upgrades(const step& first, typed_bytes state,
                                                      void* destination = nullptr) const;
   /// Both have the present type.
-  [[nodiscard]] bool are_equal(const typed_bytes& converted, const typed_bytes& original) const;
+  [[nodiscard]] bool are_equal(const typed_bytes& converted, state_view original) const;
   [[nodiscard]] expected<void> load_present(void* state, state_type stored,
                                             std::string_view bytes) const;
 

@@ -97,17 +97,31 @@ std::string entity_turn::encode(const typed_bytes& state) {
   return encode_record(header_, state.bytes);
 }
 
+void entity_turn::draft_record(state_view state) {
+  header_.type = state.type;
+  if (detail::is_record_of(committed_.bytes, header_, state.bytes))
+    draft_.record.reset();
+  else
+    draft_.record = encode_record(header_, state.bytes);
+}
+
 void entity_turn::prepare_record(const serialized_state& state) {
+  prepare_record(state.map([](const std::optional<typed_bytes>& saved) {
+    return saved ? std::optional{state_view{saved->type, saved->bytes}} : std::nullopt;
+  }));
+}
+
+void entity_turn::prepare_record(const buffered_state& state) {
   assert(draft_.end != turn_end::thrown || draft_.failure);
   if (!state)
     return fail(state.error());
   draft_.has_state = state->has_value();
   if (draft_.has_state) {
-    draft_.record = encode(**state);
+    draft_record(**state);
     draft_.has_new_calls = false;
   } else if (draft_.has_new_header && needs_state()) {
     const auto previous = decode_record(committed_.bytes).value_or(entity_record{});
-    draft_.record = encode({previous.type, std::string{previous.state}});
+    draft_record({previous.type, previous.state});
   }
   // Without replicas, a store can take a state that does not fit into a message.
   if (!draft_.record || draft_.end == turn_end::stopped
@@ -120,8 +134,8 @@ void entity_turn::prepare_record(const serialized_state& state) {
 }
 
 void entity_turn::omit_default_record() {
-  if (draft_.record && !config_.has_events && header_ == record_header{.type = header_.type})
-    draft_.record->clear();
+  if (draft_.has_state && !config_.has_events && header_ == record_header{.type = header_.type})
+    draft_.record.emplace();
 }
 
 void entity_turn::fail_for_size() {
@@ -233,7 +247,7 @@ void entity_turn::commit(turn_result& result) {
   if (!keeps_state())
     committed_.is_current = draft_.has_state;
   if (draft_.has_new_calls) {
-    const auto prepared = decode_record(draft_.record ? *draft_.record : committed_.bytes);
+    const auto prepared = decode_record(prepared_record());
     draft_.record = encode_record(header_, prepared ? prepared->state : "");
   }
   if (draft_.record && *draft_.record != committed_.bytes) {

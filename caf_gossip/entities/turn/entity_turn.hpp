@@ -24,6 +24,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -45,6 +46,16 @@ struct typed_bytes {
 
 /// Nothing stands for a state that is not serialized between messages.
 using serialized_state = expected<std::optional<typed_bytes>>;
+
+/// A state that is still in the buffer into which it was serialized.
+struct state_view {
+  state_type type;
+  std::string_view bytes;
+
+  [[nodiscard]] typed_bytes copy() const { return {type, std::string{bytes}}; }
+};
+
+using buffered_state = expected<std::optional<state_view>>;
 
 enum class turn_end : std::uint8_t {
   /// No handler has run.
@@ -132,11 +143,15 @@ public:
   /// Withdraws the call of `fail`.
   std::unique_ptr<error> take_failure() { return std::move(draft_.failure); }
 
-  /// The handler is over. Calls `save` for a `serialized_state` if the turn needs the state.
+  /// The handler is over. If the turn needs the state, calls `save` for a `serialized_state` or a
+  /// `buffered_state`, and copies its bytes only if the record has changed.
   template <class Save>
   void prepare(turn_end end, const Save& save) {
     draft_.end = end;
-    prepare_record(needs_state() ? save() : serialized_state{});
+    if (needs_state())
+      prepare_record(save());
+    else
+      prepare_record(buffered_state{});
   }
   /// The prepared turn has returned without a change, an effect or a failure.
   [[nodiscard]] bool changes_nothing() const;
@@ -234,6 +249,7 @@ private:
     std::unique_ptr<detail::turn_effects> effects{};
     /// What the turn commits if it fails.
     std::unique_ptr<detail::turn_effects> refusal{};
+    /// Nothing if the committed record stays.
     std::optional<std::string> record{};
     std::optional<std::size_t> size_to_check{};
     std::unique_ptr<error> failure{};
@@ -244,6 +260,11 @@ private:
   [[nodiscard]] bool has_run_code() const;
   [[nodiscard]] bool needs_state() const;
   void prepare_record(const serialized_state& state);
+  void prepare_record(const buffered_state& state);
+  void draft_record(state_view state);
+  [[nodiscard]] const std::string& prepared_record() const {
+    return draft_.record ? *draft_.record : committed_.bytes;
+  }
   [[nodiscard]] std::string encode(const typed_bytes& state);
   [[nodiscard]] bool keeps_state() const;
   /// Has the turn only moved a periodic reminder of a large stored record to its next time?

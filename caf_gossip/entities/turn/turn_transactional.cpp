@@ -47,7 +47,7 @@ void entity_turn::set_baseline(const serialized_state& state) {
 
 bool entity_turn::keeps_baseline() const {
   return draft_.before && draft_.end == turn_end::normal && !draft_.failure
-         && draft_.record == draft_.before->record
+         && (draft_.has_state || draft_.record) && prepared_record() == draft_.before->record
          && draft_.before->effects == (draft_.effects ? draft_.effects->change.effect_count() : 0);
 }
 
@@ -123,7 +123,7 @@ void entity_turn::place_tokens() {
   const bool may_use_items =
       draft_.may_use_token_items
       && (draft_.end != turn_end::stopped || header_.calls.in_items.count > 0);
-  const auto record = decode_record(draft_.record ? *draft_.record : committed_.bytes);
+  const auto record = decode_record(prepared_record());
   change_token_items(detail::place_tokens(header_.calls, items_->all(), record ? record->state : "",
                                           may_use_items));
 }
@@ -135,7 +135,7 @@ void entity_turn::change_token_items(detail::item_changes changes) {
 
 std::set<detail::call_number> entity_turn::dropped_tokens() const {
   if (header_.calls.token_count() == 0 || !is_live() || draft_.failure || !draft_.has_state
-      || draft_.record == committed_.bytes)
+      || !draft_.record || *draft_.record == committed_.bytes)
     return {};
   const auto previous = decode_record(committed_.bytes).value_or(entity_record{});
   detail::token_search before{header_.calls};
