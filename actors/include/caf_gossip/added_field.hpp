@@ -12,6 +12,7 @@
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/number_lists.hpp"
 #include "caf_gossip/state_class.hpp"
 
 namespace caf_gossip {
@@ -76,12 +77,13 @@ struct added_field {
 #if CAF_GOSSIP_CAF_1
   template <class Inspector>
   bool operator()(Inspector& f) {
-    return skip(f) || f.field(name, value)(f);
+    return skip(f) || write_whole_list(f, value) || f.field(name, value)(f);
   }
 #else
   template <class Inspector>
   friend compat::inspect_result<Inspector> inspect(Inspector& f, added_field& field) {
-    return field.skip(f) ? compat::inspect_result<Inspector>() : f(field.value);
+    return field.skip(f) || write_whole_list(f, field.value) ? compat::inspect_result<Inspector>()
+                                                             : f(field.value);
   }
 #endif
 };

@@ -18,6 +18,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/number_lists.hpp"
 
 #if CAF_GOSSIP_CAF_1
 #  include <caf/init_global_meta_objects.hpp>
@@ -57,10 +58,13 @@ struct field_collector {
   }
   template <class T, class... Rest>
   auto operator()([[maybe_unused]] std::string_view name, T& value, Rest&... rest) const {
+    if constexpr (may_take_list<Inspector, T>)
+      return std::tuple_cat(std::make_tuple(number_list_field<T>{name, value}), (*this)(rest...));
+    else
 #if CAF_GOSSIP_CAF_1
-    return std::tuple_cat(std::make_tuple(f.field(name, value)), (*this)(rest...));
+      return std::tuple_cat(std::make_tuple(f.field(name, value)), (*this)(rest...));
 #else
-    return std::tuple_cat(std::tie(value), (*this)(rest...));
+      return std::tuple_cat(std::tie(value), (*this)(rest...));
 #endif
   }
 };

@@ -16,6 +16,7 @@
 
 #include "caf_gossip/bit_vector_reader.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/number_lists.hpp"
 #include "caf_gossip/serializable.hpp"
 #include "caf_gossip/std_optional.hpp"
 
@@ -61,7 +62,8 @@ constexpr bool has_constant_default() {
 
 template <class State, class Inspector>
 caf::error inspect_state(Inspector& f, void* address) {
-  return compat::apply(f, *static_cast<State*>(address));
+  auto& state = *static_cast<State*>(address);
+  return detail::write_whole_list(f, state) ? caf::error{} : compat::apply(f, state);
 }
 
 #else
@@ -71,7 +73,7 @@ template <class State, class Inspector>
 caf::error inspect_state(Inspector& f, void* address) {
   auto& state = *static_cast<State*>(address);
   if constexpr (!has_inspect<State>)
-    return f.apply(state);
+    return detail::write_whole_list(f, state) ? caf::error{} : f.apply(state);
   else if constexpr (requires { inspect(f, state); })
     return inspect(f, state);
   else

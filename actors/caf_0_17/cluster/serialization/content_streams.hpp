@@ -8,6 +8,7 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include <caf/node_id.hpp>
@@ -15,10 +16,12 @@
 
 #include "actors/cluster/common/serialization/content.hpp"
 #include "caf_gossip/for_each_value.hpp"
+#include "caf_gossip/number_lists.hpp"
 
 namespace caf_gossip {
 
-class content_writer final : public for_each_value<caf::serializer, content_writer> {
+class content_writer final : public for_each_value<caf::serializer, content_writer>,
+                             public detail::number_list_sink {
 public:
   /// A value has no unit.
   content_writer(caf::execution_unit* unit, std::vector<char>& to, content_use use,
@@ -60,6 +63,18 @@ public:
   caf::error apply_raw(std::size_t size, void* from) override {
     lists_.raw_block();
     return output_.write_raw(from, size) ? caf::error{} : caf::sec::end_of_stream;
+  }
+
+  /// CAF decides which lists of bytes are raw blocks, because the first fingerprint shows that.
+  bool take_list(detail::number_list_ptr numbers) override {
+    const auto write = [this]<class T>(const std::vector<T>* list) {
+      if (sizeof(T) == 1 || !output_.takes_whole_lists())
+        return false;
+      lists_.begin(list->size());
+      lists_.end();
+      return output_.write_list(*list);
+    };
+    return std::visit(write, numbers);
   }
 
 private:

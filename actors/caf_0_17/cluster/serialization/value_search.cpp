@@ -11,6 +11,7 @@
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/for_each_value.hpp"
 #include "caf_gossip/net/stack_end.hpp"
+#include "caf_gossip/number_lists.hpp"
 
 namespace caf_gossip {
 
@@ -18,7 +19,8 @@ namespace {
 
 /// Without a context, CAF writes nothing for a `caf::message` and reports no error. That includes
 /// the context of a `caf::error`. With one, it begins an object.
-class message_finder final : public for_each_value<caf::serializer, message_finder> {
+class message_finder final : public for_each_value<caf::serializer, message_finder>,
+                             public detail::number_list_sink {
 public:
   using for_each_value::for_each_value;
 
@@ -28,13 +30,11 @@ public:
   }
   caf::error end_object() override { return {}; }
   caf::error begin_sequence(std::size_t&) override {
-    constexpr std::uintptr_t stack_reserve = 64U << 10U;
-    const auto here = net::stack_position();
-    return here - net::stack_end() < stack_reserve ? caf::error{caf::sec::invalid_argument}
-                                                   : caf::error{};
+    return has_stack() ? caf::error{} : caf::error{caf::sec::invalid_argument};
   }
   caf::error end_sequence() override { return {}; }
   caf::error apply_raw(std::size_t, void*) override { return {}; }
+  bool take_list(detail::number_list_ptr) override { return has_stack(); }
 
   template <class T>
   caf::error pass_on(T&) {
@@ -44,6 +44,11 @@ public:
   [[nodiscard]] bool has_found() const { return has_found_; }
 
 private:
+  static bool has_stack() {
+    constexpr std::uintptr_t stack_reserve = 64U << 10U;
+    return net::stack_position() - net::stack_end() >= stack_reserve;
+  }
+
   bool has_found_ = false;
 };
 

@@ -1,6 +1,7 @@
 #include "actors/caf_1/cluster/serialization/content_writer.hpp"
 
 #include <cstring>
+#include <variant>
 
 #include <caf/node_id.hpp>
 
@@ -215,6 +216,11 @@ bool content_writer::list(const std::vector<bool>& bits) {
     if (bits[index])
       packed[index / 8] |= static_cast<std::uint8_t>(1U << (index % 8));
   return bits.empty() || output_.write_list(packed) || refuse(caf::sec::end_of_stream);
+}
+
+bool content_writer::take_list(detail::number_list_ptr numbers) {
+  return output_.takes_whole_lists()
+         && std::visit([this](const auto* whole) { return output_.write_list(*whole); }, numbers);
 }
 
 } // namespace caf_gossip

@@ -15,6 +15,7 @@
 #include "actors/cluster/common/serialization/content_bytes.hpp"
 #include "actors/cluster/common/serialization/message_types.hpp"
 #include "actors/cluster/common/serialization/node_identity.hpp"
+#include "caf_gossip/number_lists.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {
@@ -78,7 +79,7 @@ inline bool is_config_value(caf::span<const caf::type_id_t> types) {
 /// For each of these alternatives, its index in CAF 0.17. That has an atom at 3, and lacks `none`.
 inline constexpr std::array<std::uint8_t, 9> config_value_indexes{9, 0, 1, 2, 4, 5, 6, 7, 8};
 
-class content_writer final : public caf::serializer {
+class content_writer final : public caf::serializer, public detail::number_list_sink {
 public:
   /// `sys` is null for a value or a state, which can hold neither handles nor messages. Without
   /// `exposed`, handles keep their ids.
@@ -129,6 +130,7 @@ public:
     return output_.write_raw(bytes.data(), bytes.size()) || refuse(caf::sec::end_of_stream);
   }
   bool list(const std::vector<bool>& bits) override;
+  bool take_list(detail::number_list_ptr numbers) override;
 
 private:
   template <class T>

@@ -65,6 +65,11 @@ public:
 
   [[nodiscard]] std::span<char> bytes() { return {bytes_.data(), size_}; }
   [[nodiscard]] fingerprint_builder& fingerprint() { return fingerprint_; }
+  /// May a list bypass the serializer? In a message, the serializer of CAF 0.17 searches the
+  /// numbers for actor handles. A list that is nested too deeply must cause the serializer's error.
+  [[nodiscard]] bool takes_whole_lists() const {
+    return use_ == content_use::entity_state && !is_too_deep();
+  }
   [[nodiscard]] bool is_too_long() const { return is_too_long_ || size_ > bytes_max_; }
   [[nodiscard]] bool has_too_many_elements() const { return elements_ > elements_max(size_); }
   /// Only a state has this limit.
