@@ -1,6 +1,7 @@
 #include "actors/entities/calls/call_retrier.hpp"
 
 #include <random>
+#include <vector>
 
 #include <caf/sec.hpp>
 
@@ -156,26 +157,27 @@ void call_retrier::attempt(call_map::iterator entry) {
 }
 
 caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const {
-  const auto rank = [&](const listed_actor& listed) {
-    const bool is_leaving = listed.local ? directory_->is_leaving() : listed.link->is_draining();
-    return call.coordinator.rank(listed.member.id, is_leaving, listed.revision);
-  };
-  const auto candidates = directory_->index().find(transaction_name(call.target));
+  const auto listing = directory_->index().find(transaction_name(call.target));
+  std::vector<detail::coordinator_candidate> candidates;
+  candidates.reserve(listing->size());
+  for (const auto& listed : *listing)
+    candidates.push_back(
+        {.member = &listed->member.id,
+         .is_leaving = listed->local ? directory_->is_leaving() : listed->link->is_draining(),
+         .generation = listed->revision,
+         .database_number = listed->database_number,
+         .index = candidates.size()});
   const host_directory hosts{directory_->index()};
   const auto needed = call.origin ? capability::durable_requests : capability::none;
-  const listed_actor* best = nullptr;
-  for (const auto& listed : *candidates) {
-    if (best != nullptr && !(rank(*listed) < rank(*best)))
-      continue;
-    if (const auto revision = hosts.revision_of(*listed); revision && supports(*revision, needed)) {
-      best = listed.get();
+  while (!candidates.empty()) {
+    const auto& listed = *listing->at(call.coordinator.take_best(candidates).index);
+    if (const auto revision = hosts.revision_of(listed); revision && supports(*revision, needed)) {
       call.coordinator_revision = *revision;
+      call.coordinator.choose(listed.member.id);
+      return listed.handle();
     }
   }
-  if (best == nullptr)
-    return nullptr;
-  call.coordinator.choose(best->member.id);
-  return best->handle();
+  return nullptr;
 }
 
 void call_retrier::on_response(std::uint64_t request_id, const caf::message& response) {

@@ -34,8 +34,9 @@ expected<void> call_services::add(caf::actor_system& sys,
     return fail(errc::already_stopped, "this node is terminating");
   if (transactions_.contains(name))
     return fail(errc::already_started, "this node already has the transaction " + in_quotes(name));
-  auto& coordinator = coordinators_[region.store().identity()];
+  auto& [coordinator, number] = databases_[region.store().identity()];
   if (!coordinator) {
+    number = databases_.size();
     coordinator = sys.spawn<coordinator_actor, caf::hidden>();
     module.add(coordinator);
   }
@@ -45,9 +46,11 @@ expected<void> call_services::add(caf::actor_system& sys,
                          auto& actor) { actor.add_type(participant, executor); });
   transactions_[name] = transaction;
   const auto entry = coordinator_actor::make_entry(coordinator, transaction);
+  transaction_marks marks{.database_number = number};
   guard.unlock();
-  auto published = module.directory()->publish(
-      transaction_name(name), entry, transaction->definition.interface, transaction->generation());
+  marks.generation = transaction->generation();
+  auto published = module.directory()->publish(transaction_name(name), entry,
+                                               transaction->definition.interface, marks);
   guard.lock();
   if (!published)
     transactions_.erase(name);
@@ -64,10 +67,10 @@ void call_services::granted(const std::string& type, const std::vector<detail::l
   if (loans.empty())
     return;
   std::unique_lock guard{mutex_};
-  const auto coordinators = coordinators_;
+  const auto databases = databases_;
   guard.unlock();
-  for (const auto& [store, coordinator] : coordinators)
-    service_actor::post<coordinator_actor>(coordinator,
+  for (const auto& [identity, known] : databases)
+    service_actor::post<coordinator_actor>(known.coordinator,
                                            [=](auto& actor) { actor.granted(type, loans); });
 }
 
@@ -75,13 +78,13 @@ void call_services::clear() {
   std::unique_lock guard{mutex_};
   is_cleared_ = true;
   const auto retrier = std::exchange(retrier_, nullptr);
-  const auto coordinators = std::exchange(coordinators_, {});
+  const auto databases = std::exchange(databases_, {});
   const auto transactions = std::exchange(transactions_, {});
   guard.unlock();
   if (retrier)
     compat::send_exit(retrier);
-  for (const auto& [store, coordinator] : coordinators)
-    compat::send_exit(coordinator);
+  for (const auto& [identity, known] : databases)
+    compat::send_exit(known.coordinator);
 }
 
 } // namespace caf_gossip

@@ -1,6 +1,7 @@
 /// The retrier and the transaction coordinators of one node. Each is spawned at its first use.
 #pragma once
 
+#include <cstddef>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -31,10 +32,16 @@ public:
   void clear();
 
 private:
+  struct database {
+    caf::actor coordinator;
+    /// See `coordinator_candidate`.
+    std::size_t number = 0;
+  };
+
   std::mutex mutex_;
   caf::actor retrier_;
   /// By the identity of the store.
-  std::map<std::string, caf::actor> coordinators_;
+  std::map<std::string, database> databases_;
   std::map<std::string, std::shared_ptr<const hosted_transaction>> transactions_;
   bool is_cleared_ = false;
 };

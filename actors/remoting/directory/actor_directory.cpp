@@ -99,7 +99,7 @@ expected<void> actor_directory::require_open(const caf::strong_actor_ptr& actor)
 // -- publishing -----------------------------------------------------------------------------------
 
 expected<void> actor_directory::publish(const std::string& name, const caf::strong_actor_ptr& actor,
-                                        const actor_interface& interface, std::uint8_t revision) {
+                                        const actor_interface& interface, transaction_marks marks) {
   if (auto enabled = require_enabled(); !enabled)
     return enabled;
   if (auto valid = check_actor_name(name); !valid)
@@ -114,7 +114,7 @@ expected<void> actor_directory::publish(const std::string& name, const caf::stro
                                                   : "belongs to another actor system"));
   if (auto open = require_open(actor); !open)
     return open;
-  if (auto published = local_->publish(name, actor, interface, revision); !published)
+  if (auto published = local_->publish(name, actor, interface, marks); !published)
     return published;
   auto open = require_open(actor);
   if (!open)

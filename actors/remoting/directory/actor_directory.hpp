@@ -60,7 +60,7 @@ public:
   /// terminates. Errors: disabled, invalid_argument, limit_reached, invalid_state (client); nothing
   /// has changed then.
   expected<void> publish(const std::string& name, const caf::strong_actor_ptr& actor,
-                         const actor_interface& interface, std::uint8_t revision = 0);
+                         const actor_interface& interface, transaction_marks marks = {});
   /// Errors: disabled, actor_not_found.
   expected<void> withdraw(std::string_view name, const caf::strong_actor_ptr& actor);
 

@@ -40,10 +40,11 @@ local_registry::local_registry(const config& cfg, std::shared_ptr<name_index> in
       self_{cfg.node_id, 0, {}} {}
 
 expected<void> local_registry::publish(const std::string& name, const caf::strong_actor_ptr& actor,
-                                       const actor_interface& interface, std::uint8_t revision) {
+                                       const actor_interface& interface, transaction_marks marks) {
   assert(wire_ && post_ && actor);
   published_actor entry{name, wire_->exposed().give(actor), interface};
-  entry.reason = name == gate_name ? remoting_revision : revision;
+  entry.reason = name == gate_name ? remoting_revision : marks.generation;
+  entry.category = marks.database_number;
   std::unique_lock guard{mutex_};
   const auto [known, is_new] = keys_.try_emplace({actor->id(), name});
   if (!is_new)
@@ -58,7 +59,8 @@ expected<void> local_registry::publish(const std::string& name, const caf::stron
     free_keys_.push_back(key);
     return written;
   }
-  const auto listed = make_listed(name, self_, entry.id, interface, actor, nullptr, revision);
+  const auto listed = make_listed(name, self_, entry.id, interface, actor, nullptr,
+                                  marks.generation, marks.database_number);
   assert(!published_.contains(key));
   count_added(entry);
   published_.emplace(key, publication{std::move(entry), listed});

@@ -68,7 +68,7 @@ public:
   /// Publishes a local actor until it terminates. Errors: limit_reached, authority_conflict;
   /// nothing has changed then.
   expected<void> publish(const std::string& name, const caf::strong_actor_ptr& actor,
-                         const actor_interface& interface, std::uint8_t revision = 0);
+                         const actor_interface& interface, transaction_marks marks = {});
   /// Errors: actor_not_found.
   expected<void> withdraw(std::string_view name, const caf::strong_actor_ptr& actor);
   /// Drops a name and the handles that peers have of its actor, without notifying them.

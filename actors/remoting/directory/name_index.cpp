@@ -33,11 +33,12 @@ void listed_actor::send(caf::mailbox_element_ptr what, compat::execution_unit* c
 
 listed_actor_ptr make_listed(std::string name, member_ref member, std::uint64_t id,
                              actor_interface interface, caf::strong_actor_ptr local,
-                             std::shared_ptr<peer_connection> link, std::uint8_t revision) {
+                             std::shared_ptr<peer_connection> link, std::uint8_t revision,
+                             std::uint64_t database_number) {
   const auto hash = content_hash{}.add(member.id).add(id).finish();
-  return std::make_shared<const listed_actor>(listed_actor{std::move(name), std::move(member), id,
-                                                           std::move(interface), std::move(local),
-                                                           std::move(link), hash, revision});
+  return std::make_shared<const listed_actor>(
+      listed_actor{std::move(name), std::move(member), id, std::move(interface), std::move(local),
+                   std::move(link), hash, revision, database_number});
 }
 
 void name_index::add(const listed_actor_ptr& what) {

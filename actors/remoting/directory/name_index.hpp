@@ -45,6 +45,8 @@ struct listed_actor {
   std::uint64_t hash = 0;
   /// For the `caf.gate` of another node its `remoting_revision`; for a transaction its generation.
   std::uint8_t revision = 0;
+  /// Only for a transaction; see `coordinator_candidate`.
+  std::uint64_t database_number = 0;
 
   [[nodiscard]] caf::strong_actor_ptr handle() const {
     return local ? local : link->proxy_of(id, interface);
@@ -70,7 +72,8 @@ using listed_actor_ptr = std::shared_ptr<const listed_actor>;
 [[nodiscard]] listed_actor_ptr make_listed(std::string name, member_ref member, std::uint64_t id,
                                            actor_interface interface, caf::strong_actor_ptr local,
                                            std::shared_ptr<peer_connection> link,
-                                           std::uint8_t revision = 0);
+                                           std::uint8_t revision = 0,
+                                           std::uint64_t database_number = 0);
 
 using actor_listing = std::vector<listed_actor_ptr>;
 

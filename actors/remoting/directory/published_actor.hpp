@@ -14,6 +14,12 @@
 
 namespace caf_gossip {
 
+/// What a transaction's entry says about its coordinator; see `coordinator_candidate`.
+struct transaction_marks {
+  std::uint8_t generation = 0;
+  std::uint64_t database_number = 0;
+};
+
 /// One actor under one name.
 struct published_actor {
   std::string name;
@@ -29,6 +35,8 @@ struct published_actor {
   /// The entry of a running `caf.gate` has no exit reason, and carries its node's revision there.
   /// The node's other entries can reach a peer first.
   [[nodiscard]] std::uint8_t revision() const { return has_ended ? 0 : reason; }
+  /// A running transaction likewise uses `category`, which releases up to 0.6.0 leave at 0.
+  [[nodiscard]] std::uint64_t database_number() const { return has_ended ? 0 : category; }
 
   /// Nothing for an actor that ended normally.
   [[nodiscard]] caf::error end() const { return compat::error_of({reason, category}); }

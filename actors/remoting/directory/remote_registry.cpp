@@ -72,7 +72,7 @@ void remote_registry::set_actor(const gossip_update& update, peer& owner,
   const member_ref member{update.member_id, update.incarnation,
                           known ? known->address : authority{}};
   const auto listed = make_listed(entry.name, member, entry.id, entry.interface, nullptr,
-                                  owner.link, entry.revision());
+                                  owner.link, entry.revision(), entry.database_number());
   owner.listed.emplace(key, listed);
   index_->add(listed);
 }

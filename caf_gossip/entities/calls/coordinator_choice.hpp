@@ -1,9 +1,14 @@
 /// Chooses the coordinator for each attempt of one transaction.
 #pragma once
 
+#include <algorithm>
+#include <cassert>
 #include <cstddef>
+#include <cstdint>
 #include <set>
 #include <tuple>
+#include <utility>
+#include <vector>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
@@ -11,16 +16,60 @@
 
 namespace caf_gossip::detail {
 
-/// All callers prefer the same member, so that its commits conflict with no others. That member has
-/// the lowest *generation* of the program's formats, so every host can read what it writes. A
-/// member that cannot read the call is *unable*; the search then continues from the other end.
+/// A member that has registered the transaction.
+struct coordinator_candidate {
+  const node_id* member = nullptr;
+  bool is_leaving = false;
+  /// Of the program's formats.
+  int generation = 0;
+  /// A member numbers its databases from 1, in the order of their first transactions. Members of
+  /// releases up to 0.6.0 have 0.
+  std::uint64_t database_number = 0;
+  /// The position in the caller's own list.
+  std::size_t index = 0;
+};
+
+/// All callers prefer the same member for one database, so that its commits conflict with no
+/// others. That member has the lowest generation, so every host can read what it writes. A member
+/// that cannot read the call is *unable*; the search then continues from the other end.
+///
+/// The databases go round-robin over equally fit members; a hash could put all on one member. The
+/// first database gets the lowest id, which callers up to 0.6.0 choose for every database.
 class coordinator_choice {
 public:
-  /// The member with the lowest rank is the best. The result refers to `member`.
+  /// Returns the fitness and the id; lower is better. The result refers to `member`.
   [[nodiscard]] auto rank(const node_id& member, bool is_leaving, int generation = 0) const {
-    return std::tuple{unable_.contains(member), is_leaving, failures_.count(member),
-                      unable_.empty() ? generation : -generation,
-                      ordered_id{&member, !unable_.empty()}};
+    return std::pair{std::tuple{unable_.contains(member), is_leaving, failures_.count(member),
+                                unable_.empty() ? generation : -generation},
+                     ordered_id{&member, !unable_.empty()}};
+  }
+
+  /// Removes the best candidate, and returns it. The order of `candidates` does not matter.
+  [[nodiscard]] coordinator_candidate
+  take_best(std::vector<coordinator_candidate>& candidates) const {
+    assert(!candidates.empty());
+    const auto rank_of = [this](const coordinator_candidate& candidate) {
+      return rank(*candidate.member, candidate.is_leaving, candidate.generation);
+    };
+    const auto precedes = [&](const auto& left, const auto& right) {
+      return rank_of(left) < rank_of(right);
+    };
+    // Members may number the databases differently, so the best one that has a number decides.
+    const auto numbering = *std::ranges::min_element(candidates, [&](auto& left, auto& right) {
+      return std::pair{left.database_number == 0, rank_of(left)}
+             < std::pair{right.database_number == 0, rank_of(right)};
+    });
+    auto best = std::ranges::min_element(candidates, precedes);
+    if (numbering.database_number > 1 && unable_.empty()) {
+      const auto equals = std::ranges::count(candidates, rank_of(*best).first,
+                                             [&](auto& other) { return rank_of(other).first; });
+      const auto turn = (numbering.database_number - 1) % static_cast<std::uint64_t>(equals);
+      best = candidates.begin() + static_cast<std::ptrdiff_t>(turn);
+      std::ranges::nth_element(candidates, best, precedes);
+    }
+    const auto taken = *best;
+    candidates.erase(best);
+    return taken;
   }
 
   void choose(const node_id& member) { chosen_ = member; }

@@ -2,6 +2,8 @@
 #include "caf_gossip/entities/calls/coordinator_choice.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -26,6 +28,27 @@ std::string asked_members(const error& response, bool names_cause) {
   return asked;
 }
 
+/// Each letter is a member. `adjust` changes the candidates, which start equally fit.
+std::string coordinators(const std::string& members, std::uint64_t database_count,
+                         const std::function<void(detail::coordinator_candidate&)>& adjust = {},
+                         const detail::coordinator_choice& choice = {}) {
+  std::vector<node_id> ids;
+  for (const char letter : members)
+    ids.emplace_back(1, letter);
+  std::string chosen;
+  for (std::uint64_t number = 1; number <= database_count; ++number) {
+    std::vector<detail::coordinator_candidate> candidates;
+    for (const auto& id : ids) {
+      candidates.push_back({.member = &id, .database_number = number, .index = candidates.size()});
+      if (adjust)
+        adjust(candidates.back());
+    }
+    chosen += ids.at(choice.take_best(candidates).index);
+    BOOST_TEST(candidates.size() == ids.size() - 1);
+  }
+  return chosen;
+}
+
 } // namespace
 
 BOOST_AUTO_TEST_SUITE(coordinator_choice)
@@ -45,6 +68,56 @@ BOOST_AUTO_TEST_CASE(the_oldest_release_is_asked_first_and_then_the_newest) {
   choice.choose("b");
   choice.note_error({errc::entity_failed, "too new [unreadable]"});
   BOOST_TEST((choice.rank("a", false, 2) < choice.rank("c", false, 1)));
+}
+
+BOOST_AUTO_TEST_CASE(databases_go_round_robin_whatever_the_order_of_the_registry) {
+  std::string members = "abcd";
+  for (bool has_next = true; has_next; has_next = std::ranges::next_permutation(members).found)
+    BOOST_TEST(coordinators(members, 6) == "abcdab");
+  BOOST_TEST(coordinators("a", 3) == "aaa");
+}
+
+BOOST_AUTO_TEST_CASE(only_the_fittest_members_share_the_databases) {
+  BOOST_TEST(coordinators("abc", 3, [](auto& listed) { listed.is_leaving = *listed.member == "b"; })
+             == "aca");
+  BOOST_TEST(coordinators("abc", 3,
+                          [](auto& listed) { listed.generation = *listed.member == "a" ? 2 : 1; })
+             == "bcb");
+}
+
+BOOST_AUTO_TEST_CASE(a_retry_goes_where_all_calls_go_once_the_failed_member_is_removed) {
+  detail::coordinator_choice choice;
+  choice.choose("b");
+  choice.note_unreachable();
+  BOOST_TEST(coordinators("abcd", 5, {}, choice) == coordinators("acd", 5));
+}
+
+BOOST_AUTO_TEST_CASE(members_without_database_numbers_get_their_share) {
+  const auto as_old = [](const std::string& old_members) {
+    return [=](auto& listed) {
+      if (old_members.find(*listed.member) != std::string::npos)
+        listed.database_number = 0;
+    };
+  };
+  BOOST_TEST(coordinators("abc", 3, as_old("a")) == "abc");
+  BOOST_TEST(coordinators("abc", 3, as_old("ab")) == "abc");
+  BOOST_TEST(coordinators("abc", 3, as_old("abc")) == "aaa");
+}
+
+BOOST_AUTO_TEST_CASE(the_lowest_member_decides_between_different_numberings) {
+  const auto reverse_on_a = [](auto& listed) {
+    if (*listed.member == "a")
+      listed.database_number = 4 - listed.database_number;
+  };
+  BOOST_TEST(coordinators("abc", 3, reverse_on_a) == "cba");
+  BOOST_TEST(coordinators("cba", 3, reverse_on_a) == "cba");
+}
+
+BOOST_AUTO_TEST_CASE(an_unreadable_call_of_any_database_continues_from_the_other_end) {
+  detail::coordinator_choice choice;
+  choice.choose("b");
+  choice.note_error({errc::entity_failed, "too new [unreadable]"});
+  BOOST_TEST(coordinators("abcd", 3, {}, choice) == "ddd");
 }
 
 BOOST_AUTO_TEST_SUITE_END()
