@@ -73,6 +73,7 @@ nav:
           - operate/stores.md
           - operate/postgresql.md
           - operate/high-availability.md
+          - operate/cells.md
           - operate/erasure.md
       - Running:
           - operate/administration.md

@@ -91,6 +91,7 @@ register full,release alone soak -- "${feature[@]}" benchmarks/soak
 register full,release alone timing -- "${feature[@]}" tests/timing
 register full,release alone rollout -- "${feature[@]}" tests/demo/shop_rollout_test.py
 register full,release alone durability patroni reminders -- "${feature[@]}" 'tests/durability/*.py'
+register full,release $waiting cells -- "${feature[@]}" examples/cells 'tests/durability/*.py'
 register nightly,release alone network-faults -- "${feature[@]}" tests/faults
 register nightly,release alone zones -- "${feature[@]}" 'tests/durability/*.py'
 register nightly,release alone flood -- "${feature[@]}" benchmarks/flood
@@ -377,7 +378,7 @@ step_saga_faults() {
 step_previous_release() { check_released --release previous; }
 
 check_released() { # <option>...
-  build release actor_peer cluster_node topic_node durability_node members
+  build release actor_peer cluster_node topic_node durability_node members cells
   scripts/check_released build/release "$@"
 }
 
@@ -391,6 +392,13 @@ step_network_faults() {
 step_zones() {
   build release durability_node
   CAF_GOSSIP_TIMING=1 tests/durability/zones_test.py build/release/tests/durability/durability_node
+}
+
+# The example on three PostgreSQL servers. Each run kills a server and a host.
+step_cells() {
+  build release cells
+  draw_seed
+  tests/durability/cells_test.py build/release/examples/cells --runs 20 --long-outage --seed "$seed"
 }
 
 # The ledgers on the three servers of packaging/patroni, while their primary fails.

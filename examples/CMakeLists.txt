@@ -3,7 +3,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 
 set(directories bank device_twins least_loaded members sessions shop trip without_caf worker_pool)
 if(TARGET caf_gossip_postgres)
-  list(APPEND directories counter_service)
+  list(APPEND directories cells counter_service)
 endif()
 if(CAF_GOSSIP_CAF_1)
   list(APPEND directories caf_1/observables)

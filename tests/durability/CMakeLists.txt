@@ -29,6 +29,10 @@ if(TARGET members)
   caf_gossip_test(durability.cluster_member integration "${CMAKE_CURRENT_SOURCE_DIR}/cluster_member_test.py"
                   "$<TARGET_FILE:durability_node>" "$<TARGET_FILE:members>")
 endif()
+if(TARGET cells)
+  # One crash run. The step `cells` of .ci/run makes 20.
+  caf_gossip_test(durability.cells integration "${CMAKE_CURRENT_SOURCE_DIR}/cells_test.py" "$<TARGET_FILE:cells>")
+endif()
 if(CAF_GOSSIP_TOOLS)
   add_executable(projection_node projection_node.cpp)
   target_link_libraries(projection_node PRIVATE caf_gossip_test_seam SQLite::SQLite3)

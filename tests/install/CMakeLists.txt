@@ -15,7 +15,7 @@ if(CAF_GOSSIP_INSTALL AND NOT CAF_GOSSIP_CORE_ONLY)
   list(TRANSFORM examples REPLACE "/main.cpp$" "")
   list(FILTER examples EXCLUDE REGEX "/without_caf$") # for the core-only package, below
   if(NOT TARGET caf_gossip_postgres)
-    list(FILTER examples EXCLUDE REGEX "/counter_service$")
+    list(FILTER examples EXCLUDE REGEX "/(cells|counter_service)$")
   endif()
   if(NOT CAF_GOSSIP_PACKAGE_TESTS)
     list(FILTER examples INCLUDE REGEX "/bank$")
