@@ -145,6 +145,8 @@ public:
   /// Positions that stand for the oldest retained event and for the head.
   static constexpr std::int64_t at_start = -1;
   static constexpr std::int64_t at_head = -2;
+  /// Only for a move: where a stopped follower neither repeats nor skips an event.
+  static constexpr std::int64_t at_resume = -3;
 
   /// Does not call the database. Fails for null, and for a store that is not built in.
   [[nodiscard]] static expected<feed_store> of(entity_store* store);

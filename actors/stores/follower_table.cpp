@@ -168,7 +168,8 @@ expected<std::int64_t> follower_table::first_position(const feed_follower& follo
         return fail(errc::state_not_found,
                     "it cannot get the whole history, because the events up to position "
                         + std::to_string(start->position)
-                        + " have expired; pass accept_partial_history or only_new_events");
+                        + " have expired; if its state may lack them, pass accept_partial_history "
+                          "or only_new_events");
       });
 }
 
@@ -263,14 +264,21 @@ expected<void> follower_table::check_move(const feed_follower& follower,
   if (!is_stored || (!*is_stored && position <= 0))
     return is_stored.map([](bool) {});
   return follower_error(name, "cannot resume there, because a drop, a purge or a deletion has "
-                              "discarded unhandled events or its state; delete its entity and "
-                              "move it to 0 to rebuild it, or move it to end to accept the loss");
+                              "discarded unhandled events or its state; see gossipctl doctor, or "
+                              "move it to end to accept the loss");
 }
 
 expected<void> follower_table::move(const std::string& name, std::int64_t position) const {
   return find_by_name(name).and_then([&](const feed_follower& follower) {
+    auto lowest = follower_state::active;
+    if (position == feed_store::at_resume) { // So a repeated command changes nothing.
+      if (follower.state == follower_state::active)
+        return follower.is_valid ? expected<void>{} : follower_error(name, "has an invalid cursor");
+      position = follower.state == follower_state::dropped ? follower.cursor.position : 0;
+      lowest = follower_state::dropped;
+    }
     return check_move(follower, position)
-        .and_then([&] { return activate(name, position, follower_state::active, follower.state); })
+        .and_then([&] { return activate(name, position, lowest, follower.state); })
         .and_then([&](bool is_moved) -> expected<void> {
           if (is_moved)
             return {};

@@ -218,7 +218,7 @@ class ProjectionLife:
         self.cluster.crash(1)
         self.expect_stopped(self.first, "its entity was deleted")
         for name in self.first.followers():
-            self.operate("feed", "move", name, 0)
+            self.operate("feed", "move", name, "resume")
         self.cluster.crash(0)
         self.expect_equal_after_load(self.first, self.renamed)
 

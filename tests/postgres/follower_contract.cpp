@@ -146,7 +146,7 @@ void check_deletion(const feed_probe& probe) {
   erase_state(probe);
   BOOST_REQUIRE(followers.end_deletion(totals.target, running));
   BOOST_TEST(adds(probe, totals, follower_change::none), "it waits for the operator's move");
-  BOOST_TEST(mentions(error_text(followers.move("totals", 2)), "move it to 0"));
+  BOOST_TEST(mentions(error_text(followers.move("totals", 2)), "cannot resume there"));
   BOOST_TEST((followers.drop("totals") && adds(probe, totals, follower_change::restarted)));
   BOOST_TEST(catch_up(probe) == "abc");
 

@@ -45,7 +45,7 @@ struct file_with_a_row {
     BOOST_TEST(error_text(store->load_receipts(std::vector{receipt_key{entity, "id"}})) == "");
     BOOST_TEST(error_text(store->read_inboxes(std::vector{inbox_query{entity}}, {})) == "");
     BOOST_TEST(error_text(store->count_inboxes(std::vector{count_query{entity}})) == "");
-    BOOST_TEST(error_text(store->scan_receivers(std::vector{receiver_query{"user"}})) == "");
+    BOOST_TEST(error_text(store->scan_receivers(std::vector{receiver_query{"user", {}}})) == "");
     BOOST_TEST(error_text(store->delete_expired_receipts(1)) == "");
     BOOST_TEST(error_text(store->inboxes()->read({"user"})) == "");
     BOOST_TEST(error_text(store->inboxes()->list_types({}, 10)) == "");

@@ -86,7 +86,8 @@ void check_follower(const detail::follower_report& follower, std::int64_t head, 
                     + std::to_string(head - follower.position) + " events and "
                     + std::to_string(follower.lag_seconds)
                     + " s, which holds back expiry and erasure";
-  const std::string drop = "; if it is retired, run `gossipctl feed drop`";
+  const std::string drop =
+      "; if it is retired, run `gossipctl feed drop " + printable(follower.name) + '`';
   if (follower.target_type.empty())
     return to.push_back({text, "check that its SQL consumer runs" + drop});
   const bool has_backlog = follower.waiting + follower.parked > 0;

@@ -175,9 +175,12 @@ http_response move_follower(caf::actor_system& sys, const admin_request& request
                        .follower = request.name};
   if (const auto& target = (*parameters)["to"]; target == "start" || target == "end")
     command.position = target == "start" ? feed_store::at_start : feed_store::at_head;
+  else if (target == "resume")
+    command.position = feed_store::at_resume;
   else if (!parse_whole(target, command.position) || command.position < 0)
-    return problem(400, "cannot move a follower to " + in_quotes(target)
-                            + "; expected start, end, or the position of the last event to skip");
+    return problem(
+        400, "cannot move a follower to " + in_quotes(target)
+                 + "; expected resume, start, end, or the position of the last event to skip");
   return change_follower(sys, command);
 }
 

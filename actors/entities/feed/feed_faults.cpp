@@ -7,24 +7,39 @@
 
 namespace caf_gossip::detail {
 
-finding describe_stopped(const feed_follower& stored) {
-  const auto subject = "follower " + in_quotes(stored.name) + " gets no events, because ";
-  const auto move = "`gossipctl feed move " + printable(stored.name) + ' ';
-  const auto rebuild = "run " + move + "0`, which fails if the history has expired; ";
-  if (stored.state >= follower_state::deleted)
-    return {subject + "its entity was deleted",
-            "to rebuild it, " + rebuild + "to accept the loss, move it to start"};
+namespace {
+
+const char* stop_reason(const feed_follower& stored) {
+  switch (stored.state) {
+    case follower_state::active:
+      return "its cursor is of another history of the feed";
+    case follower_state::dropped:
+      return stored.is_valid ? "it was dropped"
+                             : "it was dropped, and its next events have expired";
+    case follower_state::incomplete:
+      return "a drop, a purge or an unfinished deletion has discarded some of its events";
+    case follower_state::deleted:
+    case follower_state::retired:
+      break;
+  }
+  return "its entity was deleted";
+}
+
+} // namespace
+
+finding describe_stopped(const feed_follower& stored, std::int64_t start) {
+  const auto text =
+      "follower " + in_quotes(stored.name) + " gets no events, because " + stop_reason(stored);
+  const auto move = "`gossipctl feed move " + printable(stored.name);
+  const auto resume = "run " + move + " resume`";
+  const auto skip = "to continue without the missed events, run " + move + " end`";
   if (stored.state == follower_state::dropped && stored.is_valid)
-    return {subject + "it was dropped",
-            "remove the call of follow; or, unless its entity was deleted, resume it with " + move
-                + std::to_string(stored.cursor.position) + '`'};
-  const auto* reason =
-      stored.state == follower_state::incomplete
-          ? "a drop, a purge or an unfinished deletion has discarded some of its events"
-      : stored.state == follower_state::dropped ? "it was dropped, and its next events have expired"
-                                                : "its cursor is of another history of the feed";
-  return {subject + reason,
-          "to rebuild it, delete its entity and " + rebuild + "to accept the loss, move it to end"};
+    return {text, "remove the call of follow; or, unless its state is lost, " + resume};
+  if (start > 0)
+    return {text, "it cannot be rebuilt, because old events have expired; " + skip};
+  if (stored.state >= follower_state::deleted)
+    return {text, "to rebuild it, " + resume + "; " + skip};
+  return {text, "to rebuild it, delete its entity and " + resume + "; " + skip};
 }
 
 void feed_faults::set(const std::string& database, std::vector<feed_fault> faults) {

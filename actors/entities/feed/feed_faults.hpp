@@ -24,8 +24,9 @@ struct feed_fault {
   friend bool operator==(const feed_fault&, const feed_fault&) = default;
 };
 
-/// For a follower that the program follows, and whose row is inactive or invalid.
-[[nodiscard]] finding describe_stopped(const feed_follower& stored);
+/// For a follower that the program follows, and whose row is inactive or invalid. `start` is the
+/// position of the last expired event.
+[[nodiscard]] finding describe_stopped(const feed_follower& stored, std::int64_t start);
 
 /// Thread-safe; calls nothing under `mutex_`.
 class feed_faults {

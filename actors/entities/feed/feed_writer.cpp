@@ -178,7 +178,11 @@ expected<std::optional<finding>> feed_writer::find_fault(const local_follower& f
     return tl::unexpected<error>{stored.error()};
   if (*stored) {
     const bool has_recovered = (*stored)->state == follower_state::active && (*stored)->is_valid;
-    return has_recovered ? std::nullopt : std::optional{describe_stopped(**stored)};
+    if (has_recovered)
+      return std::nullopt;
+    return feed_->cursor_at(feed_store::at_start).map([&](feed_cursor start) {
+      return std::optional{describe_stopped(**stored, start.position)};
+    });
   }
   // A restore has lost its row, together with its state.
   declared.lag_ms = (clock().now() - follower.since) / std::chrono::milliseconds{1};

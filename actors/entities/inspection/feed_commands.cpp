@@ -125,6 +125,8 @@ std::string follower_change_text(const feed_request& request, const feed_report&
     subject += " at position " + std::to_string(follower->position);
   if (request.operation == feed_operation::drop)
     return "an operator has dropped " + subject;
+  if (request.position == feed_store::at_resume)
+    return "an operator has resumed " + subject;
   return "an operator has moved " + subject + " to "
          + (request.position == feed_store::at_start ? "the start"
             : request.position == feed_store::at_head

@@ -148,13 +148,14 @@ BOOST_AUTO_TEST_CASE(a_rollback_starts_although_the_follower_cannot_resume) {
   pay(1, 10);
   BOOST_TEST(total() == 10);
   BOOST_REQUIRE(table().drop("v1"));
-  BOOST_TEST(has_finding("resume it with `gossipctl feed move v1 10`"));
+  BOOST_TEST(has_finding("run `gossipctl feed move v1 resume`"));
   roll_out(release({}));
   BOOST_TEST(findings() == "");
   pay(1, 5);
   nodes.advance(2h);
   roll_out(release(first));
-  BOOST_TEST((total() == 10 && has_finding("its next events have expired")));
+  BOOST_TEST((total() == 10 && has_finding("its next events have expired; it cannot be rebuilt")));
+  BOOST_TEST(!table().move("v1", detail::feed_store::at_resume));
   const auto& types = entity_services::of(nodes.system("host-1"))->entities();
   BOOST_TEST(entity_metrics_text(nodes.node("host-1"), types)
                  .find("caf_gossip_feed_stopped_followers{type=\"total\"} 1\n")
@@ -171,8 +172,11 @@ BOOST_AUTO_TEST_CASE(deleting_its_entity_stops_a_follower_until_it_is_rebuilt) {
   BOOST_TEST(output.text().find("its entity was deleted") != std::string::npos);
   roll_out(release(first));
   BOOST_TEST(total() == 0);
-  BOOST_REQUIRE(table().move("v1", 0));
-  BOOST_TEST((total() == 55 && findings().empty()));
+  for (const bool is_dropped : {false, false, true}) { // A repeated command changes nothing.
+    BOOST_REQUIRE(!is_dropped || table().drop("v1"));
+    BOOST_REQUIRE(table().move("v1", detail::feed_store::at_resume));
+    BOOST_TEST((total() == 55 && findings().empty()));
+  }
 }
 
 BOOST_AUTO_TEST_CASE(a_follower_of_new_events_goes_on_after_a_deletion) {
