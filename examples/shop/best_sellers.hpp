@@ -46,14 +46,19 @@ inline ranking_actor::behavior_type make_ranking(ranking_actor::stateful_pointer
           }};
 }
 
-/// `name` names both the entity and its position in the feed. So a new name rebuilds the ranking
-/// from the first event, while the old ranking keeps serving.
+/// `name` is the id of the entity. So a further name rebuilds the ranking from the first event,
+/// while the old ranking keeps serving. Each host must make this call.
+inline void follow_orders(const caf_gossip::cluster& node, const caf_gossip::any_actor& orders,
+                          const ranking_handle& rankings, const std::string& name) {
+  caf_gossip::or_throw(caf_gossip::follow(node, "best-sellers-" + name, orders, rankings, name));
+}
+
 inline ranking_handle host_best_sellers(caf_gossip::cluster node,
                                         const caf_gossip::entity_options& options,
                                         const caf_gossip::any_actor& orders,
                                         const std::string& name) {
   auto rankings = node.entities<std::string>("best_sellers", make_ranking, options).value();
-  caf_gossip::or_throw(caf_gossip::follow(node, "best-sellers-" + name, orders, rankings, name));
+  follow_orders(node, orders, rankings, name);
   return rankings;
 }
 

@@ -18,7 +18,8 @@ using namespace std::chrono_literals;
 using caf_gossip::or_throw;
 
 struct config : caf::actor_system_config {
-  std::string http_host = "127.0.0.1", postgres, ranking_name = "v1", span_ids = "omit";
+  std::string http_host = "127.0.0.1", postgres, ranking_name = "v1", next_ranking,
+              span_ids = "omit";
   std::uint16_t http_port = 8080;
   std::uint32_t reservation_seconds = 1800;
 
@@ -31,6 +32,7 @@ struct config : caf::actor_system_config {
         .add(http_host, "http-host", "IP address of the HTTP API")
         .add(http_port, "http-port", "port of the HTTP API")
         .add(ranking_name, "best-sellers", "name of the ranking; a new name rebuilds it")
+        .add(next_ranking, "next-best-sellers", "name of a ranking to build without serving it")
         .add(span_ids, "span-ids", "omit or export the ids of users, products and orders in spans")
         .add(reservation_seconds, "reservation-seconds", "time until an unpaid order expires");
   }
@@ -53,6 +55,8 @@ int caf_main(caf::actor_system& sys, const config& cfg) {
   const auto store = or_throw(cfg.open_store());
   const auto app = shop::host(node, {.store = store, .request_age_max = 30s, .store_json = true},
                               cfg.reservation_seconds * 1s, shop::fake_provider, cfg.ranking_name);
+  if (!cfg.next_ranking.empty())
+    shop::follow_orders(node, app.orders, app.rankings, cfg.next_ranking);
   or_throw(node.start());
   or_throw(node.await_joined(60s));
   std::cout << "ready at " << to_string(node.self().address) << '\n';

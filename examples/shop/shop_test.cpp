@@ -182,7 +182,12 @@ BOOST_FIXTURE_TEST_CASE(the_best_sellers_count_paid_orders_and_can_be_rebuilt, f
   }
   kit.call(app.checkout, "1", "ben", products);
   kit.call(app.orders, "1", pay{});
-  kit.restart("host-1", shop_with(provider, "v2"));
+  for (const auto& host : kit.hosts()) {
+    kit.restart(host, shop_with(provider, "v2"));
+    follow_orders(
+        kit.node(host), kit.node(host).entities<std::string, order_actor>("order").value(),
+        kit.node(host).entities<std::string, ranking_actor>("best_sellers").value(), "v1");
+  }
   kit.call(app.carts, "ben", add_item{"toy1", 19});
   kit.call(app.checkout, "2", "ben", std::vector<std::string>{"toy1"});
   kit.call(app.orders, "2", pay{});

@@ -68,8 +68,11 @@ class Report(unittest.TestCase):
                              ["reserved", "paying", "paid", "deleted"])
         self.table_has(rows[1:], events=3)
         ranking = {"orders": ORDERS // 2, "products": [{"product": "book", "count": ORDERS // 2}]}
-        for node in (self.node, self.shop.start("--best-sellers=v2")):
-            await_equal(lambda: node.http("GET", "/best-sellers"), (200, ranking))
+        previous, self.node = self.node, self.shop.start("--next-best-sellers=v2")
+        previous.kill()
+        await_equal(lambda: self.node.http("GET", "/best-sellers"), (200, ranking))
+        node = self.shop.start("--best-sellers=v2")
+        await_equal(lambda: node.http("GET", "/best-sellers"), (200, ranking))
         self.assertEqual(self.database.query("SELECT name FROM caf_gossip_followers ORDER BY name").split(),
                          ["best-sellers-v1", "best-sellers-v2", "order_report"])
 
