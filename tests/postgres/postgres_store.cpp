@@ -89,9 +89,11 @@ BOOST_AUTO_TEST_CASE(conforms_behind_pgbouncer_and_leaves_its_sessions_unchanged
   for (int session = 0; session < 4; ++session)
     BOOST_TEST(pooler.sql("SELECT concat_ws(' ', current_setting('synchronous_commit'), "
                           "current_setting('lock_timeout'), current_setting('enable_sort'), "
-                          "(SELECT count(*) FROM pg_prepared_statements), "
+                          "current_setting('plan_cache_mode'), "
+                          "(SELECT count(*) FROM pg_prepared_statements "
+                          "WHERE name NOT LIKE 'PGBOUNCER%'), "
                           "(SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'))")
-               == "off 0 on 0 0");
+               == "off 0 on auto 0 0");
 }
 
 BOOST_AUTO_TEST_CASE(serves_several_types_in_one_statement) {

@@ -5,12 +5,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <cerrno>
 #include <limits>
 #include <optional>
 #include <system_error>
 #include <utility>
 
+#include "actors/stores/postgres/pooler_probe.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 
 namespace caf_gossip::postgres {
@@ -56,6 +58,14 @@ std::string_view error_field(const PGresult* response, int field) {
   return value != nullptr ? value : "";
 }
 
+/// The session no longer matches `prepared_`, or a statement's result has changed its type.
+bool is_stale_statement(const PGresult* response) {
+  const auto code = error_field(response, PG_DIAG_SQLSTATE);
+  return code == "26000" || code == "42P05"
+         || (code == "0A000"
+             && error_field(response, PG_DIAG_SOURCE_FUNCTION) == "RevalidateCachedQuery");
+}
+
 /// The codes are in appendix A of the PostgreSQL manual.
 failure_kind classify(const PGresult* response) {
   const auto code = error_field(response, PG_DIAG_SQLSTATE);
@@ -63,7 +73,7 @@ failure_kind classify(const PGresult* response) {
     return failure_kind::connection;
   if (code == "25006")
     return failure_kind::read_only;
-  if (code == "26000" || code == "42P05") // The session no longer matches `prepared_`.
+  if (is_stale_statement(response))
     return failure_kind::connection;
   if (code == "55P03")
     return failure_kind::locked;
@@ -126,7 +136,7 @@ result<row_set> to_row_set(PGresult* response) {
   const auto primary = error_field(response, PG_DIAG_MESSAGE_PRIMARY);
   return tl::unexpected<failure>{failure{
       classify(response), single_line(primary.empty() ? PQresultErrorMessage(response) : primary),
-      interruption_of(response)}};
+      interruption_of(response), is_stale_statement(response)}};
 }
 
 #ifdef LIBPQ_HAS_PIPELINING
@@ -198,13 +208,6 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
 
 result<row_set> connection::execute(const statement& request, deadline_clock::time_point& deadline,
                                     const char* preamble, std::chrono::milliseconds extra_time) {
-  const auto name = prepare(request, deadline);
-  if (!name)
-    return tl::unexpected<failure>{name.error()};
-  std::vector<const char*> preambles;
-  // This SET lasts for one transaction, like SET TRANSACTION, but logs no warning in a pipeline.
-  if (preamble != nullptr)
-    preambles = {"SET transaction_isolation = 'read committed'", preamble};
   std::string server_limit;
   if (extra_time.count() > 0) {
     deadline += extra_time;
@@ -212,39 +215,69 @@ result<row_set> connection::execute(const statement& request, deadline_clock::ti
     server_limit = "SELECT set_config('statement_timeout', '"
                    + std::to_string(time_until(deadline + extra_time))
                    + "', true) WHERE current_setting('statement_timeout') <> '0'";
-    preambles.push_back(server_limit.c_str());
   }
-  auto rows = execute_after(preambles, request, *name, deadline);
+  auto rows = execute_after(preamble, server_limit, request, deadline);
+  // The pooler was reconfigured, or a column has changed its type. A new connection could meet the
+  // same statement in the pooler's sessions.
+  if (!rows && rows.error().is_stale_statement
+      && session_ == session_kind::shared_with_statements) {
+    session_ = session_kind::shared;
+    rows = execute_after(preamble, server_limit, request, deadline);
+  }
   if (!rows && rows.error().kind == failure_kind::connection)
     rows.error().interruption =
         deadline_clock::now() >= deadline ? interruption_kind::timeout : interruption_kind::dropped;
   return rows;
 }
 
-result<row_set> connection::execute_after(const std::vector<const char*>& preambles,
-                                          const statement& request, const char* name,
+result<row_set> connection::execute_after(const char* preamble, const std::string& server_limit,
+                                          const statement& request,
                                           deadline_clock::time_point& deadline) {
-  const auto await_commit = [&] { return complete(deadline); };
-  if (preambles.empty())
-    return send(request, name, deadline).and_then(await_commit);
-  if (api_ == libpq_api::before_14)
-    return execute_in_block(preambles, request, name, deadline);
+  std::vector<pipeline_step> steps;
+  if (preamble != nullptr) {
+    // This SET lasts for one transaction, like SET TRANSACTION, but logs no warning in a pipeline.
+    steps.push_back({"SET transaction_isolation = 'read committed'"});
+    const auto name = prepare(preamble, steps, deadline);
+    if (!name)
+      return tl::unexpected<failure>{name.error()};
+    steps.push_back({preamble, *name});
+  }
+  if (!server_limit.empty())
+    steps.push_back({server_limit.c_str()});
+  return prepare(request.sql, steps, deadline).and_then([&](const char* name) {
+    if (steps.empty())
+      return send(request, name, deadline).and_then([&] { return complete(deadline); });
+    return has_pipelines() ? execute_pipeline(steps, request, name, deadline)
+                           : execute_in_block(steps, request, name, deadline);
+  });
+}
+
 #ifdef LIBPQ_HAS_PIPELINING
+result<row_set> connection::execute_pipeline(const std::vector<pipeline_step>& steps,
+                                             const statement& request, const char* name,
+                                             deadline_clock::time_point& deadline) {
   auto sent = checked(PQenterPipelineMode(handle_.get()));
-  for (const auto* preamble : preambles)
-    sent = sent.and_then([&] { return send({preamble}, nullptr, deadline); });
+  for (const auto& step : steps)
+    sent = sent.and_then([&] {
+      return step.only_prepares
+                 ? checked(PQsendPrepare(handle_.get(), step.name, step.sql, 0, nullptr))
+                 : send({step.sql}, step.name, deadline);
+    });
   return sent.and_then([&] { return send(request, name, deadline); })
       .and_then([&] { return checked(PQpipelineSync(handle_.get())); })
       .or_else([](const failure& cause) -> result<void> {
         return connection_failure(cause.message); // The pipeline is unfinished.
       })
-      .and_then(await_commit);
-#else
-  return result<row_set>{connection_failure("this libpq has no pipeline mode")};
-#endif
+      .and_then([&] { return complete(deadline); });
 }
+#else
+result<row_set> connection::execute_pipeline(const std::vector<pipeline_step>&, const statement&,
+                                             const char*, deadline_clock::time_point&) {
+  return connection_failure("this libpq has no pipeline mode");
+}
+#endif
 
-result<row_set> connection::execute_in_block(const std::vector<const char*>& preambles,
+result<row_set> connection::execute_in_block(const std::vector<pipeline_step>& steps,
                                              const statement& request, const char* name,
                                              deadline_clock::time_point& deadline) {
   const auto run = [&](const std::string& sql, transaction after) {
@@ -255,8 +288,8 @@ result<row_set> connection::execute_in_block(const std::vector<const char*>& pre
   // Otherwise a client that is frozen or cut off before its COMMIT would keep its locks.
   const auto idle_max = std::max(time_until(deadline), 1);
   auto begin = "BEGIN; SET LOCAL idle_in_transaction_session_timeout = " + std::to_string(idle_max);
-  for (const auto* preamble : preambles)
-    begin.append("; ").append(preamble);
+  for (const auto& step : steps)
+    begin.append("; ").append(step.sql);
   auto rows = run(begin, transaction::stays_open)
                   .and_then([&](const row_set&) { return send(request, name, deadline); })
                   .and_then([&] { return complete(deadline, transaction::stays_open); });
@@ -267,19 +300,28 @@ result<row_set> connection::execute_in_block(const std::vector<const char*>& pre
   return rows;
 }
 
-result<const char*> connection::prepare(const statement& request,
+result<const char*> connection::prepare(const char* sql, std::vector<pipeline_step>& steps,
                                         deadline_clock::time_point& deadline) {
-  if (!is_direct_)
+  if (session_ == session_kind::shared)
     return nullptr;
-  if (const auto known = prepared_.find(request.sql); known != prepared_.end())
+  if (const auto known = prepared_.find(sql); known != prepared_.end())
     return known->second.c_str();
   // Even in a session that is shared after all, a name then cannot stand for another statement.
-  auto name = "caf_gossip_" + std::to_string(content_hash{request.sql}.finish());
-  if (PQsendPrepare(handle_.get(), name.c_str(), request.sql, 0, nullptr) == 0)
+  auto name = "caf_gossip_" + std::to_string(content_hash{sql}.finish());
+  const auto remember = [&] {
+    return prepared_.emplace(sql, std::move(name)).first->second.c_str();
+  };
+  if (session_ == session_kind::shared_with_statements) {
+    assert(has_pipelines());
+    // A reconfigured pooler would pass the name on, and would not know it after the next change.
+    steps.push_back(probe_statement);
+    // pgbouncer keeps the name even if the transaction fails, and disconnects at its second use.
+    steps.push_back({sql, remember(), true});
+    return steps.back().name;
+  }
+  if (PQsendPrepare(handle_.get(), name.c_str(), sql, 0, nullptr) == 0)
     return last_failure();
-  return complete(deadline).map([&](const row_set&) {
-    return prepared_.emplace(request.sql, std::move(name)).first->second.c_str();
-  });
+  return complete(deadline).map([&](const row_set&) { return remember(); });
 }
 
 result<row_set> connection::complete(deadline_clock::time_point& deadline, transaction after) {

@@ -63,6 +63,8 @@ struct failure {
   failure_kind kind = failure_kind::connection;
   std::string message;
   interruption_kind interruption = interruption_kind::none;
+  /// The server has rolled back, because a prepared statement is missing, duplicate or outdated.
+  bool is_stale_statement = false;
 };
 
 template <class T>
@@ -78,6 +80,24 @@ struct statement {
   /// For `long_statements`: names work that cannot be split, and counts its rows if they are known.
   std::string subject{};
   std::size_t rows = 0;
+};
+
+/// A statement without parameters, which precedes another in its transaction.
+struct pipeline_step {
+  const char* sql = nullptr;
+  /// Null for an unnamed statement.
+  const char* name = nullptr;
+  /// The step prepares the statement instead of running it.
+  bool only_prepares = false;
+};
+
+enum class session_kind : std::uint8_t {
+  /// The next transaction may get another session, so statements are unnamed.
+  shared,
+  /// The same, but the pooler keeps the prepared statements of each client.
+  shared_with_statements,
+  /// The connection has a server process to itself.
+  direct,
 };
 
 /// The rows that a statement returned, in binary format.
@@ -106,32 +126,43 @@ public:
 
   /// The server process that the handshake has named.
   [[nodiscard]] int process_id() const { return PQbackendPID(handle_.get()); }
-  /// Tells that the connection has a server process to itself. Later statements are prepared at
-  /// their first use.
-  void set_direct() { is_direct_ = true; }
-  [[nodiscard]] bool is_direct() const { return is_direct_; }
+  [[nodiscard]] bool has_pipelines() const { return api_ == libpq_api::since_14; }
+  /// Called at most once. Unless the session is `shared`, later statements are prepared at their
+  /// first use. `shared_with_statements` needs pipelines, and becomes `shared` after a stale
+  /// statement.
+  void set_session(session_kind session) { session_ = session; }
+  [[nodiscard]] session_kind session() const { return session_; }
 
   /// Runs a statement in its own transaction, and returns after the commit. Extends
   /// `deadline` by the time that is allowed for the bytes transferred. A `preamble` is one
   /// statement without parameters, which runs first and in the same transaction, at READ COMMITTED.
+  /// The connection knows it by its address, like `request.sql`.
   /// `extra_time` extends `deadline` too, and replaces the server's `statement_timeout`.
   result<row_set> execute(const statement& request, deadline_clock::time_point& deadline,
                           const char* preamble = nullptr,
                           std::chrono::milliseconds extra_time = {});
+
+  /// Runs `steps` and `request` in one transaction and one round trip. Without a `name` the request
+  /// is unnamed.
+  result<row_set> execute_pipeline(const std::vector<pipeline_step>& steps,
+                                   const statement& request, const char* name,
+                                   deadline_clock::time_point& deadline);
 
 private:
   enum class transaction : std::uint8_t { ends, stays_open };
 
   connection(PGconn* handle, libpq_api api) : handle_(handle, PQfinish), api_(api) {}
 
-  result<row_set> execute_after(const std::vector<const char*>& preambles, const statement& request,
-                                const char* name, deadline_clock::time_point& deadline);
+  result<row_set> execute_after(const char* preamble, const std::string& server_limit,
+                                const statement& request, deadline_clock::time_point& deadline);
   /// Takes three round trips, where a pipeline takes one.
-  result<row_set> execute_in_block(const std::vector<const char*>& preambles,
+  result<row_set> execute_in_block(const std::vector<pipeline_step>& steps,
                                    const statement& request, const char* name,
                                    deadline_clock::time_point& deadline);
-  /// Returns the name of the prepared statement, or null behind a pooler.
-  result<const char*> prepare(const statement& request, deadline_clock::time_point& deadline);
+  /// Returns the name of the prepared statement, or null in a `shared` session. Behind a pooler a
+  /// new statement is prepared by a further step, so that the preamble limits its wait for locks.
+  result<const char*> prepare(const char* sql, std::vector<pipeline_step>& steps,
+                              deadline_clock::time_point& deadline);
   /// Without a `name` the statement is unnamed.
   result<void> send(const statement& request, const char* name,
                     deadline_clock::time_point& deadline);
@@ -149,7 +180,7 @@ private:
   std::unique_ptr<bool> is_unreplicated_ = std::make_unique<bool>();
   std::unique_ptr<PGconn, decltype(&PQfinish)> handle_;
   libpq_api api_;
-  bool is_direct_ = false;
+  session_kind session_ = session_kind::shared;
   /// The names of the prepared statements, by their SQL.
   std::map<const char*, std::string> prepared_;
 };

@@ -5,7 +5,9 @@
 #include <thread>
 #include <utility>
 
+#include "actors/stores/postgres/pooler_probe.hpp"
 #include "actors/stores/postgres/schema.hpp"
+#include "caf_gossip/entities/storage/failover_mark.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -104,6 +106,7 @@ pool::pool(connection_string target, const postgres_options& options, libpq_api 
           std::max(timeout() / timeout_per_lock_wait, std::chrono::milliseconds{1}),
           entity_calls_max())),
       preamble_(limits_preamble(limits_)),
+      prepared_preamble_(preamble_ + ", set_config('plan_cache_mode', 'force_generic_plan', true)"),
       connector_(std::move(target), api) {}
 
 void pool::note_locked_rows() {
@@ -180,8 +183,7 @@ result<row_set> pool::claim_anew(const statement& request, deadline_clock::time_
     return connection_failure("no connection is free");
   // Bypasses the backoff, which would otherwise keep loads from connecting.
   return connect(deadline).and_then([&](connection&& database) {
-    auto rows =
-        database.execute(request, deadline, database.is_direct() ? nullptr : preamble_.c_str());
+    auto rows = database.execute(request, deadline, preamble_for(database));
     if (rows) {
       close_idle();
       slot.database().emplace(std::move(database));
@@ -221,8 +223,7 @@ result<row_set> pool::attempt(std::optional<connection>& database, const stateme
   database.reset();
   if (!active)
     return connection_failure(active.error().message);
-  auto rows = long_statements_.execute(*active, request, deadline,
-                                       active->is_direct() ? nullptr : preamble_.c_str());
+  auto rows = long_statements_.execute(*active, request, deadline, preamble_for(*active));
   if (rows && (mode == access::read || mode == access::poll)
       && (rows->size() == 0 || rows->number(0, 0) != 0))
     rows = connection_failure("the server is a standby; expected the primary");
@@ -272,10 +273,25 @@ result<void> pool::configure(connection& database, deadline_clock::time_point& d
   if (!options_.prepare_statements)
     return {};
   return database.execute(direct_session_statement(database.process_id(), limits_), deadline)
-      .map([&](const row_set& configured) {
+      .and_then([&](const row_set& configured) -> result<session_kind> {
         if (configured.size() == 1)
-          database.set_direct();
-      });
+          return session_kind::direct;
+        return pooler_keeps_statements(database, deadline).map([](bool keeps_statements) {
+          return keeps_statements ? session_kind::shared_with_statements : session_kind::shared;
+        });
+      })
+      .map([&](session_kind session) { database.set_session(session); });
+}
+
+const char* pool::preamble_for(const connection& database) const {
+  if (database.session() == session_kind::direct)
+    return nullptr;
+  return (database.session() == session_kind::shared ? preamble_ : prepared_preamble_).c_str();
+}
+
+std::string pool::description() const {
+  const auto& target = connector_.target();
+  return target.description().append(target.servers.size() > 1 ? detail::failover_mark : "");
 }
 
 error pool::to_error(const failure& cause) const {

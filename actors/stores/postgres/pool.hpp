@@ -93,7 +93,8 @@ public:
   [[nodiscard]] hold_sweep& holds() { return holds_; }
   [[nodiscard]] schema_warnings& warnings() { return warnings_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
-  [[nodiscard]] std::string description() const { return connector_.target().description(); }
+  /// Ends with `detail::failover_mark` if the connection string names several servers.
+  [[nodiscard]] std::string description() const;
   [[nodiscard]] replication_horizon& horizon() { return horizon_; }
   [[nodiscard]] detail::json_renderers& renderers() { return renderers_; }
 
@@ -125,10 +126,13 @@ private:
   result<connection> reconnect(access mode, deadline_clock::time_point& deadline);
   result<connection> connect(deadline_clock::time_point& deadline);
   result<void> configure(connection& database, deadline_clock::time_point& deadline) const;
+  /// Null if the session itself has the settings.
+  [[nodiscard]] const char* preamble_for(const connection& database) const;
 
   const postgres_options options_;
   const session_limits limits_;
   const std::string preamble_;
+  const std::string prepared_preamble_;
   connector connector_;
   std::string identity_;
   long_statements long_statements_{options_.timeout};

@@ -17,8 +17,8 @@ struct sql_features {
   bool json = false;
   /// The inbox has the columns that 0.5.0 lacks.
   bool details = false;
-  // Behind a pooler the server plans each statement anew, so writes leave out what they do not
-  // need.
+  // Behind an older pooler the server plans each statement anew, so writes leave out what they do
+  // not need.
   /// The commit sends or consumes messages, or a purge can read their tables.
   bool messages = false;
   /// A write creates or deletes an entity, which depends on the type's epoch.

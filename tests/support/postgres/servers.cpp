@@ -58,6 +58,16 @@ std::string postgres_program(const std::string& name) {
   return (newest.empty() ? find_program("postgres") : newest).replace_filename(name);
 }
 
+std::string run_sql(const std::string& target, const std::string& text) {
+  const std::unique_ptr<PGconn, decltype(&PQfinish)> session{PQconnectdb(target.c_str()), PQfinish};
+  const std::unique_ptr<PGresult, decltype(&PQclear)> result{PQexec(session.get(), text.c_str()),
+                                                             PQclear};
+  const auto status = PQresultStatus(result.get());
+  if (status != PGRES_TUPLES_OK && status != PGRES_COMMAND_OK)
+    throw std::runtime_error{text + ": " + PQerrorMessage(session.get())};
+  return PQntuples(result.get()) > 0 ? PQgetvalue(result.get(), 0, 0) : "";
+}
+
 } // namespace
 
 server_process::server_process() {
@@ -76,14 +86,7 @@ std::string server_process::connection_string(const std::string& more) const {
 }
 
 std::string server_process::sql(const std::string& text) const {
-  const std::unique_ptr<PGconn, decltype(&PQfinish)> session{
-      PQconnectdb(connection_string().c_str()), PQfinish};
-  const std::unique_ptr<PGresult, decltype(&PQclear)> result{PQexec(session.get(), text.c_str()),
-                                                             PQclear};
-  const auto status = PQresultStatus(result.get());
-  if (status != PGRES_TUPLES_OK && status != PGRES_COMMAND_OK)
-    throw std::runtime_error{text + ": " + PQerrorMessage(session.get())};
-  return PQntuples(result.get()) > 0 ? PQgetvalue(result.get(), 0, 0) : "";
+  return run_sql(connection_string(), text);
 }
 
 void server_process::stop() {
@@ -217,10 +220,28 @@ pgbouncer::pgbouncer(const postgres_server& server, bool has_tls) {
            + "\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = " + port_
            + "\nunix_socket_dir =\nauth_type = any\npool_mode = transaction\n"
              "default_pool_size = 2\nserver_round_robin = 1\nserver_login_retry = 0\n"
+             "admin_users = postgres\n"
            + (has_tls ? "pkt_buf = 16384\nclient_tls_sslmode = require\nclient_tls_key_file = "
                         "key\nclient_tls_cert_file = certificate\n"
                       : "")});
+  restart();
+}
+
+void pgbouncer::restart() {
+  stop();
   start({find_program("pgbouncer"), "pgbouncer.ini"});
+  keep_statements(200);
+}
+
+bool pgbouncer::can_keep_statements() const {
+  const auto version = run_sql(connection_string("dbname=pgbouncer"), "SHOW VERSION");
+  return ::strverscmp(version.c_str(), "PgBouncer 1.21") >= 0;
+}
+
+void pgbouncer::keep_statements(int count) const {
+  if (can_keep_statements())
+    run_sql(connection_string("dbname=pgbouncer"),
+            "SET max_prepared_statements = " + std::to_string(count));
 }
 
 } // namespace caf_gossip::test

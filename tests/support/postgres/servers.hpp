@@ -76,11 +76,17 @@ public:
   void before_write(const std::string& body) const;
 };
 
-/// In transaction mode, with two server connections.
+/// In transaction mode, with two server connections. It keeps prepared statements if it can.
 class pgbouncer : public server_process {
 public:
   /// With TLS, it sends records of 16 KiB.
   explicit pgbouncer(const postgres_server& server, bool has_tls = false);
+
+  void restart();
+  /// From version 1.21 on.
+  [[nodiscard]] bool can_keep_statements() const;
+  /// Changes `max_prepared_statements` while clients stay connected, if this version has it.
+  void keep_statements(int count) const;
 };
 
 } // namespace caf_gossip::test
