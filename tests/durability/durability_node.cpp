@@ -68,6 +68,11 @@ using store_ptr = std::shared_ptr<caf_gossip::entity_store>;
 constexpr auto request_timeout = 8s;
 /// For the same reason, the timeout of a keyed request exceeds its retries by this much.
 constexpr auto retry_margin = 10s;
+
+/// Without a `retry_for`, `once` can wait five minutes for a failover.
+constexpr std::chrono::seconds keyed_timeout(std::chrono::seconds retry_for) {
+  return (retry_for > 0s ? retry_for : 300s) + retry_margin;
+}
 /// Short enough that some entities are passivated and reloaded during each fault.
 constexpr auto idle_time = 3s;
 
@@ -84,7 +89,7 @@ struct settings : caf::actor_system_config {
         .add(ledgers, "ledgers", "those of the types whose store also has ledgers")
         .add(has_feed, "feed", "the ledgers have events, a follower and traces")
         .add(is_patient, "patient", "no entity is passivated and no lease expires during a test")
-        .add(retry_seconds, "retry-seconds", "retry_for of the keyed calls to ledgers")
+        .add(retry_seconds, "retry-seconds", "retry_for of keyed calls to ledgers; 0 omits it")
         .add(provider, "provider",
              "path of the payment provider's socket; adds trips to the ledgers")
         .add(sqlite, "sqlite", "path of the SQLite file")
@@ -185,7 +190,7 @@ void request_ledger(caf::event_based_actor* self, const ledgers_by_store& ledger
   const auto send = [&](const caf::actor& receiver, const auto&... values) {
     if (!receiver)
       return print("not_delivered", fields);
-    compat::request(self, receiver, ledgers.at(store).retry_for + retry_margin, values...)
+    compat::request(self, receiver, keyed_timeout(ledgers.at(store).retry_for), values...)
         .then(print_views, failure_printer(self, fields));
   };
   ledger::call(ledgers.at(store), key, operation, send);
@@ -201,7 +206,7 @@ void request_trip(caf::event_based_actor* self, const ledgers_by_store& ledgers,
   const auto fields = R"("attempt":)" + id;
   const auto& all = ledgers.at(store);
   compat::request(self, ledger::with_key(all.trips, "book", all.retry_for),
-                  all.retry_for + retry_margin, number, fate)
+                  keyed_timeout(all.retry_for), number, fate)
       .then(
           [fields](const std::string& response) {
             print("ok", fields + R"(,"response":)" + json_string(response));

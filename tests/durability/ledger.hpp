@@ -229,7 +229,9 @@ inline caf::actor add_transaction(caf_gossip::cluster& node, const std::string& 
 
 inline caf::actor with_key(const caf::actor& target, const std::string& key,
                            std::chrono::seconds retry_for) {
-  const caf_gossip::once_options options{.retry_for = retry_for};
+  caf_gossip::once_options options;
+  if (retry_for.count() > 0)
+    options.retry_for = retry_for;
   return key == "generated" ? caf_gossip::once(target, options)
                             : caf_gossip::once(target, key, options);
 }

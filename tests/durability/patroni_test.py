@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Runs the ledgers on three PostgreSQL servers under Patroni, while the primary fails. No keyed call may fail.
 
-The settings are those of docs/operate/high-availability.md.
+The settings are those of docs/operate/high-availability.md, so `once` has its defaults.
 Without FAULT it injects all faults, one after the other."""
 
 import functools
@@ -24,10 +24,11 @@ from postgres_server import missing_postgres  # noqa: E402
 from runner import argument_parser, report  # noqa: E402
 from scenario import LOAD_SECONDS, Plan, run_scenario  # noqa: E402
 from skipping import require_programs, skip_script  # noqa: E402
-from timing import backstop, wait_until  # noqa: E402
+from timing import wait_until  # noqa: E402
 
 SERVERS = range(PRIMARY, PRIMARY + 3)
-RETRY_FOR = 300  # seconds, as documented
+FAILOVER_TIME_MAX = 300  # seconds that `once` waits by default
+PAUSE = 35  # seconds; longer than `once` retries other failures
 LEADER, SYNC_STANDBY = "Leader", "Sync Standby"
 
 
@@ -41,8 +42,7 @@ class PatroniScenario(LedgerScenario):
         self.await_roles()
         self.database.create_database()
         cluster.databases.append(self.database)
-        cluster.options |= {"postgres": self.database.connection_string,
-                            "retry-seconds": round(backstop(RETRY_FOR))}
+        cluster.options |= {"postgres": self.database.connection_string, "retry-seconds": 0}
         cluster.start_nodes()
 
     def await_roles(self):
@@ -66,7 +66,7 @@ class PatroniScenario(LedgerScenario):
             self.cluster.check_processes()
             return all(attempt.end != math.inf for attempt in attempts)
 
-        wait_until("the keyed calls have ended", have_ended, 2 * RETRY_FOR)
+        wait_until("the keyed calls have ended", have_ended, 2 * FAILOVER_TIME_MAX)
         self.expect_service(CLIENTS[0])
 
     def check(self):
@@ -79,6 +79,16 @@ class PatroniScenario(LedgerScenario):
 
 def kill(run, roles):
     roles[LEADER].kill()
+    run.await_service()
+    roles[LEADER].start()
+
+
+def late(run, roles):
+    """The other failovers can be too fast to need more than 30 s of retries."""
+    roles[SYNC_STANDBY].patronictl("pause", "--wait")
+    roles[LEADER].kill()
+    time.sleep(PAUSE)
+    roles[SYNC_STANDBY].patronictl("resume")
     run.await_service()
     roles[LEADER].start()
 
@@ -103,7 +113,7 @@ def isolate(run, roles):
     run.network.block()
 
 
-FAULTS = {fault.__name__: fault for fault in (kill, switchover, freeze, isolate)}
+FAULTS = {fault.__name__: fault for fault in (kill, late, switchover, freeze, isolate)}
 
 
 def inject(run, names):

@@ -196,9 +196,12 @@ void call_retrier::on_response(std::uint64_t request_id, const caf::message& res
     else
       call.caller.respond(std::move(values), context());
     erase(entry);
-  } else if (response.match_elements<caf::error>() && call.is_in_flight
-             && static_cast<std::uint8_t>(request_id) == static_cast<std::uint8_t>(call.attempt)) {
-    on_failure(entry, response.get_as<caf::error>(0));
+  } else if (response.match_elements<caf::error>()) {
+    const auto& failure = response.get_as<caf::error>(0);
+    call.schedule.note_error(from_caf(failure));
+    if (call.is_in_flight
+        && static_cast<std::uint8_t>(request_id) == static_cast<std::uint8_t>(call.attempt))
+      on_failure(entry, failure);
   }
 }
 

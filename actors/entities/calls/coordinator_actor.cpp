@@ -11,6 +11,7 @@
 #include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/storage/failover_mark.hpp"
 
 namespace caf_gossip {
 
@@ -156,6 +157,13 @@ void coordinator_actor::complete(detail::transaction_response& outcome) {
                     + in_quotes(region.owner(outcome.late->key).value_or(""))
                     + " is unreachable or runs a release without transactions";
   }
+  // A late participant may wait for the store too. The core does not know the store's name.
+  const auto& store = types_.begin()->second.region->config().store_name;
+  const bool may_wait_for_store =
+      outcome.late || detail::decode_failure(failure).cause == detail::failure_cause::store;
+  if (may_wait_for_store && detail::has_failover_mark(store)
+      && !detail::has_failover_mark(failure.text))
+    failure.text.insert(0, store + ": ");
   call.reject(failure, outcome.is_in_doubt, context());
 }
 

@@ -197,6 +197,8 @@ private:
       return tl::unexpected<error>{request.error()};
     auto call =
         std::make_shared<retried_call>(element, sys.clock().now() + target_.options.retry_for);
+    if (!target_.options.retry_for.is_set())
+      call->schedule.allow_failover(sys.clock().now(), target_.key_lifetime());
     call->region = target_.region;
     call->request = std::move(*request);
     call->target = std::move(name);

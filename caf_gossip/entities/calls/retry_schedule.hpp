@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/keyed_call.hpp"
+#include "caf_gossip/entities/storage/failover_mark.hpp"
 
 namespace caf_gossip::detail {
 
@@ -48,8 +50,24 @@ public:
   static constexpr std::chrono::seconds attempt_timeout{12};
   /// So that a request which crashes its host does not visit all hosts.
   static constexpr unsigned disconnects_max = 3;
+  /// Three times the slowest measured failover of packaging/patroni.
+  static constexpr std::chrono::minutes failover_time_max{5};
 
   explicit retry_schedule(time_point deadline) : deadline_(deadline) {}
+
+  /// For a call that starts now, and whose caller has not chosen the deadline. Half of the key's
+  /// lifetime remains for the clock difference between caller and store.
+  void allow_failover(time_point now, std::chrono::milliseconds key_lifetime) {
+    failover_deadline_ =
+        now + std::min<std::chrono::milliseconds>(failover_time_max, key_lifetime / 2);
+  }
+
+  /// For the error of any attempt, before `failed`. The later deadline also holds after the
+  /// failover, while the hosts catch up.
+  void note_error(const error& reason) {
+    if (failover_deadline_ && has_failover_mark(reason.text))
+      deadline_ = std::max(deadline_, *failover_deadline_);
+  }
 
   /// Returns when the attempt that starts now has failed.
   [[nodiscard]] time_point attempt_deadline(time_point now) const {
@@ -83,6 +101,7 @@ public:
 
 private:
   time_point deadline_;
+  std::optional<time_point> failover_deadline_;
   duration pause_ = pause_min;
   unsigned disconnects_ = 0;
   bool is_in_doubt_ = false;
