@@ -38,7 +38,8 @@ private:
 
 /// For a handle that `once` has returned, an omitted option keeps that handle's value.
 struct once_options {
-  /// A request is retried for this long, by default 30 seconds. Give the request a longer timeout.
+  /// A request is retried for this long: by default 30 seconds, and up to 5 minutes while a store
+  /// with several servers fails over. Give the request a longer timeout.
   detail::retry_duration retry_for{};
   /// How long the store remembers a key: by default 24 hours, and 10 minutes if it is generated
   /// outside an entity. It must exceed `retry_for`.

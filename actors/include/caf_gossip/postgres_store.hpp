@@ -33,8 +33,8 @@ struct postgres_options {
   /// Connections are opened on demand, and closed down to one when idle. The last is reserved for
   /// leases. Must be at least 2.
   std::size_t connections_max = 4;
-  /// Uses prepared statements on connections that lead to one server process. Poolers are detected;
-  /// turn this off for a proxy that shares sessions but reports the server's process id.
+  /// Uses prepared statements on direct connections, and behind poolers that keep them. Both are
+  /// detected; turn this off for a proxy that shares sessions but reports the server's process id.
   bool prepare_statements = true;
   /// `open` waits `timeout` for a server that is down or starting. Until this time has passed, it
   /// retries every failure to connect but a rejected login. Must be between 0 and 24 h.
@@ -42,7 +42,7 @@ struct postgres_options {
 };
 
 /// Thread-safe; all mutable state is in the connection pool. Each call is one statement in its own
-/// transaction. It keeps nothing in the session of a pooler. No error contains the password.
+/// transaction. It changes no setting of a pooler's session. No error contains the password.
 class postgres_store final : public transactional_store,
                              public detail::batching_store,
                              public detail::json_store {
