@@ -36,9 +36,7 @@ struct failing_bank : bank_nodes {
     BOOST_TEST(sql("ALTER TABLE caf_gossip_tags RENAME TO away").empty());
   }
 
-  void end_outage() const {
-    BOOST_TEST(sql("ALTER TABLE away RENAME TO caf_gossip_tags").empty());
-  }
+  void end_outage() const { BOOST_TEST(sql("ALTER TABLE away RENAME TO caf_gossip_tags").empty()); }
 
   template <class Handle, class... Values>
   answer<int> ask(const Handle& handle, Values... values) {
