@@ -127,6 +127,7 @@ BOOST_AUTO_TEST_CASE(polls_create_nothing_and_cause_no_error) {
 BOOST_AUTO_TEST_CASE(a_mark_skips_a_locked_message_and_fails_no_commit) {
   probe.apply(probe.change_with_effects("a"));
   auto change = probe.change("a");
+  change.items["name"] = "value"; // Only the general statement can lose a race with a mark.
   const auto id = *change.consumed.insert(probe.inbox("a").at(0).id).first;
   auto gate = begin("SELECT FROM caf_gossip_inbox FOR UPDATE");
   probe.mark({{{"user", "a"}, id, message_mark::parked}});

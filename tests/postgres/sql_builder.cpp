@@ -16,6 +16,7 @@
 #include "actors/stores/postgres/feed_translation.hpp"
 #include "actors/stores/postgres/inbox_statements.hpp"
 #include "actors/stores/postgres/schema.hpp"
+#include "actors/stores/postgres/single_commit.hpp"
 #include "actors/stores/postgres/statements.hpp"
 #include "actors/stores/sqlite/feed_scripts.hpp"
 #include "caf_gossip/entities/event_format.hpp"
@@ -81,6 +82,23 @@ BOOST_AUTO_TEST_CASE(events_leave_out_other_effects) {
   const auto request = postgres::commit_statement(std::vector{&group}, {}, json);
   check_golden("commit_events_json", request);
   BOOST_TEST(request.parameters.size() == 23U);
+}
+
+BOOST_AUTO_TEST_CASE(the_single_commits_of_a_saga_match_their_golden_files) {
+  const auto check = [](const std::string& name, entity_change change, bool has_json = false) {
+    change.sent.resize(change.updated_receipts.empty() ? 1 : 0, {.context = has_json ? "00" : ""});
+    BOOST_TEST(postgres::fits_single_commit({change}));
+    const std::vector<detail::json_row> json(has_json ? 1 : 0);
+    check_golden("single_" + name, postgres::single_commit_statement(change, {}, json));
+  };
+  const entity_change first{"type", {"key", "state", no_row, 10}, {{"id", {}}}};
+  const entity_change next{.type = "type", .row = {"key", "state", 10, 11}, .consumed = {{1, 7}}};
+  check("request", first);
+  check("request_json", first, true);
+  check("response", {.type = "type", .row = {"key", "", 10, 11}, .consumed = {{1, 7}}});
+  check("step", next);
+  check("step_json", next, true);
+  check("reply", {"type", next.row, {}, {{"id", "response"}}, next.consumed});
 }
 
 BOOST_AUTO_TEST_CASE(other_statements_match_their_golden_files) {

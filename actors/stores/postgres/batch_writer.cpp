@@ -11,6 +11,7 @@
 #include "actors/stores/postgres/commit_statement.hpp"
 #include "actors/stores/postgres/connection.hpp"
 #include "actors/stores/postgres/inbox_statements.hpp"
+#include "actors/stores/postgres/single_commit.hpp"
 #include "caf_gossip/json_store.hpp"
 
 namespace caf_gossip::postgres {
@@ -73,9 +74,9 @@ result<row_set> repair_sequence(pool& connections, std::span<const commit_group*
 /// The next attempt sees the winner of a race, so a group loses at most one to a writer, and rarely
 /// one to a purge. Three lost races halve a batch. For a single group they mean that the server
 /// does not write its rows. Races with `mark_messages` do not count, because a mark changes no tag.
-result<row_set> execute_units(pool& connections, std::span<const commit_group* const> groups,
-                              std::span<const detail::json_row> json,
-                              deadline_clock::time_point& deadline) {
+result<row_set> execute_general(pool& connections, std::span<const commit_group* const> groups,
+                                std::span<const detail::json_row> json,
+                                deadline_clock::time_point& deadline) {
   const auto request =
       commit_statement(groups, connections.limits(), json, connections.has_inbox_details());
   for (int races = 0; races < 3;) {
@@ -92,6 +93,29 @@ result<row_set> execute_units(pool& connections, std::span<const commit_group* c
       return connection_failure("timed out while other calls kept marking a consumed message");
   }
   return data_failure("a trigger or policy ignored the write");
+}
+
+/// The single commit can only report success. The general statement gives all other verdicts.
+result<row_set> execute_units(pool& connections, std::span<const commit_group* const> groups,
+                              std::span<const detail::json_row> json,
+                              deadline_clock::time_point& deadline) {
+  if (groups.size() > 1 || !fits_single_commit(*groups.front()))
+    return execute_general(connections, groups, json, deadline);
+  auto rows =
+      connections.execute(single_commit_statement(groups.front()->front(), connections.limits(),
+                                                  json, connections.has_inbox_details()),
+                          access::write, deadline);
+  if (rows ? is_flagged(*rows, 0) : rows.error().kind != failure_kind::data)
+    return rows;
+  // The position that it has drawn could hide from the next attempt that the sequence is behind.
+  if (!rows && may_be_sequence_behind(rows.error()))
+    if (auto repaired = repair_sequence(connections, groups, deadline); !repaired)
+      return repaired;
+  rows = execute_general(connections, groups, json, deadline);
+  // The single commit needs fewer privileges, and may have landed before its connection broke.
+  if (!rows && rows.error().kind == failure_kind::denied)
+    return connection_failure(rows.error().message);
+  return rows;
 }
 
 /// Sends one batch of units, which are writes or groups. It halves a batch that is too large or

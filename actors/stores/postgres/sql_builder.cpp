@@ -20,7 +20,14 @@ std::string_view fragment_text(std::string_view name, sql_features features) {
                                          {"unless_details", !features.details},
                                          {"if_messages", features.messages},
                                          {"if_erasure", features.erasure},
-                                         {"unless_erasure", !features.erasure}})
+                                         {"unless_erasure", !features.erasure},
+                                         {"if_insert", features.insert},
+                                         {"unless_insert", !features.insert},
+                                         {"if_empty_state", features.empty_state},
+                                         {"if_new_receipt", features.new_receipt},
+                                         {"if_receipt_update", features.receipt_update},
+                                         {"if_consume", features.consume},
+                                         {"if_send", features.send}})
     if (name == condition)
       return holds ? "@" : "";
   const auto* found = std::ranges::find(sql_fragments, name, &sql_fragment::name);

@@ -23,6 +23,13 @@ struct sql_features {
   bool messages = false;
   /// A write creates or deletes an entity, which depends on the type's epoch.
   bool erasure = false;
+  // What a single commit does.
+  bool insert = false;
+  bool empty_state = false;
+  bool new_receipt = false;
+  bool receipt_update = false;
+  bool consume = false;
+  bool send = false;
 
   friend auto operator<=>(const sql_features&, const sql_features&) = default;
 };

@@ -261,6 +261,18 @@ std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
   return parameters;
 }
 
+std::vector<std::string> row_parameters(const typed_write& write, const session_limits& limits) {
+  const auto& row = *write.row;
+  std::vector parameters{
+      row_timeout_text(limits),  std::string{write.type}, row.key,
+      binary_bigint(row.shard),  binary_bigint(row.tag),  binary_bigint(row.expected_tag),
+      binary_bigint(row.wake_at)};
+  parameters.push_back(row.state); // A list would copy it twice.
+  parameters.push_back(binary_bigint(limits.first_lock));
+  parameters.push_back(binary_bigint(limits.last_lock));
+  return parameters;
+}
+
 bool depends_on_epoch(std::span<const typed_write> writes) {
   return std::ranges::any_of(writes, [](const typed_write& write) {
     const auto& row = *write.row;
@@ -289,10 +301,7 @@ statement write_statement(std::span<const typed_write> writes, const session_lim
                        json);
   return append_json(
       {build_sql(write.expected_tag == no_row ? insert_row_sql : update_row_sql, features),
-       {row_timeout_text(limits), std::string{writes.front().type}, write.key,
-        binary_bigint(write.shard), binary_bigint(write.tag), binary_bigint(write.expected_tag),
-        binary_bigint(write.wake_at), write.state, binary_bigint(limits.first_lock),
-        binary_bigint(limits.last_lock)}},
+       row_parameters(writes.front(), limits)},
       json);
 }
 

@@ -67,6 +67,10 @@ lock_order(const typed_write& write) {
 [[nodiscard]] std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
                                                         const session_limits& limits);
 
+/// The same for one write, with values in place of the arrays.
+[[nodiscard]] std::vector<std::string> row_parameters(const typed_write& write,
+                                                      const session_limits& limits);
+
 /// Returns `sql_features::erasure`.
 [[nodiscard]] bool depends_on_epoch(std::span<const typed_write> writes);
 
