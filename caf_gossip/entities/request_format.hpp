@@ -55,6 +55,11 @@ struct stored_reply {
 /// Stands for a request in a `work_mark` that has no room for its values.
 [[nodiscard]] std::string request_without_values(call_number request);
 
+/// Whether the caller of a service has kept the means to withdraw this call, so that each attempt
+/// has to leave a trace. The number tells, because hosts of 0.6.0 accept no further field.
+[[nodiscard]] constexpr bool is_withdrawable(call_number request) {
+  return request % 2 == 1;
+}
 /// A message from the caller of this request to its service.
 [[nodiscard]] std::string encode_withdrawal(call_number request);
 [[nodiscard]] std::optional<call_number> decode_withdrawal(std::string_view payload);

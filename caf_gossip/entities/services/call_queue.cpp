@@ -4,6 +4,8 @@
 #include <cassert>
 #include <chrono>
 #include <memory>
+#include <utility>
+#include <vector>
 
 #include "caf_gossip/entities/effects/message_history.hpp"
 #include "caf_gossip/entities/hashed_key.hpp"
@@ -62,7 +64,7 @@ void call_queue::note(time_point now) {
 
 void call_queue::reread() {
   is_running_ = true;
-  is_released_ = false;
+  is_released_ = is_caught_up_ = false;
   held_until_.clear();
   finder_.rewind();
   // The rejected call may be withdrawn or refused, and then no row shows an operator's retry.
@@ -73,6 +75,7 @@ void call_queue::reread() {
 std::optional<std::int64_t> call_queue::hold(std::span<const std::int64_t> positions,
                                              time_point until, time_point now) {
   std::erase_if(held_until_, [now](const auto& held) { return held.second <= now; });
+  is_caught_up_ = false;
   std::optional<std::int64_t> in_progress;
   for (const auto position : positions) {
     held_until_[position] = until;
@@ -111,7 +114,7 @@ bool call_queue::delays_handoff(duration draining_for) const {
 }
 
 void call_queue::release() {
-  is_running_ = is_searching_ = knows_leases_ = false;
+  is_running_ = is_searching_ = knows_leases_ = is_caught_up_ = false;
   is_released_ = true;
   finder_ = {};
   withdrawals_.clear();
@@ -233,7 +236,7 @@ void call_queue::store(inbox_id call, bool is_attempt, stored_wait wait) {
     mark = message_mark::isolated;
   // The refusal of a withdrawn call relies on the first mark. A crashed host may not have waited.
   const bool may_lack_mark = known.attempts == 0 || known.crashes > 0;
-  const bool is_durable = is_service() && is_attempt && may_lack_mark;
+  const bool is_durable = known.is_withdrawable && is_attempt && may_lack_mark;
   const auto attempts = known.attempts + (wait.reason == stored_wait::kind::lease ? 1U : added);
   const auto evidence = history.packed() | wait.packed(context_.wall_offset);
   context_.marks.add(
@@ -365,12 +368,27 @@ void call_queue::start(const call_attempt& attempt, inbox_page* page, time_point
     schedule_.release(attempt);
     schedule_.postpone(attempt.call, now + call_recheck);
   } else {
-    schedule_.begin(attempt, now);
-    pacer_.started(now);
-    context_.actions.emplace_back(entity_action::start_call{
-        inbox_.key, std::make_shared<const inbox_message>(std::move(page->messages.front())),
-        attempt.number});
+    begin(attempt, std::move(page->messages.front()), now);
   }
+}
+
+void call_queue::start_unmarked(inbox_message& call, time_point now) {
+  if (has_had_mark(call) || is_withdrawable(call) || is_held(call.id, now))
+    return;
+  if (!may_start() || now < pacer_.next_start() || !schedule_.is_next(call.id, now))
+    return;
+  if (const auto attempt = schedule_.reserve(now)) {
+    assert(attempt->call == call.id);
+    call.attempts = 1; // As after a mark.
+    begin(*attempt, std::move(call), now);
+  }
+}
+
+void call_queue::begin(const call_attempt& attempt, inbox_message call, time_point now) {
+  schedule_.begin(attempt, now);
+  pacer_.started(now);
+  context_.actions.emplace_back(entity_action::start_call{
+      inbox_.key, std::make_shared<const inbox_message>(std::move(call)), attempt.number});
 }
 
 void call_queue::check_lease(inbox_id call, const inbox_page& page, time_point now) {
@@ -401,6 +419,7 @@ void call_queue::add_call(const inbox_message& message, bool may_be_leased, time
                    .attempts = message.attempts,
                    .crashes = crashes,
                    .generation = finder_.generation(),
+                   .is_withdrawable = is_service() && is_withdrawable(message),
                    .trace_suffix = trace_suffix_of(keyed ? keyed->trace : message.context)};
   const auto wait = stored_wait::of(message.evidence, context_.wall_offset, now);
   if (wait.reason == stored_wait::kind::pause) {
@@ -413,17 +432,20 @@ void call_queue::add_call(const inbox_message& message, bool may_be_leased, time
   schedule_.add(message.id, std::move(call), now);
 }
 
-void call_queue::add_calls(const inbox_page& page, time_point now) {
+void call_queue::add_calls(inbox_page& page, time_point now) {
   has_details_ = page.has_details;
-  for (const auto& message : page.messages) {
+  std::vector<inbox_message*> added;
+  for (auto& message : page.messages) {
     if (completed_since_search_.contains(message.id)
         || (is_service() && !withdrawals_.on_row(message, now)))
       continue;
     const auto* known = schedule_.find(message.id);
     if (known == nullptr) {
       add_call(message, true, now);
-    } else if (page.has_details && message.attempts == 0 && known->attempts > 0) {
-      schedule_.reset(message.id, now); // An operator's retry.
+      added.push_back(&message);
+    } else if (message.has_failed() && message.attempts == 0 && known->attempts > 0) {
+      // An operator's retry. A row without a last error can precede an unmarked attempt's failure.
+      schedule_.reset(message.id, now);
       pacer_.resume();
     }
     schedule_.set_generation(message.id, finder_.generation());
@@ -433,6 +455,9 @@ void call_queue::add_calls(const inbox_page& page, time_point now) {
   knows_leases_ |= is_full || !page.has_more || !page.has_details;
   const bool ends_whole_pass = finder_.on_page(page, now);
   withdrawals_.on_page(ends_whole_pass);
+  if (std::exchange(is_caught_up_, !page.has_more) && is_service() && has_details_)
+    for (auto* call : added)
+      start_unmarked(*call, now);
   if (!ends_whole_pass)
     return;
   for (auto next = schedule_.calls().begin(); next != schedule_.calls().end();)

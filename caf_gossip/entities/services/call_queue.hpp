@@ -3,7 +3,9 @@
 ///
 /// A call stays in the store until its response commits, so memory has no arguments, and losing
 /// this object loses nothing. Invariants:
-/// * An attempt begins only after one query has marked its call, and found it still open.
+/// * An attempt begins only after one query has marked its call, and found it still open. The
+///   exception is a new call to a service that is not withdrawable: the page that finds it can
+///   start it. No call that this owner has adopted is new, so poison gets its marks.
 /// * The mark of an attempt stays only if a host crashes.
 /// * No attempt begins for a held, leased or withdrawn call, during a pause, or outside a running
 ///   shard.
@@ -120,9 +122,12 @@ private:
   [[nodiscard]] bool admit(const call_attempt& attempt, time_point now);
   /// `page` is null after a failure.
   void start(const call_attempt& attempt, inbox_page* page, time_point now);
+  /// For a call that the present page has added. Does nothing if the call needs a mark, or a wait.
+  void start_unmarked(inbox_message& call, time_point now);
+  void begin(const call_attempt& attempt, inbox_message call, time_point now);
   /// For a response in doubt.
   void verify(inbox_id row, bool is_open);
-  void add_calls(const inbox_page& page, time_point now);
+  void add_calls(inbox_page& page, time_point now);
   void add_call(const inbox_message& message, bool may_be_leased, time_point now);
   void check_lease(inbox_id call, const inbox_page& page, time_point now);
   void forget_calls_not_in_progress();
@@ -154,6 +159,9 @@ private:
   bool has_details_ = false;
   /// The search has reached the end of the queue, or `calls_max`.
   bool knows_leases_ = false;
+  /// The last page of the search has reached the end of the queue, and no operator has intervened
+  /// since. So an unknown call in the next page is new, and no operator has removed it.
+  bool is_caught_up_ = false;
   time_point leases_checked_at_{};
   // The reads in flight, in this order.
   std::vector<call_attempt> starting_;

@@ -184,6 +184,14 @@ std::optional<call_attempt> call_schedule::reserve(time_point now) {
   return attempt;
 }
 
+bool call_schedule::is_next(inbox_id id, time_point now) const {
+  if (now < next_start())
+    return false;
+  const auto source = choose_lane(now);
+  return (source != isolated || slots_.size() <= overdue_)
+         && lanes_[source].waiting.begin()->second == id;
+}
+
 void call_schedule::begin(const call_attempt& attempt, time_point now) {
   assert(is_current(attempt));
   deadlines_.emplace(slots_.at(attempt.number).deadline = now + settings_.timeout, attempt.number);

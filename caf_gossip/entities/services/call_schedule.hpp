@@ -44,6 +44,7 @@ struct queued_call {
   time_point crashed_at{};
   /// The last `call_finder::generation` that has found it in the store.
   std::uint32_t generation = 0;
+  bool is_withdrawable = false;
 
   stage current = stage::waiting;
   std::uint8_t slots = 0;
@@ -72,6 +73,8 @@ public:
 
   /// Gives a slot to the next call that is due. Call `begin` or `release`.
   [[nodiscard]] std::optional<call_attempt> reserve(time_point now);
+  /// Whether `reserve` would return this call.
+  [[nodiscard]] bool is_next(inbox_id id, time_point now) const;
   void begin(const call_attempt& attempt, time_point now);
   /// Frees the slot, if the attempt still has it. The stage of its call does not change.
   void release(const call_attempt& attempt);

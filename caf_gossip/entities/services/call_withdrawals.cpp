@@ -16,12 +16,17 @@ std::uint64_t hash_of_request(const row_id& sender, call_number number) {
   return hash_bytes(sender.key.data(), sender.key.size()) ^ number;
 }
 
-/// A mark that is taken back leaves its evidence, and an operator's retry leaves the last error.
+} // namespace
+
+// A mark that is taken back leaves its evidence, and an operator's retry leaves the last error.
 bool has_had_mark(const inbox_message& call) {
   return call.mark != message_mark::none || call.evidence != 0 || call.has_failed();
 }
 
-} // namespace
+bool is_withdrawable(const inbox_message& call) {
+  const auto request = decode_request(call.payload);
+  return request && is_withdrawable(request->number);
+}
 
 // -- rows -----------------------------------------------------------------------------------------
 
@@ -149,7 +154,7 @@ std::span<inbox_page> call_withdrawals::take_pages(std::span<inbox_page> pages) 
 
 void call_withdrawals::add_refusal(const inbox_message& call, bool has_details) {
   assert(schedule_.find(call.id) == nullptr);
-  const bool is_untried = has_details && !has_had_mark(call);
+  const bool is_untried = has_details && is_withdrawable(call) && !has_had_mark(call);
   const auto reason =
       is_untried ? error{errc::withdrawn, "the call was withdrawn before its first attempt"}
                  : error{errc::outcome_unknown,

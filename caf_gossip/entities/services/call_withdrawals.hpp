@@ -10,7 +10,8 @@
 /// Invariants:
 /// * A withdrawal is consumed only after its call, so losing this object loses nothing.
 /// * A call that is being refused is not in the schedule, so no attempt of it begins.
-/// * A refusal denies all attempts only if it commits while its call has never had a mark.
+/// * A refusal denies all attempts only if its call `is_withdrawable`, and only if it commits while
+///   that call has never had a mark.
 #pragma once
 
 #include <cstddef>
@@ -28,6 +29,10 @@
 #include "caf_gossip/entities/services/response_writer.hpp"
 
 namespace caf_gossip::detail {
+
+/// Each attempt of a withdrawable call makes this true.
+[[nodiscard]] bool has_had_mark(const inbox_message& call);
+[[nodiscard]] bool is_withdrawable(const inbox_message& call);
 
 class call_withdrawals {
 public:

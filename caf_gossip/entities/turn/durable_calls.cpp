@@ -34,6 +34,17 @@ expected<call_number> add_checked_token(entity_turn& turn, waiting_caller caller
   return turn.edit_calls().add_token(std::move(caller), seed);
 }
 
+/// For a request of the present turn. Returns a number for which `is_withdrawable` has this result.
+call_number renumber_request(open_calls& calls, call_number request, bool allows_withdrawal) {
+  auto number = request;
+  while (is_withdrawable(number) != allows_withdrawal)
+    number = calls.next_number++;
+  for (auto& awaited : calls.requests)
+    if (awaited.number == request)
+      awaited.number = number;
+  return number;
+}
+
 template <class Predicate>
 std::vector<call_number> refuse_tokens(entity_turn& turn, const error& reason, wake_time now,
                                        const Predicate& is_selected) {
@@ -55,8 +66,11 @@ expected<call_number> send_request(entity_turn& turn, outgoing_request request,
     return fail(errc::limit_reached, "its context has " + std::to_string(request.context.size())
                                          + " bytes; the limit is "
                                          + std::to_string(request_context_bytes_max));
-  const auto number = turn.edit_calls().add_request(
-      {0, request.receiver, std::move(request.label), request.now}, seed);
+  auto& calls = turn.edit_calls();
+  auto number =
+      calls.add_request({0, request.receiver, std::move(request.label), request.now}, seed);
+  if (request.receiver.type.starts_with(service_type_prefix))
+    number = renumber_request(calls, number, false);
   const auto shard = shard_of(request.receiver.key, shard_count);
   return turn
       .send({std::move(request.receiver), shard,
@@ -65,7 +79,7 @@ expected<call_number> send_request(entity_turn& turn, outgoing_request request,
 }
 
 expected<std::pair<std::string, call_number>> last_call_of(entity_turn& turn) {
-  const auto& sent = turn.effects().change.sent;
+  auto& sent = turn.effects().change.sent;
   const auto last = std::find_if(sent.rbegin(), sent.rend(),
                                  [](const auto& message) { return is_request(message.payload); });
   const auto request = last != sent.rend() ? decode_request(last->payload) : std::nullopt;
@@ -75,7 +89,9 @@ expected<std::pair<std::string, call_number>> last_call_of(entity_turn& turn) {
   if (!last->receiver.type.starts_with(service_type_prefix))
     return fail(errc::invalid_argument, "the last durable request goes to an entity or a "
                                         "transaction; only a call to a service can be withdrawn");
-  return std::pair{last->receiver.type.substr(service_type_prefix.size()), request->number};
+  const auto number = renumber_request(turn.edit_calls(), request->number, true);
+  last->payload = encode_request({number, request->context, request->values});
+  return std::pair{last->receiver.type.substr(service_type_prefix.size()), number};
 }
 
 bool may_be_open(const open_calls& calls, call_number request) {

@@ -37,8 +37,8 @@ struct outgoing_request {
 [[nodiscard]] expected<call_number> send_request(entity_turn& turn, outgoing_request request,
                                                  std::uint64_t seed);
 
-/// Returns the name of the service and the number of the turn's last request. Fails with
-/// `invalid_argument` unless that request is a call to a service.
+/// Makes the turn's last request withdrawable, and returns the name of its service and its new
+/// number. Fails with `invalid_argument` unless that request is a call to a service.
 [[nodiscard]] expected<std::pair<std::string, call_number>> last_call_of(entity_turn& turn);
 /// Only an entity with more than `open_calls::described_max` requests has false positives.
 [[nodiscard]] bool may_be_open(const open_calls& calls, call_number request);

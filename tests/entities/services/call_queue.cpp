@@ -51,7 +51,7 @@ struct queue_host {
     queue().note(now);
     return position;
   }
-  /// Like `add`, in the format of a durable request.
+  /// Like `add`, in the format of a withdrawable call.
   std::int64_t add_request(const std::string& payload, int count = 1) {
     return add(detail::encode_request({7, "", payload}), count);
   }
@@ -131,6 +131,7 @@ struct queue_host {
     for (const auto& change : query.marks)
       if (const auto found = stored.find(change.id->position);
           found != stored.end() && !skips_marks) {
+        ++marks;
         durable_marks += change.is_durable ? 1 : 0;
         found->second.mark = change.mark;
         found->second.attempts = change.failure->attempts;
@@ -205,6 +206,7 @@ struct queue_host {
   bool loses_acknowledgments = false;
   bool refuses_commits = false;
   bool skips_marks = false;
+  int marks = 0;
   int durable_marks = 0;
   refusal_counts refusals;
   std::size_t examined = 0;
@@ -536,7 +538,7 @@ BOOST_AUTO_TEST_CASE(a_pause_holds_all_calls_across_a_crash_until_an_operator_re
   pass(1s);
   const auto next = add("ok");
   pass(1s);
-  add("ok");
+  add_request("ok");
   on_query = [&](auto&) { // A slot is reserved, but its attempt has not begun.
     if (report().running == 2)
       queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1000h}, now);
@@ -711,7 +713,7 @@ BOOST_AUTO_TEST_CASE(pauses_under_a_light_load_slow_a_later_burst_only_briefly) 
 }
 
 BOOST_AUTO_TEST_CASE(the_first_mark_after_a_crash_is_durable) {
-  add("hang");
+  add_request("hang");
   pass(1s);
   BOOST_TEST(durable_marks == 1);
   restart();
@@ -794,6 +796,151 @@ BOOST_AUTO_TEST_CASE(withdrawals_beyond_the_limit_wait_for_the_next_generation) 
   queue().reread();
   pass(1s);
   BOOST_TEST(stored.empty());
+}
+
+// -- first attempts without a mark ----------------------------------------------------------------
+
+BOOST_AUTO_TEST_CASE(only_new_calls_with_a_free_slot_start_from_the_page_that_finds_them) {
+  add("ok"); // It is adopted.
+  pass(1s);
+  BOOST_TEST((responses.size() == 1U && marks == 1 && durable_marks == 0));
+  add("hang", 3);
+  look_up();
+  BOOST_TEST(actions.size() == 2U);
+  pass(1s);
+  BOOST_TEST((marks == 1 && hanging.size() == 2U && hanging.at(0).request->attempts == 1U));
+  respond(hanging.at(0));
+  pass(1s);
+  BOOST_TEST((marks == 2 && hanging.size() == 3U && stored[4].mark == message_mark::suspected));
+}
+
+BOOST_AUTO_TEST_CASE(a_new_call_overtakes_no_waiting_call) {
+  config.service->concurrency = 1;
+  restart();
+  add("hang", 2);
+  pass(1s);
+  add("hang");
+  on_query = [&](auto&) { respond(hanging.at(0)); };
+  look_up();
+  on_query = nullptr;
+  pass(1s);
+  BOOST_TEST((starts.contains(2) && !starts.contains(3)));
+}
+
+BOOST_AUTO_TEST_CASE(a_page_starts_no_call_that_an_operator_has_held_or_refused) {
+  pass(1s);
+  const std::vector held{position + 1};
+  BOOST_TEST(!queue().hold(held, now + 1min, now));
+  queue().note(now);
+  pass(1s);
+  add("ok");
+  pass(10s);
+  BOOST_TEST(starts.empty());
+  stored.clear();
+  for (const bool is_released : {true, false}) { // Otherwise the hold ends by its time.
+    pass(1min);
+    const std::vector refused{add("ok")};
+    if (is_released) {
+      BOOST_TEST(!queue().hold(refused, now + 1min, now));
+      const auto hidden = stored.extract(position);
+      pass(1s);
+      stored.emplace(hidden.key(), hidden.mapped());
+      queue().note(now);
+    }
+    on_query = [&](auto&) {
+      stored.clear();
+      if (is_released)
+        queue().reread();
+      else
+        BOOST_TEST(!queue().hold(refused, now, now));
+    };
+    look_up();
+    on_query = nullptr;
+    pass(1s);
+    BOOST_TEST(starts.empty(), is_released);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_page_starts_no_call_during_a_drain_or_a_pause_or_beyond_the_rate) {
+  const auto starts_after = [&](const std::function<void()>& input) {
+    stored.clear();
+    restart();
+    pass(1s);
+    add("hang", 2);
+    on_query = [&](auto&) { input(); };
+    look_up();
+    on_query = nullptr;
+    return actions.size();
+  };
+  BOOST_TEST(starts_after([] {}) == 2U);
+  BOOST_TEST(starts_after([&] { table->drain(shard, now); }) == 0U);
+  BOOST_TEST(starts_after([&] { table->set_paused(true); }) == 0U);
+  config.service->calls_per_second = 1;
+  BOOST_TEST(starts_after([] {}) == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(poison_that_starts_unmarked_is_parked_after_one_more_crash) {
+  for (const int calls_before : {0, 1, 600}) { // The next owner needs one page, or several.
+    config.service = {.concurrency = 1000, .timeout = 30s, .retry_max = 5min};
+    stored.clear();
+    restart();
+    add("fail", calls_before);
+    pass(1s);
+    const auto poison = add("crash");
+    pass(10min);
+    BOOST_TEST((starts[poison].size() == 5U && stored[poison].mark == message_mark::parked),
+               calls_before << ": " << starts[poison].size());
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_queue_that_returns_adopts_the_calls_of_the_owner_in_between) {
+  pass(1s);
+  table->release(shard);
+  add("ok");
+  pass(1s);
+  BOOST_TEST((responses.size() == 1U && marks == 1));
+}
+
+BOOST_AUTO_TEST_CASE(a_call_that_an_operator_retries_gets_its_mark) {
+  pass(1s);
+  stored[add("hang")].last_error = "its host has crashed repeatedly while it ran";
+  pass(1s);
+  BOOST_TEST((hanging.size() == 1U && stored[1].mark == message_mark::suspected));
+}
+
+BOOST_AUTO_TEST_CASE(a_page_from_before_the_first_failure_is_no_retry_of_an_operator) {
+  settled = 0; // Each page repeats the call.
+  for (const auto result : {outcome::failure, outcome::throttled, outcome::lost_host}) {
+    stored.clear();
+    restart();
+    pass(1s);
+    const auto call = add("hang");
+    pass(1s);
+    queue().note(now);
+    on_query = [&](auto&) { queue().finish(hanging.at(0), {result, "down", 1h}, now); };
+    look_up();
+    on_query = nullptr;
+    pass(result == outcome::throttled ? 59min : duration{300ms});
+    BOOST_TEST((starts[call].size() == 1U && report().failing == 1U));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(an_attempt_of_another_owner_is_never_denied) {
+  for (const std::string fault : {"crash", "partition"})
+    for (const detail::call_number number : {6U, 7U}) {
+      refusals.clear();
+      restart();
+      pass(1s);
+      const auto call = add(detail::encode_request({number, "", "hang"}));
+      pass(1s);
+      BOOST_TEST((stored[call].attempts > 0) == detail::is_withdrawable(number));
+      auto stale = std::exchange(table, new_table());
+      stored[add(detail::encode_withdrawal(number))].sender.key = std::to_string(call);
+      pass(5s);
+      if (fault == "partition")
+        run_as(stale, [&] { queue().finish(hanging.at(0), {outcome::failure, "down"}, now); });
+      BOOST_TEST((refusals == refusal_counts{{errc::outcome_unknown, 1}} && stored.empty()), fault);
+    }
 }
 
 BOOST_AUTO_TEST_CASE(keys_never_change) {

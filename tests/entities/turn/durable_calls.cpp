@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -73,6 +74,30 @@ BOOST_AUTO_TEST_CASE(the_formats_are_stable) {
   BOOST_CHECK(open_calls::decode(calls.encode()) == calls);
   BOOST_TEST(!decode_record(encode_record(
       {.reminders = {{"caf.calls", no_wake, 0, "\3" + calls.encode().substr(1)}}}, "")));
+}
+
+BOOST_AUTO_TEST_CASE(only_the_calls_that_the_turn_names_are_withdrawable) {
+  const std::vector is_named{false, false, true, true, false, true};
+  for (const bool names_call : is_named) {
+    BOOST_REQUIRE(detail::send_request(turn, {{"service:card", ""}, "values", "context"}, 42));
+    if (names_call) {
+      BOOST_REQUIRE(detail::open_token(turn, nullptr, 0, 42)); // It takes a number too.
+      const auto named = detail::last_call_of(turn).value();
+      BOOST_CHECK(detail::last_call_of(turn) == named);
+      BOOST_TEST(detail::may_be_open(turn.header().calls, named.second));
+    }
+  }
+  const auto& calls = turn.header().calls;
+  std::set<detail::call_number> numbers;
+  for (const auto& sent : turn.effects().change.sent) {
+    const auto request = detail::decode_request(sent.payload).value();
+    BOOST_TEST((request.context == "context" && request.values == "values"));
+    BOOST_TEST(detail::is_withdrawable(request.number) == is_named.at(numbers.size()));
+    BOOST_TEST(calls.requests.at(numbers.size()).number == request.number);
+    BOOST_TEST((calls.awaits(request.number) && !calls.tokens.contains(request.number)));
+    numbers.insert(request.number);
+  }
+  BOOST_TEST((numbers.size() == is_named.size() && calls.request_count == is_named.size()));
 }
 
 BOOST_AUTO_TEST_CASE(a_wide_fan_out_keeps_the_record_small_and_leaves_no_trace) {

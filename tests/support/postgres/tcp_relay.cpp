@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <stdexcept>
 #include <string_view>
+#include <utility>
 
 namespace caf_gossip::test {
 
@@ -63,6 +64,7 @@ tcp_relay::~tcp_relay() {
 void tcp_relay::forward(int client, int server) {
   std::array<pollfd, 3> sockets{{{client, POLLIN, 0}, {server, POLLIN, 0}, {listener_, 0, 0}}};
   std::array<char, 65536> buffer{};
+  bool was_response = false;
   while (::poll(sockets.data(), sockets.size(), -1) > 0 && sockets[2].revents == 0) {
     const bool is_response = sockets[0].revents == 0;
     if (is_response && is_stalled_) {
@@ -72,6 +74,8 @@ void tcp_relay::forward(int client, int server) {
     const auto received = ::recv(is_response ? server : client, buffer.data(), buffer.size(), 0);
     if (received <= 0)
       return;
+    if (!std::exchange(was_response, is_response) && is_response)
+      ++round_trips_;
     const std::string_view bytes{buffer.data(), static_cast<std::size_t>(received)};
     // The server flushes a short response once, after the commit.
     const bool is_write = bytes.find("INSERT 0 1") != std::string_view::npos

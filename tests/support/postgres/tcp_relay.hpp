@@ -28,6 +28,9 @@ public:
   /// Stops reading from the server, as a frozen client does.
   void stall_responses() { is_stalled_ = true; }
 
+  /// How often the server has begun a response.
+  [[nodiscard]] int round_trips() const { return round_trips_; }
+
 private:
   void forward(int client, int server);
 
@@ -35,6 +38,7 @@ private:
   int listener_;
   std::atomic<int> cuts_ = 0;
   std::atomic<bool> is_stalled_ = false;
+  std::atomic<int> round_trips_ = 0;
   std::thread thread_;
 };
 
