@@ -15,6 +15,7 @@
 #include "actors/entities/feed/watch_budget.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/test_kit.hpp"
+#include "seam/sending.hpp"
 #include "tests/support/captured_stderr.hpp"
 
 namespace caf_gossip::test {
@@ -36,6 +37,13 @@ struct watching_clients {
 };
 
 struct watched_feed {
+  /// An actor that keeps a promise refers to itself.
+  ~watched_feed() {
+    for (const auto& actor : actors)
+      compat::send_exit(actor);
+    nodes.run();
+  }
+
   static void host(cluster& node, const std::shared_ptr<entity_store>& store) {
     const auto make = [](caf::stateful_actor<int>* self, int) -> caf::behavior {
       return {[self](int count, int bytes) {
@@ -58,8 +66,9 @@ struct watched_feed {
 
   std::shared_ptr<watching_clients> add_clients(std::size_t count, std::size_t responses,
                                                 const event_query& query = {}) {
-    auto clients = std::make_shared<watching_clients>(watching_clients{responses});
-    const auto make = [clients](caf::event_based_actor* self) -> caf::behavior {
+    auto shared = std::make_shared<watching_clients>(watching_clients{responses});
+    const auto make = [](caf::event_based_actor* self,
+                         const std::shared_ptr<watching_clients>& clients) -> caf::behavior {
       const auto promises = std::make_shared<std::vector<caf::response_promise>>();
       return {[=](const event_page& page) {
                 clients->events += page.events.size();
@@ -72,8 +81,8 @@ struct watched_feed {
               }};
     };
     for (const auto share : {count / 2, count - count / 2})
-      watch(actors.emplace_back(nodes.system().spawn(make)), share, query);
-    return clients;
+      watch(actors.emplace_back(nodes.system().spawn(make, shared)), share, query);
+    return shared;
   }
 
   std::shared_ptr<watching_clients> add_prompt(const event_query& query = {}) {
