@@ -194,7 +194,7 @@ expected<follower_change> follower_table::add(const feed_follower& follower,
   const auto stored = own_row(*rows, follower);
   if (!stored)
     return follower_error(name, "already exists with another source or target; use a new name");
-  const auto change = revive(*stored, follower, position);
+  auto change = revive(*stored, follower, position);
   const bool is_active = stored->state == follower_state::active || change != follower_change::none;
   if (!change || !is_active || stored->name == name)
     return change;

@@ -65,7 +65,8 @@ public:
     if (!released)
       return;
     const auto& [bytes, open, watcher] = released.mapped();
-    if ((bytes_by_watcher_[watcher] -= bytes) == 0)
+    bytes_by_watcher_[watcher] -= bytes;
+    if (bytes_by_watcher_[watcher] == 0)
       bytes_by_watcher_.erase(watcher);
     bytes_ -= bytes;
     if (!open)
