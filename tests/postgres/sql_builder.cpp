@@ -86,7 +86,7 @@ BOOST_AUTO_TEST_CASE(events_leave_out_other_effects) {
 
 BOOST_AUTO_TEST_CASE(the_single_commits_of_a_saga_match_their_golden_files) {
   const auto check = [](const std::string& name, entity_change change, bool has_json = false) {
-    change.sent.resize(change.updated_receipts.empty() ? 1 : 0, {.context = has_json ? "00" : ""});
+    change.sent.resize(change.updated_receipts.empty() ? 1 : 0, {{}, 0, "", has_json ? "00" : ""});
     BOOST_TEST(postgres::fits_single_commit({change}));
     const std::vector<detail::json_row> json(has_json ? 1 : 0);
     check_golden("single_" + name, postgres::single_commit_statement(change, {}, json));
