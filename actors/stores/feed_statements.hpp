@@ -62,7 +62,7 @@ enum class feed_access : std::uint8_t { read, write, long_write };
 /// | `{guarded}` | whether the guard has changed a row |
 struct feed_sql {
   std::string_view name;
-  /// One letter for each argument: `i` for an integer, `b` for bytes, `t` for UTF-8 text.
+  /// One character for each argument: `i` for an integer, `b` for bytes, `t` for UTF-8 text.
   std::string_view parameters;
   /// A write ends with RETURNING.
   std::string main;

@@ -201,8 +201,8 @@ expected<follower_change> follower_table::add(const feed_follower& follower,
   return feed_.tables()
       .execute({feed_query::rename_follower, {stored->name, name, former_name_note(stored->name)}})
       .map([&](const feed_result& renamed) {
-        const bool is_news = !renamed.empty() && *change == follower_change::none;
-        return is_news ? follower_change::renamed : *change;
+        const bool is_only_renamed = !renamed.empty() && *change == follower_change::none;
+        return is_only_renamed ? follower_change::renamed : *change;
       });
 }
 
@@ -274,7 +274,7 @@ expected<void> follower_table::move(const std::string& name, std::int64_t positi
     if (position == feed_store::at_resume) { // So a repeated command changes nothing.
       if (follower.state == follower_state::active)
         return follower.is_valid ? expected<void>{} : follower_error(name, "has an invalid cursor");
-      position = follower.state == follower_state::dropped ? follower.cursor.position : 0;
+      position = follower.state >= follower_state::deleted ? 0 : follower.cursor.position;
       lowest = follower_state::dropped;
     }
     return check_move(follower, position)

@@ -130,6 +130,9 @@ void check_drop_with_a_loss(const feed_probe& probe) {
   for (const auto& follower : {totals, revenue})
     BOOST_TEST((adds(probe, follower, follower_change::none) && catch_up(probe).empty()));
   BOOST_CHECK(state_of_totals(probe) == follower_state::incomplete);
+  erase_state(probe); // Like a follower that stores nothing, and only makes calls.
+  BOOST_TEST(
+      mentions(error_text(probe.followers.move("totals", feed_store::at_resume)), "cannot resume"));
 }
 
 void check_deletion(const feed_probe& probe) {
