@@ -13,7 +13,7 @@ resources:
 images:
   - name: caf-gossip
     newName: registry.example/caf-gossip
-    newTag: 0.6.0
+    newTag: 0.7.0
 secretGenerator:
   - name: counters
     files:
