@@ -9,6 +9,13 @@ extra_css: [site.css]
 theme:
   name: material
   font: false # The default fonts come from Google.
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      toggle: {icon: material/weather-night, name: Switch to the dark theme}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      toggle: {icon: material/weather-sunny, name: Switch to the light theme}
   features: [navigation.tabs, navigation.tabs.sticky, navigation.sections]
 
 plugins:

@@ -52,6 +52,12 @@ def relink(markdown: str, source: pathlib.Path) -> tuple[str, set[pathlib.Path]]
     return CODE_OR_LINK.sub(replace, markdown), outside
 
 
+def on_config(config: Any) -> None:
+    """Shows the version in the header of each page."""
+    header = (ROOT / "actors/include/caf_gossip/version.hpp").read_text("utf-8")
+    config.site_name += " " + re.findall(r'VERSION_STRING "(.+)"', header)[0]
+
+
 def on_files(files: Files, config: Any) -> Files:
     pending = set(DOCS.rglob("*.md"))
     seen = set(pending)

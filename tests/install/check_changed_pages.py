@@ -31,7 +31,7 @@ def digests(seam):
             code += [dataclasses.replace(block, line=0) for block in read_blocks(page)]
         if page.name in SETTINGS and code:
             _, settings_page, language, _ = SETTINGS[page.name]
-            code += [first_block(ROOT / settings_page, language), (ROOT / "README.md").read_text("utf-8")]
+            code += [first_block(ROOT / settings_page, language)]
         if code:
             found[name] = hashlib.sha256(repr([first_block(ROOT / "README.md", "cmake"), code]).encode()).hexdigest()
     return found

@@ -4,27 +4,28 @@
 usage: check_snippets.py SOURCE_DIR BUILD_DIR WORK_DIR CXX CXX_FLAGS SEAM CAF_DIR [PAGE...]
 
 Each program is the main.cpp of a project whose CMakeLists.txt is that of the README. The program must end
-by itself with 0. The README's program also runs with the README's settings. A server is only linked, and
+by itself with 0. The README's durable program also runs with the manual's settings. A server is only linked, and
 code without `main` is only compiled. A program with CAF_GOSSIP_CLUSTER_MAIN links only caf_gossip::cluster.
+check_tutorial.py runs the README's first program.
 
 SEAM is caf_1 or caf_0_17. With PAGE, such as docs/guide/actors.md, only these pages are checked.
 """
 
 import os
 import pathlib
-import re
+import secrets
 import shutil
 import socket
 import subprocess
 import sys
 
-from snippets import MAIN, first_block, manual_pages, programs
+from snippets import MAIN, first_block, manual_pages, programs, read_blocks
 
 SECONDS_MAX = 60
-# For the README's program and its form for CAF 1.x: the configuration file, the page and the language of
+# For the README's durable program and its form for CAF 1.x: the configuration file, the page and the language of
 # the block with its content, and a further setting.
 SETTINGS = {
-    "README.md": ("caf-application.ini", "README.md", "ini", "autostart=true\n"),
+    "README.md": ("caf-application.ini", "docs/start/caf-versions.md", "ini", "autostart=true\n"),
     "readme.cpp": ("caf-application.conf", "docs/start/caf-versions.md", "hocon", "gossip.autostart = true\n"),
 }
 # What the manual tells readers to link when they include these headers.
@@ -68,8 +69,8 @@ def write_project(folder, listing, program):
     """Writes what a reader of the documentation would write."""
     (folder / "src" / "actors").mkdir(parents=True, exist_ok=True)
     stores = "".join(lines for header, lines in STORES.items() if header in program)
-    if "CAF_GOSSIP_CLUSTER_MAIN(" in program:
-        listing = listing.replace("caf_gossip::actors", "caf_gossip::cluster")
+    if "CAF_GOSSIP_CLUSTER_MAIN(" not in program:
+        listing = listing.replace("caf_gossip::cluster", "caf_gossip::actors")
     (folder / "CMakeLists.txt").write_text(listing + stores)
     (folder / "main.cpp").write_text(program)
     # A header of the reader's own with a name that is ours inside the repository, and -Isrc.
@@ -93,19 +94,20 @@ def build(folder, text, destination):
 
 
 def check_readme(program, readme, file, page, language, autostart):
-    """The balance grows with each run, and the README's settings work, here on loopback."""
+    """Each run adds the tip but not the salary, and the manual's settings work, here on loopback."""
     settings = first_block(readme.parent / page, language).replace("10.0.0.", "127.0.0.").replace("4711", free_port())
     outputs = [run_program(program)]
     program.with_name(file).write_text(settings)
     without_key = subprocess.run([program], cwd=program.parent, text=True, capture_output=True,
                                  timeout=SECONDS_MAX)
     if without_key.returncode == 0 or "keys" not in without_key.stderr:
-        sys.exit(f"the README's program did not read the README's settings: {without_key.stderr}")
-    run("sh", "-c", re.search(r"`(openssl rand [^`]+)`", readme.read_text("utf-8"))[1], cwd=program.parent)
+        sys.exit(f"the README's program did not read the manual's settings: {without_key.stderr}")
+    program.with_name("keys").touch(0o600)
+    program.with_name("keys").write_text(secrets.token_hex(32))
     for more in ("", autostart):
         program.with_name(file).write_text(settings + more)
         outputs.append(run_program(program))
-    if outputs != ["balance 5\n", "balance 10\n", "balance 15\n"]:
+    if outputs != ["balance 105\n", "balance 110\n", "balance 115\n"]:
         sys.exit(f"the README's program did not keep the balance: {outputs}")
 
 
@@ -115,10 +117,9 @@ def main(source, build_dir, work, cxx, flags, seam, caf_dir, *pages):
     prefix = work / "prefix"
     run("cmake", "--install", build_dir, "--prefix", prefix)
     readme = source / "README.md"
-    listing = first_block(readme, "cmake")
-    if STORES["sqlite_store.hpp"] not in listing:
-        sys.exit("the README's CMakeLists.txt does not link SQLite")
-    listing = listing.replace(STORES["sqlite_store.hpp"], "")  # Only the snippets that use it get it.
+    listing, durable_lines = (block.text for block in read_blocks(readme) if block.language == "cmake")
+    if durable_lines != "target_link_libraries(my_program PRIVATE caf_gossip::actors)\n" + STORES["sqlite_store.hpp"]:
+        sys.exit("the README's durable program does not link caf_gossip::actors and SQLite")
     project = work / "project"  # Shared, so that CMake examines the compiler only once.
     write_project(project, listing, "")
     configure(project, prefix, cxx, flags, caf_dir)

@@ -9,7 +9,7 @@ SEAMS = {"CAF 0.17": "caf_0_17", "CAF 1.x": "caf_1"}
 NEW_PROGRAM = "<!-- new program -->"
 # Pages that check_tutorial.py follows step by step.
 TUTORIALS = ("docs/start/tutorial.md", "docs/guide/membership.md", "docs/guide/sharing-state.md",
-             "docs/guide/complete-service.md")
+             "docs/guide/complete-program.md", "README.md")
 FENCE = re.compile(r"^( *)```([^\n]*)\n(.*?)^\1```$", re.MULTILINE | re.DOTALL)
 MAIN = re.compile(r"int main\(|CAF_MAIN\(|CAF_GOSSIP_(CLUSTER_)?MAIN\(|BOOST_TEST_MODULE")
 

@@ -48,7 +48,7 @@ class ChangedPages(CheckoutTest):
 
     def test_all_programs_use_the_project_of_the_readme(self):
         self.write("README.md", "```cmake\nproject(b)\n```\n")
-        self.assertIn("check_snippets.py docs/index.md docs/start/tutorial.md", self.checks("build"))
+        self.assertIn("check_snippets.py README.md docs/index.md docs/start/tutorial.md", self.checks("build"))
 
 
 if __name__ == "__main__":

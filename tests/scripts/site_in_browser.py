@@ -5,6 +5,8 @@ usage: site_in_browser.py SITE_DIR
 """
 
 import http.server
+import pathlib
+import re
 import shutil
 import sys
 import threading
@@ -61,6 +63,36 @@ class Site(unittest.TestCase):
         self.assertNotIn("gossip {", self.find(".tabbed-set").text)
         self.find(".tabbed-labels label:nth-child(2)").click()
         self.assertIn("gossip {", self.find(".tabbed-set").text)
+
+    def test_the_front_pages_name_the_version(self):
+        for page in "index.html", "repository/README.html":
+            self.open(page)
+            version = re.search(r"caf_gossip (\d+\.\d+\.\d+)", self.browser.title)[1]
+            self.assertIn(f"version {version}.", self.find("article").text)
+
+    def test_the_dark_theme_reaches_the_figures(self):
+        self.open("index.html")
+        self.addCleanup(self.browser.execute_script, "localStorage.clear()")
+        figure = self.find("img[src$='.svg']")
+        self.assertNotEqual(figure.value_of_css_property("color-scheme"), "dark")
+        self.find("label[title='Switch to the dark theme']").click()
+        self.assertEqual(figure.value_of_css_property("color-scheme"), "dark")
+
+    def test_no_code_runs_out_of_its_column(self):
+        """The blocks of all pages go into the column of one page, because loading each page takes long."""
+        site = pathlib.Path(sys.argv[1])
+        pages = [path for path in site.rglob("*.html") if "repository" not in path.relative_to(site).parts]
+        blocks = [block for page in [*pages, site / "repository/README.html"]
+                  for block in re.findall(r"(?s)<pre>.*?</pre>", page.read_text("utf-8"))]
+        self.assertGreater(len(blocks), 100)
+        self.open("guide/entities.html")
+        too_wide = self.browser.execute_script("""
+            const article = document.querySelector("article");
+            article.innerHTML = arguments[0].join("");
+            return [...article.querySelectorAll("pre > code")]
+                .filter(code => code.scrollWidth > code.clientWidth)
+                .map(code => code.textContent.split("\\n").sort((a, b) => b.length - a.length)[0]);""", blocks)
+        self.assertEqual(too_wide, [])
 
     def test_the_policy_refuses_another_origin(self):
         self.open("index.html")

@@ -1,4 +1,4 @@
-/// The program of README.md, for CAF 1.x.
+/// The durable program of README.md, for CAF 1.x.
 #include <iostream>
 
 #include <caf/actor_system.hpp>
@@ -7,6 +7,7 @@
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
 #include <caf_gossip/leaving.hpp>
+#include <caf_gossip/once.hpp>
 #include <caf_gossip/sqlite_store.hpp>
 
 caf::behavior account(caf::stateful_actor<int>* self, const std::string& /*id*/) {
@@ -21,10 +22,15 @@ int caf_main(caf::actor_system& sys) {
   if (const auto started = accounts.and_then([&](auto&) { return cluster.start(); }); !started)
     return std::cerr << started.error().text << '\n', 1;
   caf::scoped_actor self{sys};
+  const auto print_error = [](const caf::error& failure) {
+    std::cerr << to_string(failure) << '\n';
+  };
+  self->mail("anna", 100)
+      .request(caf_gossip::once(*accounts, "salary-may"), std::chrono::seconds{40})
+      .receive([](int /*balance*/) {}, print_error);
   self->mail("anna", 5)
       .request(*accounts, std::chrono::seconds{10}) // on whichever node owns "anna"
-      .receive([](int balance) { std::cout << "balance " << balance << '\n'; },
-               [](const caf::error& failure) { std::cerr << to_string(failure) << '\n'; });
+      .receive([](int balance) { std::cout << "balance " << balance << '\n'; }, print_error);
   return 0;
 }
 
