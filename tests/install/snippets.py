@@ -1,4 +1,4 @@
-"""Finds the code blocks of the manual, and joins its C++ blocks into programs. CONTRIBUTING.md has the rules."""
+"""Finds the code blocks of the manual, and joins its C++ blocks into programs. tests/README.md has the rules."""
 
 import dataclasses
 import re
