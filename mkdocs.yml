@@ -59,7 +59,7 @@ nav:
           - guide/transactions.md
           - guide/feed.md
           - guide/testing.md
-          - guide/complete-service.md
+          - guide/complete-program.md
       - Data:
           - guide/serialization.md
           - guide/large-states.md
@@ -106,6 +106,7 @@ nav:
       - reference/transport-actor.md
       - reference/benchmarks.md
       - reference/glossary.md
+      - reference/compatibility.md
       - reference/deprecated.md
       - repository/CHANGELOG.md
   - Internals:
@@ -151,7 +152,6 @@ nav:
           - internals/wire-format.md
           - internals/storage-format.md
       - Evidence:
-          - internals/test-kit.md
           - internals/simulator.md
           - internals/fault-test.md
           - internals/deployment-tests.md
