@@ -1,4 +1,4 @@
-# Runs .ci/run for each change, and with --full and --nightly each night. CONTRIBUTING.md lists the steps.
+# Runs .ci/run for each change, and with --full and --nightly each night. .ci/README.md lists the steps.
 name: CI
 
 on:

@@ -159,7 +159,7 @@ done
         return set(re.findall(r"(?m)^(\S+) +would run", output)) - {"bootstrap"}
 
     def test_each_step_is_documented(self):
-        documented = {name.strip() for line in (ROOT / "CONTRIBUTING.md").read_text().splitlines()
+        documented = {name.strip() for line in (ROOT / ".ci/README.md").read_text().splitlines()
                       if line.startswith("|") for name in line.split("|")[1].split(",")}
         self.assertEqual(set(self.output(".ci/run", "--list").split()) - documented, set())
 
