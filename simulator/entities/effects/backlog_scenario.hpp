@@ -1,5 +1,5 @@
 /// Hosts start on a store in which many durable messages wait, and new messages must not wait for
-/// them. docs/internals/simulator.md lists the backlogs and the bounds.
+/// them. simulator/README.md lists the backlogs and the bounds.
 #pragma once
 
 #include <cstdint>

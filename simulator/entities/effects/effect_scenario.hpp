@@ -1,5 +1,5 @@
 /// Keyed requests, durable messages and transactions under a schedule, and then one local fault.
-/// docs/internals/simulator.md lists the checks.
+/// simulator/README.md lists the checks.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-/// Work of several steps under a short, dense series of faults. docs/internals/simulator.md lists
+/// Work of several steps under a short, dense series of faults. simulator/README.md lists
 /// the checks.
 #pragma once
 
