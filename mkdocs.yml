@@ -154,11 +154,11 @@ nav:
       - Evidence:
           - internals/simulator.md
           - internals/fault-test.md
-          - internals/deployment-tests.md
+          - repository/tests/deployment/README.md
           - internals/measurements.md
       - Development:
           - internals/decisions/README.md
           - internals/decisions/tools.md
           - repository/CONTRIBUTING.md
-          - internals/recipes.md
-          - internals/caf-pitfalls.md
+          - repository/RECIPES.md
+          - repository/actors/README.md
