@@ -170,6 +170,13 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
       });
       !valid)
     return tl::unexpected<error>{valid.error()};
+  const bool can_have_effects =
+      type.make && store_traits::of(options.store.get()).transactional != nullptr;
+  const auto compared =
+      can_have_effects ? databases_.add(conditional_store_of(options.store)) : expected<void>{};
+  if (!compared && compared.error().code == errc::invalid_argument)
+    return fail(errc::invalid_argument,
+                "entity type " + in_quotes(name) + ": " + compared.error().text);
   if (options.events && type.make)
     if (const auto ready = feeds_.add_source(sys, name, type, options); !ready)
       return fail(ready.error().code, "entity type " + in_quotes(name) + ": " + ready.error().text);
@@ -209,6 +216,8 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
     region->refresh(current_entity_view(cluster::of(sys), *module.directory(), name), nullptr);
     types_.emplace(name, added);
   }
+  if (!compared) // An outage does not fail a registration.
+    region->reports().warn(compared.error().text);
   if (auto* const store = store_traits::of(options.store.get()).batching)
     for (const auto& warning : store->take_warnings())
       region->reports().warn(warning);

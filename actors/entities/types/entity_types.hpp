@@ -15,6 +15,7 @@
 #include "actors/entities/feed/feed_services.hpp"
 #include "actors/entities/region/control_channel.hpp"
 #include "actors/entities/shares/own_share.hpp"
+#include "actors/entities/types/known_databases.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities/host_wakeups.hpp"
@@ -91,6 +92,7 @@ private:
 
   const std::shared_ptr<detail::host_wakeups> host_wakeups_ =
       std::make_shared<detail::host_wakeups>();
+  detail::known_databases databases_;
   call_services calls_;
   detail::feed_services feeds_;
   const std::shared_ptr<detail::stats_collector> stats_;

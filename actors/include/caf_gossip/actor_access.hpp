@@ -204,8 +204,9 @@ public:
   /// Runs its share of the actors that exist once for each identity: `make(self, identity)` returns
   /// the behavior of one, and `self` is a `caf::stateful_actor` whose state moves with it. Returns
   /// an `entities_handle`, which takes messages for all of them that begin with the identity. It is
-  /// typed if `self` is. Errors: invalid_argument; already_started, if this node hosts the type;
-  /// wrong_interface, if an earlier handle has another key type or further messages.
+  /// typed if `self` is. Errors: invalid_argument, also if the store's database is a copy of
+  /// another type's; already_started, if this node hosts the type; wrong_interface, if an earlier
+  /// handle has another key type or further messages.
   template <class Key, entity_factory Make>
   requires(!entities_made_by<Key, Make>::lacks_inspect)
       [[nodiscard]] auto entities(const std::string& kind, Make make,
