@@ -197,6 +197,9 @@ struct inbox_query {
   std::optional<std::int64_t> from_position{};
   /// Returns parked messages like the others. A store may ignore it.
   bool with_parked_payloads = false;
+  /// The reader causes outside effects before it commits, so a failover must not lose the messages.
+  /// The read waits for that if necessary.
+  bool needs_confirmation = false;
 };
 
 struct inbox_page {

@@ -241,17 +241,23 @@ BOOST_AUTO_TEST_CASE(nothing_confirms_a_group_that_the_standby_lacks) {
   auto& store = probe.transactional();
   const std::vector<receipt_key> receipts{{{"user", "absent"}, "state"}, {{"user", "a"}, "state"}};
   const std::vector<row_id> entities{{"user", "absent"}, {"user", "a"}};
+  const std::vector<inbox_query> calls{{.receiver = {"user", "absent"}, .needs_confirmation = true},
+                                       {.receiver = {"user", "a"}, .needs_confirmation = true}};
+  auto& batching = dynamic_cast<batching_store&>(store);
   require_standby("absent");
   for (const auto* signal : {"pg_cancel_backend", "pg_cancel_backend", "pg_terminate_backend"}) {
     BOOST_TEST(initials({interrupt(signal, [&] { return commit_once(store, group); })}) == "u");
     for (const auto& text :
          {error_text(interrupt(signal, [&] { return store.load_receipts(receipts); })),
+          error_text(interrupt(signal, [&] { return batching.read_inboxes(calls, {}); })),
           error_text(interrupt(signal, [&] { return store.load_entities(entities); }))})
       BOOST_TEST((mentions(text, "standby has not confirmed") && !mentions(text, "is gone")), text);
   }
+  BOOST_TEST(probe.payloads("a") == "state;"); // An entity's read does not wait.
   require_standby("");
   BOOST_TEST(probe.commit({group}) == "d");
   BOOST_TEST(probe.has_effects("a"));
+  BOOST_TEST(batching.read_inboxes(calls, {}).value().at(1).messages.size() == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(a_failover_keeps_effects_and_the_order_of_messages) {
@@ -304,10 +310,16 @@ BOOST_AUTO_TEST_CASE(plans_from_tiny_tables_read_few_rows_of_large_ones) {
     BOOST_TEST(probe.count("small").parked == 0U);
     BOOST_TEST(probe.commit({{change}, {probe.change("small", "")}}) == "dd");
     BOOST_TEST(probe.receipt("large", "state").value().value == name);
+    entity_change lone{"user", {"large", "1", probe.row("large").tag, conformance::fresh_tag()}};
+    lone.updated_receipts["state"] = "lone";
+    lone.sent.push_back({{"user", "large"}, 0, name});
+    lone.consumed.insert(probe.inbox("large", {2, 100}).at(0).id);
+    BOOST_TEST(probe.commit({{lone}}) == "d"); // With the plain statement.
     BOOST_TEST(probe.receivers({"user", 1, std::nullopt, 10}).size() <= 2U);
     BOOST_TEST(probe.transactional().delete_expired_receipts(10).value() == 0U);
   };
   probe.apply(probe.change_with_effects("large"));
+  probe.send("small", "large", {"second"});
   for (const std::string table : {"states", "receipts", "inbox", "items"})
     server.sql("ALTER TABLE caf_gossip_" + table + " SET (autovacuum_enabled = false)");
   server.sql("VACUUM ANALYZE");
@@ -321,7 +333,7 @@ INSERT INTO caf_gossip_inbox OVERRIDING USER VALUE
   SELECT type, hash, 0, 'large', 0, type, n, 10, n FROM numbers)");
   use_each_statement("second");
   probe.store.reset(); // A session reports its statistics when it ends.
-  server.await("SELECT n_tup_del = 2 FROM pg_stat_user_tables WHERE relname = 'caf_gossip_inbox'");
+  server.await("SELECT n_tup_del = 4 FROM pg_stat_user_tables WHERE relname = 'caf_gossip_inbox'");
   BOOST_TEST(std::stoi(server.sql("SELECT sum(seq_tup_read) + (SELECT sum(idx_tup_read) FROM "
                                   "pg_stat_user_indexes) FROM pg_stat_user_tables"))
              < 500);

@@ -52,7 +52,8 @@ BOOST_FIXTURE_TEST_SUITE(postgres_partitions, partitioned_store)
 
 BOOST_AUTO_TEST_CASE(conform) {
   for (const auto& failure : check_store_conformance(
-           [&] { return postgres_store::open(server.connection_string(), {60s}); }))
+           [&] { return postgres_store::open(server.connection_string(), {60s}); },
+           {.checks_groups = true}))
     BOOST_ERROR(failure);
 }
 

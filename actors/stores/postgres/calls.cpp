@@ -10,11 +10,16 @@ namespace caf_gossip::postgres {
 
 namespace {
 
-std::optional<std::size_t> find_unconfirmed(const row_set& rows,
+/// The column of `load_statement`.
+constexpr int loaded_writer = 3;
+
+std::optional<std::size_t> find_unconfirmed(const row_set& rows, int writer,
                                             const replication_horizon& horizon) {
-  for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 4); ++row)
-    if (!rows.is_null(row, 3)
-        && !horizon.covers(static_cast<std::uint32_t>(rows.number(row, 3)), rows.number(row, 4)))
+  const auto snapshot_end = writer + 1;
+  for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, snapshot_end); ++row)
+    if (!rows.is_null(row, writer)
+        && !horizon.covers(static_cast<std::uint32_t>(rows.number(row, writer)),
+                           rows.number(row, snapshot_end)))
       return row;
   return std::nullopt;
 }
@@ -37,24 +42,29 @@ expected<row_set> run_alteration(pool& connections, const statement& request) {
   });
 }
 
-expected<row_set>
-run_confirmed_read(pool& connections, const statement& request,
-                   const std::function<typed_key(const row_set&, std::size_t)>& entity_of,
-                   error_converter convert) {
+result<void> confirm_rows(pool& connections, const row_set& rows, int writer,
+                          const entity_of_row& entity_of, deadline_clock::time_point& deadline) {
+  const auto row = find_unconfirmed(rows, writer, connections.horizon());
+  if (!row)
+    return {};
+  const auto barrier = connections.execute(
+      barrier_statement(entity_of(rows, *row), connections.limits()), access::barrier, deadline);
+  if (!barrier || barrier->size() == 0)
+    return connection_failure("the synchronous standby has not confirmed a loaded row: "
+                              + (barrier ? "its entity is gone" : barrier.error().message));
+  connections.horizon().confirm(barrier->number(0, 0));
+  return {};
+}
+
+expected<row_set> run_confirmed_read(pool& connections, const statement& request,
+                                     const entity_of_row& entity_of, error_converter convert) {
   auto deadline = deadline_clock::now() + connections.timeout();
   auto rows = connections.execute(request, access::read, deadline);
   if (!rows)
     return tl::unexpected<error>{(connections.*convert)(rows.error())};
-  if (const auto row = find_unconfirmed(*rows, connections.horizon())) {
-    const auto barrier = connections.execute(
-        barrier_statement(entity_of(*rows, *row), connections.limits()), access::barrier, deadline);
-    if (!barrier || barrier->size() == 0)
-      return tl::unexpected<error>{
-          connections.to_error({failure_kind::connection,
-                                "the synchronous standby has not confirmed a loaded state: "
-                                    + (barrier ? "its row is gone" : barrier.error().message)})};
-    connections.horizon().confirm(barrier->number(0, 0));
-  }
+  if (const auto confirmed = confirm_rows(connections, *rows, loaded_writer, entity_of, deadline);
+      !confirmed)
+    return tl::unexpected<error>{connections.to_error(confirmed.error())};
   return std::move(*rows);
 }
 

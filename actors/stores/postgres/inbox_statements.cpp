@@ -27,7 +27,10 @@ ${inbox_origin},
   ordinal - 1, position, first, previous, is_last AND examined < rows_max, bytes, sender_tag,
   sender_type, sender_key, mark, ${sent_at}, ${attempts}, ${last_error}, ${evidence},
   CASE WHEN bytes > 0 AND (total <= bytes_max OR taken = 1 AND flags & 2 > 0) THEN payload END,
-  ${if_details:CASE WHEN bytes > 0 THEN context END}${unless_details:NULL::bytea}
+  ${if_details:CASE WHEN bytes > 0 THEN context END}${unless_details:NULL::bytea},
+  CASE WHEN flags & 8 > 0 AND bytes IS NOT NULL THEN writer END,
+  (SELECT pg_snapshot_xmax(pg_current_snapshot())
+   WHERE current_setting('synchronous_standby_names') <> '')
 FROM unnest(${inbox_arrays}, $8::bigint[], $9::bigint[], $10::bigint[]) WITH ORDINALITY
   AS k(${inbox_inputs}, taken_max, bytes_max, flags, ordinal)
 LEFT JOIN LATERAL (
@@ -35,7 +38,7 @@ LEFT JOIN LATERAL (
     SELECT *, row_number() OVER w AS examined, count(bytes) OVER w AS taken,
            sum(bytes) OVER w AS total, min(position) OVER w AS first,
            lag(position) OVER w AS previous, lead(position) OVER w IS NULL AS is_last
-    FROM (${inbox_rows:position, sender_tag, sender_type, sender_key, mark, payload
+    FROM (${inbox_rows:position, sender_tag, sender_type, sender_key, mark, payload, xmin AS writer
       ${if_details:, sent_at, attempts, last_error, evidence, context},
       CASE WHEN (ordinal - 1, sender_type, sender_key) IN (TABLE skipped) THEN NULL
            WHEN mark <> 3 OR flags & 4 > 0 THEN octet_length(payload)
@@ -167,7 +170,7 @@ statement inboxes_statement(std::span<const inbox_query> queries, inbox_limits l
       [&](const auto& query) { return bigint_limit(query.limits.value_or(limits).bytes); },
       [](const auto& query) {
         return (query.with_parked ? 1 : 0) + (query.limits ? 0 : 2)
-               + (query.with_parked_payloads ? 4 : 0);
+               + (query.with_parked_payloads ? 4 : 0) + (query.needs_confirmation ? 8 : 0);
       });
   append_arrays<skipped_sender>(request, skipped, &skipped_sender::query, &skipped_sender::type,
                                 &skipped_sender::key);

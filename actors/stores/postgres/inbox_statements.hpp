@@ -38,6 +38,10 @@ struct page_column {
     evidence,
     payload,
     context,
+    /// The `xmin` of a message that `needs_confirmation`.
+    writer,
+    /// NULL without a synchronous standby.
+    snapshot_end,
   };
 };
 

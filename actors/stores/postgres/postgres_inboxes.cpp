@@ -1,5 +1,5 @@
-// The calls that read and mark inboxes. A message that the standby lacks is harmless: the commit
-// that consumes it waits for the standby.
+// The calls that read and mark inboxes. An entity may get a message that the standby lacks, because
+// the commit that consumes it waits for the standby. A service's reads need a confirmation.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -94,6 +94,22 @@ run_floored_read(pool& connections, access mode,
     if (known.settled == 0)
       return found;
   }
+}
+
+/// A sender's row is written with its message, and outlasts it.
+expected<floored_rows> confirm_messages(pool& connections, floored_rows found) {
+  row_id sender;
+  const auto sender_of = [&](const row_set& rows, std::size_t row) {
+    sender = {std::string{rows.bytes(row, page_column::sender_type)},
+              std::string{rows.bytes(row, page_column::sender_key)}};
+    return typed_key{sender.type, &sender.key};
+  };
+  auto deadline = deadline_clock::now() + connections.timeout();
+  if (const auto confirmed =
+          confirm_rows(connections, found.rows, page_column::writer, sender_of, deadline);
+      !confirmed)
+    return tl::unexpected<error>{connections.to_error(confirmed.error())};
+  return found;
 }
 
 std::int64_t position_before(const inbox_query& query, const inbox_floors::view& known) {
@@ -203,6 +219,9 @@ expected<std::vector<inbox_page>> postgres_store::read_inboxes(std::span<const i
   };
   return prepare_groups()
       .and_then([&] { return postgres::run_floored_read(*pool_, postgres::access::read, build); })
+      .and_then([&](postgres::floored_rows&& found) {
+        return postgres::confirm_messages(*pool_, std::move(found));
+      })
       .map([&](const postgres::floored_rows& found) {
         std::vector<inbox_page> pages;
         for (std::size_t row = 0; row < found.rows.size(); row = found.end_of_query(row)) {

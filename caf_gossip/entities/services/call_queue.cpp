@@ -322,8 +322,11 @@ void call_queue::add_reads(std::vector<inbox_query>& reads, time_point now) {
       reads.push_back(read_of_call(inbox_, checking_leases_.emplace_back(call)));
   }
   is_searching_ = now >= search_due();
-  if (is_searching_)
-    reads.emplace_back(finder_.begin_read(inbox_, now)).with_parked_payloads = is_service();
+  if (is_searching_) {
+    auto& search = reads.emplace_back(finder_.begin_read(inbox_, now));
+    // After a failover has lost a call, its caller makes it again, under another idempotency key.
+    search.with_parked_payloads = search.needs_confirmation = is_service();
+  }
   if (may_refuse())
     withdrawals_.add_reads(inbox_, reads);
 }

@@ -110,6 +110,7 @@ struct queue_host {
     if (const auto durable = detail::decode_request(call.request->payload))
       request.payload = durable->values;
     starts[request.id.position].push_back(now);
+    BOOST_REQUIRE(!config.service || confirmed.contains(request.id.position));
     if (request.payload == "crash") {
       restart();
       return false;
@@ -151,6 +152,8 @@ struct queue_host {
     auto next = stored.lower_bound(query.from_position.value_or(query.after.position + 1));
     for (auto left = query.rows_max; left > 0 && next != stored.end(); --left, ++next, ++examined) {
       page.next.position = std::min(next->first, settled);
+      if (query.needs_confirmation)
+        confirmed.insert(next->first);
       if (next->second.mark != message_mark::parked)
         page.messages.push_back(next->second);
     }
@@ -196,6 +199,8 @@ struct queue_host {
   duration wall_offset = std::chrono::years{57};
   /// Returns the rejection of a call with the payload "quota".
   std::function<std::optional<detail::attempt_outcome>()> quota;
+  /// The calls that a failover cannot lose any more. No other call may reach a provider.
+  std::set<std::int64_t> confirmed;
   bool has_details = true;
   time_point now{1h};
   std::map<std::int64_t, inbox_message> stored;
