@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "caf_gossip/base/failure_cause.hpp"
+#include "caf_gossip/entities/calls/retry_schedule.hpp"
 
 namespace caf_gossip::detail {
 
@@ -50,10 +51,15 @@ std::size_t message_buffer::buffered_one_way() const {
 void message_buffer::buffer(shard_id shard, std::list<buffered_message>::iterator before,
                             entity_message message, time_point now) {
   ++size_;
-  next_expiry_ = std::min(next_expiry_, now + config_.wait);
+  // The caller repeats a keyed request after this time, and has to learn why it has waited.
+  const auto deadline =
+      now
+      + (message.payload->call ? std::min<duration>(config_.wait, retry_schedule::attempt_timeout)
+                               : config_.wait);
+  next_expiry_ = std::min(next_expiry_, deadline);
   const auto bytes = message.payload->bytes();
   shards_[shard].message_bytes += bytes;
-  shards_[shard].messages.insert(before, {now + config_.wait, std::move(message), bytes});
+  shards_[shard].messages.insert(before, {deadline, std::move(message), bytes});
 }
 
 void message_buffer::append(shard_id shard, entity_message message, time_point now) {

@@ -94,6 +94,11 @@ receipt_table::step shard_host::admit_call(shard_id shard, entity_message& messa
     call = std::move(repeated);
   }
   auto [next, response] = inboxes_.receipts().admit(key, call);
+  // The earlier request may wait for the store, which the caller has to know to await a failover.
+  if (next == step::reject && response.error() == call_in_progress())
+    if (const auto problem = storage_.problem(); !problem.empty())
+      response = fail_with(errc::invalid_state, failure_cause::store,
+                           response.error().text + ": " + problem);
   if (next == step::reject)
     buffer_.reject(std::move(message), std::move(response.error()));
   else if (next == step::replay)

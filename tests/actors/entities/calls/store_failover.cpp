@@ -1,6 +1,7 @@
 // Without a `retry_for`, keyed calls outlast the outage of a store that fails over.
 #include <chrono>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -33,10 +34,17 @@ struct failing_bank : bank_nodes {
     world.advance(1s);
     transfer = transaction<transfer_handle>(facade(0), "transfer").value();
     BOOST_TEST(call(accounts, 1, 100).value() == 100);
-    BOOST_TEST(sql("ALTER TABLE caf_gossip_tags RENAME TO away").empty());
   }
 
-  void end_outage() const { BOOST_TEST(sql("ALTER TABLE away RENAME TO caf_gossip_tags").empty()); }
+  void begin_outage() const {
+    for (const std::string table : {"caf_gossip_tags", "caf_gossip_leases"})
+      BOOST_TEST(sql("ALTER TABLE " + table + " RENAME TO away_" + table).empty());
+  }
+
+  void end_outage() const {
+    for (const std::string table : {"caf_gossip_tags", "caf_gossip_leases"})
+      BOOST_TEST(sql("ALTER TABLE away_" + table + " RENAME TO " + table).empty());
+  }
 
   template <class Handle, class... Values>
   answer<int> ask(const Handle& handle, Values... values) {
@@ -52,6 +60,7 @@ BOOST_FIXTURE_TEST_SUITE(store_failover, failing_bank)
 
 BOOST_AUTO_TEST_CASE(writes_loads_and_transactions_wait_and_run_once) {
   start(true);
+  begin_outage();
   std::vector<answer<int>> responses{ask(once(accounts), 1, 5), ask(once(accounts, "key"), 2, 7)};
   world.advance(1s);
   responses.push_back(ask(once(transfer), 1, 3, 20)); // Its participant has an unsaved change.
@@ -68,6 +77,7 @@ BOOST_AUTO_TEST_CASE(writes_loads_and_transactions_wait_and_run_once) {
 
 BOOST_AUTO_TEST_CASE(the_wait_ends_with_retry_for_half_the_key_lifetime_or_five_minutes) {
   start(true);
+  begin_outage();
   const auto chosen = ask(once(accounts, {.retry_for = 30s}), 2, 1);
   const auto inherited = ask(once(once(transfer, {.retry_for = 30s}), "key"), 3, 4, 1);
   const auto short_lived = ask(once(accounts, {.key_lifetime = 2min}), 5, 1);
@@ -84,8 +94,34 @@ BOOST_AUTO_TEST_CASE(the_wait_ends_with_retry_for_half_the_key_lifetime_or_five_
   BOOST_TEST(unlimited.arrived());
 }
 
+BOOST_AUTO_TEST_CASE(calls_also_wait_if_the_type_waits_longer_than_they_retry) {
+  options.wait = 1min;
+  start(true);
+  begin_outage();
+  const std::vector<answer<int>> responses{ask(once(accounts), 1, 5), ask(once(accounts), 2, 7)};
+  world.advance(100s);
+  end_outage();
+  for (const auto& response : responses)
+    BOOST_TEST(await(response).text() == "");
+  BOOST_TEST(std::vector({balance(1), balance(2)}) == std::vector({105, 7}));
+}
+
+BOOST_AUTO_TEST_CASE(a_busy_participant_is_no_outage) {
+  on_command = [](ledger_actor* self, const std::string&, int) -> caf::result<int> {
+    compat::request(self, caf::actor_cast<caf::actor>(self), 1h, 0).await([](int) {});
+    return 0;
+  };
+  start(true);
+  std::ignore = ask(accounts, 1, std::string{"wait for itself"}, 0);
+  world.advance(1s);
+  const auto response = ask(once(transfer), 1, 3, 20);
+  world.advance(31s);
+  CAF_GOSSIP_FAILS_WITH(response, "it is busy");
+}
+
 BOOST_AUTO_TEST_CASE(the_outage_of_a_single_server_fails_calls_after_30_seconds) {
   start(false);
+  begin_outage();
   const std::vector<answer<int>> responses{ask(once(accounts), 1, 5), ask(once(accounts), 2, 7),
                                            ask(once(transfer), 1, 3, 20)};
   world.advance(31s);
