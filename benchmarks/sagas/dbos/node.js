@@ -24,11 +24,11 @@ const saga = DBOS.registerWorkflow(async (start) => {
   return sum;
 }, { name: "saga" });
 
-// The workflow id is the idempotency key of the request.
+// DBOS generates the workflow id, as `once` generates the idempotency key.
 async function runSagasUntil(deadline) {
   do {
     startedSagas += 1;
-    const response = await DBOS.withNextWorkflowID(String(startedSagas), () => saga(0));
+    const response = await saga(0);
     if (response !== STEP_COUNT) {
       throw new Error(`wrong response: ${response}`);
     }
