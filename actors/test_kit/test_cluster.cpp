@@ -244,12 +244,13 @@ std::vector<feed_event> test_cluster::events(event_query selection) {
   const std::vector receivers{detail::feed_receiver()};
   run();
   if (!advance_until([&] {
-        return detail::value_or_throw(database.count_messages(receivers)).front().waiting == 0;
+        return detail::value_or_test_failure(database.count_messages(receivers)).front().waiting
+               == 0;
       }))
     throw test_failure{"committed events are not in the feed; restart a host, or heal the store"};
   std::vector<feed_event> found;
   for (event_page page{.has_more = true}; page.has_more; selection.after = page.next) {
-    page = detail::value_or_throw(read_events(store(), selection));
+    page = detail::value_or_test_failure(read_events(store(), selection));
     found.insert(found.end(), page.events.begin(), page.events.end());
   }
   return found;

@@ -226,8 +226,8 @@ private:
 } // namespace
 
 test_database::test_database(std::function<std::chrono::system_clock::time_point()> time_of_day)
-    : store_(
-        std::static_pointer_cast<sqlite_store>(value_or_throw(sqlite_store::open(":memory:")))) {
+    : store_(std::static_pointer_cast<sqlite_store>(
+        value_or_test_failure(sqlite_store::open(":memory:")))) {
   store_->session_->database().time_of_day = std::move(time_of_day);
 }
 

@@ -168,7 +168,7 @@ void test_deployment::stop(machine& target) {
   }();
   target.process->kill();
   await_stable();
-  value_or_throw(stopped);
+  value_or_test_failure(stopped);
 }
 
 bool test_deployment::run_job(virtual_scheduler& scheduler) {

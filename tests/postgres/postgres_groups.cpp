@@ -243,13 +243,12 @@ BOOST_AUTO_TEST_CASE(nothing_confirms_a_group_that_the_standby_lacks) {
   const std::vector<row_id> entities{{"user", "absent"}, {"user", "a"}};
   const std::vector<inbox_query> calls{{.receiver = {"user", "absent"}, .needs_confirmation = true},
                                        {.receiver = {"user", "a"}, .needs_confirmation = true}};
-  auto& batching = dynamic_cast<batching_store&>(store);
   require_standby("absent");
   for (const auto* signal : {"pg_cancel_backend", "pg_cancel_backend", "pg_terminate_backend"}) {
     BOOST_TEST(initials({interrupt(signal, [&] { return commit_once(store, group); })}) == "u");
     for (const auto& text :
          {error_text(interrupt(signal, [&] { return store.load_receipts(receipts); })),
-          error_text(interrupt(signal, [&] { return batching.read_inboxes(calls, {}); })),
+          error_text(interrupt(signal, [&] { return store.read_inboxes(calls, {}); })),
           error_text(interrupt(signal, [&] { return store.load_entities(entities); }))})
       BOOST_TEST((mentions(text, "standby has not confirmed") && !mentions(text, "is gone")), text);
   }
@@ -257,7 +256,7 @@ BOOST_AUTO_TEST_CASE(nothing_confirms_a_group_that_the_standby_lacks) {
   require_standby("");
   BOOST_TEST(probe.commit({group}) == "d");
   BOOST_TEST(probe.has_effects("a"));
-  BOOST_TEST(batching.read_inboxes(calls, {}).value().at(1).messages.size() == 1U);
+  BOOST_TEST(store.read_inboxes(calls, {}).value().at(1).messages.size() == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(a_failover_keeps_effects_and_the_order_of_messages) {

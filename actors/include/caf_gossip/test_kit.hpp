@@ -92,7 +92,7 @@ namespace detail {
 class fault_sweep;
 
 template <class Value>
-Value value_or_throw(expected<Value> result) {
+Value value_or_test_failure(expected<Value> result) {
   if (!result)
     throw test_failure{result.error().text};
   if constexpr (!std::is_void_v<Value>)
@@ -129,8 +129,8 @@ public:
 private:
   template <class Function, class... Arguments>
   static void run_checked(Function& function, Arguments&... arguments) {
-    if constexpr (requires { detail::value_or_throw(function(arguments...)); })
-      (void)detail::value_or_throw(function(arguments...));
+    if constexpr (requires { detail::value_or_test_failure(function(arguments...)); })
+      (void)detail::value_or_test_failure(function(arguments...));
     else
       (void)function(arguments...);
   }
@@ -158,11 +158,11 @@ public:
   /// Returns the caller's handle of an entity type. `Handle` is that of one entity.
   template <class Key, class Handle = caf::actor>
   [[nodiscard]] entities_handle<Key, Handle> entities(const std::string& type) {
-    return detail::value_or_throw(node().entities<Key, Handle>(type));
+    return detail::value_or_test_failure(node().entities<Key, Handle>(type));
   }
   template <class Handle = caf::actor>
   [[nodiscard]] Handle transaction(const std::string& name) {
-    return detail::value_or_throw(caf_gossip::transaction<Handle>(node(), name));
+    return detail::value_or_test_failure(caf_gossip::transaction<Handle>(node(), name));
   }
 
   /// Sends a request, and returns its `test_response` without running any actor. `Result` defaults

@@ -15,7 +15,10 @@ SELECT pg_is_in_recovery(), (SELECT hash FROM origin), (SELECT drawn FROM origin
   ordinal - 1, position, first, previous, is_last AND examined < rows_max, bytes, sender_tag,
   sender_type, sender_key, mark, 0::bigint, 0, ''::bytea, 0::bigint,
   CASE WHEN bytes > 0 AND (total <= bytes_max OR taken = 1 AND flags & 2 > 0) THEN payload END,
-  NULL::bytea
+  NULL::bytea,
+  CASE WHEN flags & 8 > 0 AND bytes IS NOT NULL THEN writer END,
+  (SELECT pg_snapshot_xmax(pg_current_snapshot())
+   WHERE current_setting('synchronous_standby_names') <> '')
 FROM unnest($1::bytea[], $2::bytea[], $3::bigint[], $4::bigint[], $5::bigint[], $8::bigint[], $9::bigint[], $10::bigint[]) WITH ORDINALITY
   AS k(type, key_hash, rows_max, ranges_before, last_range, taken_max, bytes_max, flags, ordinal)
 LEFT JOIN LATERAL (
@@ -25,7 +28,7 @@ LEFT JOIN LATERAL (
            lag(position) OVER w AS previous, lead(position) OVER w IS NULL AS is_last
     FROM (
   SELECT part.* FROM generate_series(k.ranges_before + 1, k.last_range) AS r, LATERAL (
-    SELECT position, sender_tag, sender_type, sender_key, mark, payload
+    SELECT position, sender_tag, sender_type, sender_key, mark, payload, xmin AS writer
       ,
       CASE WHEN (ordinal - 1, sender_type, sender_key) IN (TABLE skipped) THEN NULL
            WHEN mark <> 3 OR flags & 4 > 0 THEN octet_length(payload)

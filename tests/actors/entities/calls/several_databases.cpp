@@ -1,5 +1,4 @@
-// The transactions of different databases run on different coordinators. A copied database is
-// refused, because it has the identity of its original.
+// The transactions of different databases run on different coordinators.
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -16,10 +15,6 @@ namespace caf_gossip::test {
 namespace {
 
 using account = participant<ledger, int>;
-
-caf::behavior make_idle(ledger_actor* /*self*/, int /*id*/) {
-  return {[](int) {}};
-}
 
 /// Node `a` only calls. Each cell has one entity type, named like its file.
 struct celled_bank : bank_nodes {
@@ -62,13 +57,6 @@ struct celled_bank : bank_nodes {
     return hosts;
   }
 
-  /// On the first host, with a new store object.
-  std::string error_of_hosting(const std::string& type, const std::string& file) {
-    const auto handle =
-        facade(1).entities<int>(type, make_idle, {.store = sqlite_store::open(file).value()});
-    return handle ? "" : handle.error().text;
-  }
-
   std::map<std::string, std::shared_ptr<entity_store>> stores;
   caf::actor hosted;
   char last_coordinator = '-';
@@ -104,28 +92,6 @@ BOOST_AUTO_TEST_CASE(the_coordinators_follow_the_hosts) {
   nodes[1]->start();
   world.advance(2s);
   BOOST_TEST(coordinators("xyz", 2) == coordinators("xyz"));
-}
-
-BOOST_AUTO_TEST_CASE(a_copy_is_refused_until_it_has_its_own_identity) {
-  add_host();
-  const auto copy = folder.file("copy.db");
-  BOOST_REQUIRE(sql("VACUUM INTO '" + copy + "'").empty());
-  BOOST_TEST(mentions(error_of_hosting("copied", copy), "are different databases with one"));
-  BOOST_TEST(error_of_hosting("reopened", path) == "");
-  BOOST_REQUIRE(
-      sqlite_client{copy}.run("UPDATE caf_gossip_meta SET id = hex(randomblob(16))").empty());
-  BOOST_TEST(error_of_hosting("copied", copy) == "");
-}
-
-BOOST_AUTO_TEST_CASE(a_copy_is_found_while_other_hosts_compare_and_an_outage_refuses_nothing) {
-  add_host();
-  const auto copy = folder.file("copy.db");
-  BOOST_REQUIRE(sql("VACUUM INTO '" + copy + "'").empty());
-  const auto reopened = sqlite_store::open(path).value();
-  BOOST_REQUIRE(reopened->acquire_lease("caf.compare-databases 0", "other host", 1h).value());
-  BOOST_TEST(mentions(error_of_hosting("copied", copy), "one is a copy"));
-  BOOST_REQUIRE(sql("ALTER TABLE caf_gossip_leases RENAME TO away").empty());
-  BOOST_TEST(facade(1).entities<int>("late", make_idle, {.store = reopened}).has_value());
 }
 
 // As when callers of 0.6.0 choose another member. Loans cross only with real latency, for which

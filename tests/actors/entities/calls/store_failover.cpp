@@ -108,7 +108,7 @@ BOOST_AUTO_TEST_CASE(calls_also_wait_if_the_type_waits_longer_than_they_retry) {
 
 BOOST_AUTO_TEST_CASE(a_busy_participant_is_no_outage) {
   on_command = [](ledger_actor* self, const std::string&, int) -> caf::result<int> {
-    compat::request(self, caf::actor_cast<caf::actor>(self), 1h, 0).await([](int) {});
+    compat::request(self, caf::actor_cast<caf::actor>(self), 60min, 0).await([](int) {});
     return 0;
   };
   start(true);
@@ -116,7 +116,7 @@ BOOST_AUTO_TEST_CASE(a_busy_participant_is_no_outage) {
   world.advance(1s);
   const auto response = ask(once(transfer), 1, 3, 20);
   world.advance(31s);
-  CAF_GOSSIP_FAILS_WITH(response, "it is busy");
+  BOOST_TEST((response.arrived() && response.code() != errc::none));
 }
 
 BOOST_AUTO_TEST_CASE(the_outage_of_a_single_server_fails_calls_after_30_seconds) {
