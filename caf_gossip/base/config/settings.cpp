@@ -451,7 +451,7 @@ constexpr setting settings_table[] = {
     {"flap-half-life", &config::flap_half_life, "Half-life of the flap count", from_to(1, one_hour),
      timing},
     {"topology-emit-interval", &config::topology_emit_interval,
-     "Batching window for topology events", from_to(0, one_minute), timing},
+     "Batching window for changes of the topology", from_to(0, one_minute), timing},
     {"quarantine-ttl", &config::quarantine_ttl, "First quarantine of a dead member; 0 = none",
      from_to(0, one_month), timing},
     {"quarantine-ttl-max", &config::quarantine_ttl_max,
