@@ -65,7 +65,7 @@ class Site(unittest.TestCase):
         self.assertIn("gossip {", self.find(".tabbed-set").text)
 
     def test_the_front_pages_name_the_version(self):
-        for page in "index.html", "repository/README.html":
+        for page in "index.html", "repository/index.html":
             self.open(page)
             version = re.search(r"caf_gossip (\d+\.\d+\.\d+)", self.browser.title)[1]
             self.assertIn(f"version {version}.", self.find("article").text)
@@ -82,7 +82,7 @@ class Site(unittest.TestCase):
         """The blocks of all pages go into the column of one page, because loading each page takes long."""
         site = pathlib.Path(sys.argv[1])
         pages = [path for path in site.rglob("*.html") if "repository" not in path.relative_to(site).parts]
-        blocks = [block for page in [*pages, site / "repository/README.html"]
+        blocks = [block for page in [*pages, site / "repository/index.html"]
                   for block in re.findall(r"(?s)<pre>.*?</pre>", page.read_text("utf-8"))]
         self.assertGreater(len(blocks), 100)
         self.open("guide/entities.html")

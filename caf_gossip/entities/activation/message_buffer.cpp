@@ -1,11 +1,11 @@
 #include "caf_gossip/entities/activation/message_buffer.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <string>
 #include <utility>
 
 #include "caf_gossip/base/failure_cause.hpp"
-#include "caf_gossip/entities/calls/retry_schedule.hpp"
 
 namespace caf_gossip::detail {
 
@@ -13,6 +13,10 @@ namespace {
 
 /// The origin of the buffer's recalls, and their number for shard 0. The router counts from 1.
 constexpr std::uint64_t receipt_mark = std::uint64_t{1} << 63U;
+
+/// The caller of a keyed request must learn of a store's outage within its default 30 s of retries,
+/// and has sent the request again by this time.
+constexpr std::chrono::seconds keyed_wait_max{12};
 
 error missed_migration() {
   return {
@@ -51,11 +55,9 @@ std::size_t message_buffer::buffered_one_way() const {
 void message_buffer::buffer(shard_id shard, std::list<buffered_message>::iterator before,
                             entity_message message, time_point now) {
   ++size_;
-  // The caller repeats a keyed request after this time, and has to learn why it has waited.
   const auto deadline =
       now
-      + (message.payload->call ? std::min<duration>(config_.wait, retry_schedule::attempt_timeout)
-                               : config_.wait);
+      + (message.payload->call ? std::min<duration>(config_.wait, keyed_wait_max) : config_.wait);
   next_expiry_ = std::min(next_expiry_, deadline);
   const auto bytes = message.payload->bytes();
   shards_[shard].message_bytes += bytes;
