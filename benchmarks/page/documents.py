@@ -1,7 +1,7 @@
 """Puts the results of a run into the benchmarks page, and derives the README's headline from that page."""
 
 from sections import SECTIONS, SETUPS
-from tables import NOT_MEASURED, parse, read_block, render, replace_block
+from tables import parse, read_block, render, replace_block
 
 PAGE, README = "docs/reference/benchmarks.md", "README.md"
 
@@ -30,10 +30,10 @@ def headline(page: str) -> str:
     return render([
         ["measurement", "caf_gossip", "compared with"],
         ["16 nodes detect a killed process", *beside("serf", "membership", "all detect a killed process")],
-        ["requests to a remote actor", *beside("Erlang", "actors", "256 in flight")],
-        ["requests to remote entities", *beside("Erlang", "actors", "1 000 entities")],
-        ["durable writes on PostgreSQL, 256 in flight", rows["writes", "writes, 256 in flight"][0],
-         "; ".join(f"SQL, {size}: {rate}" for size in ("one row in each commit", "256 rows in each commit")
-                   if (rate := rows["writes", f"plain SQL, {size}"][0]) != NOT_MEASURED) or NOT_MEASURED],
-        ["transactions on PostgreSQL, 256 in flight",
-         *beside("SQL on 16 connections", "transactions", "transfer by transaction")]])
+        ["16 nodes declare a frozen process dead", *beside("serf", "membership", "all declare it dead")],
+        ["requests to a remote actor, 256 in flight", *beside("Erlang", "actors", "256 in flight")],
+        ["encrypted messages of 1 MiB", *beside("Erlang over TLS", "actors", "1 MiB, encrypted")],
+        ["sagas of three steps, one at a time", *beside("DBOS", "sagas", "1 in flight")],
+        ["the same, 256 in flight", *beside("DBOS", "sagas", "256 in flight")],
+        ["durable writes, 256 in flight", rows["writes", "writes, 256 in flight"][0],
+         "SQL, 256 rows in each commit: " + rows["writes", "plain SQL, 256 rows in each commit"][0]]])
