@@ -259,6 +259,19 @@ BOOST_AUTO_TEST_CASE(nothing_confirms_a_group_that_the_standby_lacks) {
   BOOST_TEST(store.read_inboxes(calls, {}).value().at(1).messages.size() == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(a_locked_or_deleted_sender_does_not_stop_a_confirmation) {
+  const postgres_server standby{&server};
+  require_standby("*");
+  probe.apply(probe.change("bystander"));
+  const std::vector<inbox_query> calls{{.receiver = {"user", "card"}, .needs_confirmation = true}};
+  probe.send("deleted", "card", {"first"});
+  server.sql("DELETE FROM caf_gossip_states WHERE key = 'deleted'");
+  BOOST_TEST(probe.transactional().read_inboxes(calls, {}).value().at(0).messages.size() == 1U);
+  probe.send("locked", "card", {"second"});
+  const auto lock = begin("SELECT FROM caf_gossip_states WHERE key = 'locked' FOR UPDATE");
+  BOOST_TEST(probe.transactional().read_inboxes(calls, {}).value().at(0).messages.size() == 2U);
+}
+
 BOOST_AUTO_TEST_CASE(a_failover_keeps_effects_and_the_order_of_messages) {
   const postgres_server standby{&server};
   require_standby("*");

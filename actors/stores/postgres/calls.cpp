@@ -43,26 +43,31 @@ expected<row_set> run_alteration(pool& connections, const statement& request) {
 }
 
 result<void> confirm_rows(pool& connections, const row_set& rows, int writer,
-                          const entity_of_row& entity_of, deadline_clock::time_point& deadline) {
+                          const std::function<statement(std::size_t)>& barrier_for,
+                          deadline_clock::time_point& deadline) {
   const auto row = find_unconfirmed(rows, writer, connections.horizon());
   if (!row)
     return {};
-  const auto barrier = connections.execute(
-      barrier_statement(entity_of(rows, *row), connections.limits()), access::barrier, deadline);
+  const auto barrier = connections.execute(barrier_for(*row), access::barrier, deadline);
   if (!barrier || barrier->size() == 0)
     return connection_failure("the synchronous standby has not confirmed a loaded row: "
-                              + (barrier ? "its entity is gone" : barrier.error().message));
+                              + (barrier ? "its row is gone" : barrier.error().message));
   connections.horizon().confirm(barrier->number(0, 0));
   return {};
 }
 
-expected<row_set> run_confirmed_read(pool& connections, const statement& request,
-                                     const entity_of_row& entity_of, error_converter convert) {
+expected<row_set>
+run_confirmed_read(pool& connections, const statement& request,
+                   const std::function<typed_key(const row_set&, std::size_t)>& entity_of,
+                   error_converter convert) {
   auto deadline = deadline_clock::now() + connections.timeout();
   auto rows = connections.execute(request, access::read, deadline);
   if (!rows)
     return tl::unexpected<error>{(connections.*convert)(rows.error())};
-  if (const auto confirmed = confirm_rows(connections, *rows, loaded_writer, entity_of, deadline);
+  const auto barrier_for = [&](std::size_t row) {
+    return barrier_statement(entity_of(*rows, row), connections.limits());
+  };
+  if (const auto confirmed = confirm_rows(connections, *rows, loaded_writer, barrier_for, deadline);
       !confirmed)
     return tl::unexpected<error>{connections.to_error(confirmed.error())};
   return std::move(*rows);

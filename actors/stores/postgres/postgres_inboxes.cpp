@@ -96,17 +96,11 @@ run_floored_read(pool& connections, access mode,
   }
 }
 
-/// A sender's row is written with its message, and outlasts it.
 expected<floored_rows> confirm_messages(pool& connections, floored_rows found) {
-  row_id sender;
-  const auto sender_of = [&](const row_set& rows, std::size_t row) {
-    sender = {std::string{rows.bytes(row, page_column::sender_type)},
-              std::string{rows.bytes(row, page_column::sender_key)}};
-    return typed_key{sender.type, &sender.key};
-  };
+  const auto barrier = [&](std::size_t) { return general_barrier_statement(connections.limits()); };
   auto deadline = deadline_clock::now() + connections.timeout();
   if (const auto confirmed =
-          confirm_rows(connections, found.rows, page_column::writer, sender_of, deadline);
+          confirm_rows(connections, found.rows, page_column::writer, barrier, deadline);
       !confirmed)
     return tl::unexpected<error>{connections.to_error(confirmed.error())};
   return found;

@@ -113,6 +113,13 @@ WHERE type = $2::bytea AND key_hash IN (sha256($3::bytea), '')
   AND ${serial_settings}
 LIMIT 1 FOR KEY SHARE)"};
 
+// For rows of other tables. Any state will do, so no locked or deleted row can stop the barrier.
+// The search starts at $2 and $3.
+constexpr sql_template general_barrier_sql{R"(
+SELECT pg_snapshot_xmin(pg_current_snapshot()) FROM caf_gossip_states
+WHERE (type, key_hash) >= ($2::bytea, $3::bytea) AND ${serial_settings}
+ORDER BY type, key_hash LIMIT 1 FOR KEY SHARE SKIP LOCKED)"};
+
 // All writers lock rows in the order of type and key, so they cannot deadlock. A repeated write
 // updates its row again: its commit then waits for the standby, which the first may not have done.
 // The response has one byte for each write. A response larger than the server's send buffer would
@@ -309,6 +316,11 @@ statement barrier_statement(const typed_key& key, const session_limits& limits) 
   // Writes take the last lock only when all others are in use.
   return {build_sql(barrier_sql),
           {timeout_text(limits), std::string{key.type}, *key.row, binary_bigint(limits.last_lock)}};
+}
+
+statement general_barrier_statement(const session_limits& limits) {
+  return {build_sql(general_barrier_sql),
+          {timeout_text(limits), "", "", binary_bigint(limits.last_lock)}};
 }
 
 statement wakeups_statement(std::span<const detail::typed_query> queries) {

@@ -55,6 +55,8 @@ struct session_limits {
 /// Changes nothing, and waits for the standby. Returns its snapshot's `xmin`, or no row if the key
 /// has none.
 [[nodiscard]] statement barrier_statement(const typed_key& key, const session_limits& limits);
+/// The same with the first state that is not locked.
+[[nodiscard]] statement general_barrier_statement(const session_limits& limits);
 
 /// The key by which all writers sort their rows before they lock them.
 [[nodiscard]] inline std::pair<std::string_view, std::string_view>
