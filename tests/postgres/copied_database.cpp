@@ -66,10 +66,12 @@ BOOST_AUTO_TEST_CASE(is_told_from_another_way_to_the_original) {
   BOOST_TEST(error_of_hosting("third", open("postgres")) == "");
 }
 
-BOOST_AUTO_TEST_CASE(is_found_while_another_host_compares) {
-  const auto other_host = as_conditional(open("postgres"));
-  BOOST_REQUIRE(
-      other_host->acquire_lease("caf.compare-databases 0", "other", std::chrono::hours{1}).value());
+BOOST_AUTO_TEST_CASE(is_found_while_other_hosts_compare) {
+  const auto occupy = [&](const std::string& database, const std::string& lease) {
+    return as_conditional(open(database))->acquire_lease(lease, "other", std::chrono::hours{1});
+  };
+  BOOST_REQUIRE(occupy("postgres", "caf.compare-databases 0").value());
+  BOOST_REQUIRE(occupy("copy", "caf.compare-databases 1").value());
   BOOST_TEST(mentions(error_of_hosting("second", open("copy")), "one is a copy"));
 }
 

@@ -7,6 +7,7 @@
 
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/stores/store_backend.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip::detail {
 
@@ -16,8 +17,9 @@ namespace {
 constexpr unsigned comparison_lease_count = 64;
 constexpr std::chrono::seconds comparison_lease_duration{30};
 
-/// Only different databases grant one lease to two holders at once. The renewal shows that the
-/// first lease has not expired meanwhile. Returns nothing if another host has the lease.
+/// Only different databases grant one lease to two holders at once. A renewal then shows that the
+/// first lease has not expired meanwhile, or that it is the reason for the refusal. Returns nothing
+/// if another host has the lease.
 expected<std::optional<bool>> grant_lease_twice(conditional_store& first, conditional_store& second,
                                                 const std::string& lease) {
   const auto holder = std::to_string(random_bits());
@@ -26,14 +28,16 @@ expected<std::optional<bool>> grant_lease_twice(conditional_store& first, condit
   if (!token || !*token)
     return token.map([](const auto&) { return std::optional<bool>{}; });
   const auto rival_token = second.acquire_lease(lease, rival, comparison_lease_duration);
-  auto result = rival_token.map([](const auto&) { return std::optional{false}; });
-  if (rival_token && *rival_token) {
-    result =
-        first.acquire_lease(lease, holder, comparison_lease_duration).map([&](const auto& renewed) {
-          return renewed == *token ? std::optional{true} : std::nullopt;
-        });
-    std::ignore = second.release_lease(lease, rival);
-  }
+  const bool is_granted_twice = rival_token && *rival_token;
+  auto result = rival_token
+                    .and_then([&](const auto&) {
+                      return (is_granted_twice ? first : second)
+                          .acquire_lease(lease, holder, comparison_lease_duration);
+                    })
+                    .map([&](const auto& renewed) {
+                      return renewed == *token ? std::optional{is_granted_twice} : std::nullopt;
+                    });
+  std::ignore = second.release_lease(lease, is_granted_twice ? rival : holder);
   std::ignore = first.release_lease(lease, holder);
   return result;
 }
@@ -57,7 +61,9 @@ expected<void> known_databases::add(const std::shared_ptr<conditional_store>& st
   if (std::ranges::any_of(namesakes, [&](const auto& known) { return known.lock() == store; }))
     return {};
   if (const auto original = namesakes.empty() ? nullptr : namesakes.front().lock()) {
-    const auto differs = have_different_data(*original, *store);
+    expected<bool> differs;
+    if (const auto thrown = thrown_by([&] { differs = have_different_data(*original, *store); }))
+      differs = fail(errc::invalid_state, "a store has thrown: " + *thrown);
     if (!differs)
       return fail(errc::invalid_state, "cannot check that " + describe_store(*store)
                                            + " is no copy of " + describe_store(*original) + ": "
