@@ -50,6 +50,14 @@ detail::call_end call_end_of(const retried_call& call, const caf::error& failure
   return detail::classify_end(from_caf(failure), !is_final);
 }
 
+/// The parentheses keep the earlier error's cause from becoming the cause of the timeout.
+caf::error timeout_of(const retried_call& call) {
+  std::string text = "no response has arrived within retry_for";
+  if (call.last_error)
+    text += " (an earlier attempt has failed: " + failure_of(call.last_error).text + ")";
+  return to_caf({errc::timeout, std::move(text)});
+}
+
 /// The trace context follows as a string, if the chosen coordinator takes it.
 caf::message transaction_message(actor_directory& directory, const retried_call& call) {
   auto message =
@@ -130,7 +138,7 @@ void call_retrier::add(std::shared_ptr<retried_call> call) {
 time_point call_retrier::proceed(time_point now) {
   while (!deadlines_.empty() && deadlines_.begin()->first <= now)
     if (const auto entry = calls_.find(deadlines_.begin()->second); entry->second->is_in_flight)
-      on_failure(entry, to_caf({errc::timeout, "no response has arrived within retry_for"}));
+      on_failure(entry, timeout_of(*entry->second));
     else
       attempt(entry);
   return deadlines_.empty() ? never : deadlines_.begin()->first;
@@ -199,6 +207,7 @@ void call_retrier::on_response(std::uint64_t request_id, const caf::message& res
   } else if (response.match_elements<caf::error>()) {
     const auto& failure = response.get_as<caf::error>(0);
     call.schedule.note_error(from_caf(failure));
+    call.last_error = failure;
     if (call.is_in_flight
         && static_cast<std::uint8_t>(request_id) == static_cast<std::uint8_t>(call.attempt))
       on_failure(entry, failure);

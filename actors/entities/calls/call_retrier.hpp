@@ -47,6 +47,8 @@ struct retried_call {
   /// A request id has its low byte.
   std::uint32_t attempt = 0;
   bool is_in_flight = false;
+  /// The latest error that an attempt has received.
+  caf::error last_error;
   /// Of the next attempt, or of the timeout.
   time_point due = never;
   detail::coordinator_choice coordinator;

@@ -150,17 +150,18 @@ void coordinator_actor::complete(detail::transaction_response& outcome) {
   if (outcome.is_final)
     return call.respond(std::move(outcome.response), context());
   auto failure = outcome.response.error();
-  bool may_wait_for_store = detail::decode_failure(failure).cause == detail::failure_cause::store;
   if (outcome.late) {
     auto& region = *types_.at(outcome.late->type).region;
-    may_wait_for_store = !region.storage().status().failure.empty();
     failure.text += ": " + region.reports().label(outcome.late->key)
                     + "it is busy or migrating, or its owner "
                     + in_quotes(region.owner(outcome.late->key).value_or(""))
                     + " is unreachable or runs a release without transactions";
   }
-  // The core does not know the store's name.
+  // A late participant may wait for the store too, even if this host's calls succeed. The core does
+  // not know the store's name.
   const auto& store = types_.begin()->second.region->config().store_name;
+  const bool may_wait_for_store =
+      outcome.late || detail::decode_failure(failure).cause == detail::failure_cause::store;
   if (may_wait_for_store && detail::has_failover_mark(store)
       && !detail::has_failover_mark(failure.text))
     failure.text.insert(0, store + ": ");

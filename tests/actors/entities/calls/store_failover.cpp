@@ -1,7 +1,6 @@
 // Without a `retry_for`, keyed calls outlast the outage of a store that fails over.
 #include <chrono>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -36,15 +35,12 @@ struct failing_bank : bank_nodes {
     BOOST_TEST(call(accounts, 1, 100).value() == 100);
   }
 
+  /// Claims still succeed, as they do while a synchronous standby is missing.
   void begin_outage() const {
-    for (const std::string table : {"caf_gossip_tags", "caf_gossip_leases"})
-      BOOST_TEST(sql("ALTER TABLE " + table + " RENAME TO away_" + table).empty());
+    BOOST_TEST(sql("ALTER TABLE caf_gossip_tags RENAME TO away").empty());
   }
 
-  void end_outage() const {
-    for (const std::string table : {"caf_gossip_tags", "caf_gossip_leases"})
-      BOOST_TEST(sql("ALTER TABLE away_" + table + " RENAME TO " + table).empty());
-  }
+  void end_outage() const { BOOST_TEST(sql("ALTER TABLE away RENAME TO caf_gossip_tags").empty()); }
 
   template <class Handle, class... Values>
   answer<int> ask(const Handle& handle, Values... values) {
@@ -106,19 +102,6 @@ BOOST_AUTO_TEST_CASE(calls_also_wait_if_the_type_waits_longer_than_they_retry) {
   BOOST_TEST(std::vector({balance(1), balance(2)}) == std::vector({105, 7}));
 }
 
-BOOST_AUTO_TEST_CASE(a_busy_participant_is_no_outage) {
-  on_command = [](ledger_actor* self, const std::string&, int) -> caf::result<int> {
-    compat::request(self, caf::actor_cast<caf::actor>(self), 60min, 0).await([](int) {});
-    return 0;
-  };
-  start(true);
-  std::ignore = ask(accounts, 1, std::string{"wait for itself"}, 0);
-  world.advance(1s);
-  const auto response = ask(once(transfer), 1, 3, 20);
-  world.advance(31s);
-  BOOST_TEST((response.arrived() && response.code() != errc::none));
-}
-
 BOOST_AUTO_TEST_CASE(the_outage_of_a_single_server_fails_calls_after_30_seconds) {
   start(false);
   begin_outage();
@@ -127,6 +110,15 @@ BOOST_AUTO_TEST_CASE(the_outage_of_a_single_server_fails_calls_after_30_seconds)
   world.advance(31s);
   for (const auto& response : responses)
     BOOST_TEST((response.arrived() && response.code() != errc::none));
+}
+
+BOOST_AUTO_TEST_CASE(a_timeout_names_the_failure_of_an_earlier_attempt) {
+  start(false);
+  begin_outage();
+  // The second attempt still waits for the load when the retries end.
+  const auto response = await(ask(once(accounts, {.retry_for = options.wait + 1s}), 2, 7));
+  CAF_GOSSIP_FAILS_WITH(response, "no response has arrived");
+  CAF_GOSSIP_FAILS_WITH(response, "caf_gossip_tags");
 }
 
 BOOST_AUTO_TEST_SUITE_END()
