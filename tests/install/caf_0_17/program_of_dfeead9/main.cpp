@@ -11,9 +11,9 @@
 #include <vector>
 
 #include <actors/cluster.hpp>
-#include <actors/cluster/module.hpp>
 #include <actors/error.hpp>
 #include <actors/messages.hpp>
+#include <actors/module.hpp>
 #include <caf/all.hpp>
 #include <caf_gossip/base/config.hpp>
 #include <caf_gossip/state/map_codec.hpp>
