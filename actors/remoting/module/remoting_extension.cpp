@@ -151,9 +151,11 @@ void remoting_extension::stop(stop_phase phase) {
     case stop_phase::dismiss_users:
       return dismiss_users();
     case stop_phase::release_objects:
-      if (auto* const actor = static_cast<class directory_actor*>(
-              caf::actor_cast<caf::abstract_actor*>(owner_.delegate())))
-        compat::tell(owner_.delegate(), directory_call{[actor] { actor->dismiss_spawned(); }});
+      if (const auto& delegate = owner_.delegate()) { // A node with invalid settings has none.
+        auto* const actor =
+            static_cast<class directory_actor*>(caf::actor_cast<caf::abstract_actor*>(delegate));
+        compat::tell(delegate, directory_call{[actor] { actor->dismiss_spawned(); }});
+      }
       return;
     case stop_phase::end_actors:
       return topics_->clear();
