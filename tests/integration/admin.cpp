@@ -187,6 +187,10 @@ BOOST_AUTO_TEST_CASE(changes_no_label_if_one_is_invalid) {
     BOOST_TEST(response.status == 400, wrong);
     BOOST_TEST(response.body.find("expected") != std::string::npos, response.body);
   }
+  for (const auto& [form, hint] : {std::pair{"set=rack", "expected KEY=VALUE"},
+                                   {"remove=a%3D1", "expected a key"},
+                                   {"sett=a%3D1", "expected the parameter"}})
+    BOOST_TEST(n.ask("POST", "/v1/labels", form).body.find(hint) != std::string::npos, form);
   const std::string largest(labels_bytes_max - 3, 'x');
   BOOST_TEST(n.ask("POST", "/v1/labels", "set=k%3Dx" + largest).status == 413);
   BOOST_TEST(n.ask("GET", "/v1/labels").status == 405);

@@ -376,6 +376,15 @@ http_response reload_keys(admin_context& at, const admin_request&) {
   return done(at.node.reload_keys());
 }
 
+/// Omits the parameter's own name, because `gossipctl labels` shows the same text.
+std::string_view label_parameter_syntax(std::string_view parameter) {
+  if (parameter == "set")
+    return detail::label_syntax;
+  if (parameter == "remove")
+    return "a key of 1 to 63 letters, digits, '-', '_', '.' and '/'";
+  return "the parameter 'set' or 'remove'";
+}
+
 http_response change_labels(admin_context& at, const admin_request& request) {
   label_map set;
   std::vector<std::string> remove;
@@ -388,9 +397,8 @@ http_response change_labels(admin_context& at, const admin_request& request) {
     else if (name == "remove" && key == value && detail::is_label(key + "="))
       remove.push_back(std::move(value));
     else
-      return problem(400,
-                     in_quotes(value) + " is invalid for " + in_quotes(name)
-                         + "; expected remove=KEY, or set=" + std::string{detail::label_syntax});
+      return problem(400, in_quotes(value) + " is invalid for " + in_quotes(name) + "; expected "
+                              + std::string{label_parameter_syntax(name)});
   }
   return done(at.node.change_labels(std::move(set), std::move(remove)));
 }
