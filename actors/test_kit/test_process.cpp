@@ -13,6 +13,7 @@
 #include "actors/cluster/module/module.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/entities/entity_core.hpp"

@@ -11,6 +11,7 @@
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/durable_messages.hpp>
 #include <caf_gossip/entities.hpp>
+#include <caf_gossip/main.hpp>
 #include <caf_gossip/once.hpp>
 #include <caf_gossip/portable.hpp>
 #include <caf_gossip/transaction.hpp>
