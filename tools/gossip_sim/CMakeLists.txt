@@ -38,6 +38,8 @@ if(CAF_GOSSIP_TESTS)
   caf_gossip_scenario(backlog.search --seed 180)
   caf_gossip_scenario(backlog.rate --seed 204)
   caf_gossip_scenario(sagas --seeds 200)
+  # A short leave abandons an activation that waits for a worker.
+  caf_gossip_scenario(sagas.starved --seed 577683080)
   caf_gossip_scenario(entities --seeds 10)
   caf_gossip_scenario(entities.hosts --nodes 15 --seeds 2)
   caf_gossip_scenario(entities.types --types 4 --seed 22 --seeds 2)

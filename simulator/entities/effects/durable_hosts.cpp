@@ -227,9 +227,12 @@ void durable_hosts::run_coordinator(durable_host& self) {
 
 model_actor& durable_hosts::schedule(region& self, const std::string& key) {
   auto& actor = self.actors.at(key);
-  if (!std::exchange(actor.is_scheduled, true))
-    wires_.later(self.number, up_to(happens(200) ? 100ms : 1ms),
-                 [this, &self, key] { work(self, key); });
+  if (std::exchange(actor.is_scheduled, true))
+    return actor;
+  const bool is_starved = happens(200);
+  actor.was_starved |= is_starved;
+  wires_.later(self.number, up_to(is_starved ? 100ms : 1ms),
+               [this, &self, key] { work(self, key); });
   return actor;
 }
 
@@ -310,6 +313,15 @@ void durable_hosts::execute(region& self, entity_action::reap& action) {
   auto unread = self.actors.at(action.key).take_unread();
   self.actors.erase(action.key);
   self.core.reaped(action.key, std::move(unread), world_.now());
+}
+
+void durable_hosts::execute(region& self, entity_action::abandon& action) {
+  auto& actor = self.actors.at(action.key);
+  // Delayed workers can outlast a short leave. Every other activation must terminate in time.
+  const bool lacks_worker = actor.was_starved && actor.next_input() != nullptr;
+  if (!action.is_leaving || !lacks_worker)
+    report("an activation is abandoned, although it reacts");
+  actor.abandon();
 }
 
 void durable_hosts::execute(region& self, entity_action::notify& action) {

@@ -88,6 +88,8 @@ private:
   struct scheduled_actor : model_actor {
     using model_actor::model_actor;
     bool is_scheduled = false;
+    /// The simulator has delayed a worker of this actor.
+    bool was_starved = false;
   };
 
   /// One type on one host.
@@ -153,7 +155,7 @@ private:
   void execute(region& self, entity_action::offer& action);
   void execute(region& self, entity_action::poll& action);
   void execute(region& self, entity_action::write_finally& action);
-  void execute(region&, entity_action::abandon&) { report("an activation is abandoned"); }
+  void execute(region& self, entity_action::abandon& action);
   void execute(region&, entity_action::unfence&) { report("no member needs unfenced rows"); }
   void execute(region&, entity_action::report_loss&) { report("a loss is reported"); }
   static void execute(region&, entity_action::warn&) {}
