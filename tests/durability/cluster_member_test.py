@@ -22,6 +22,8 @@ from timing import patient_options  # noqa: E402
 HOSTS = CALLER, LEAVING, KILLED = 0, 1, 2
 MEMBER = 3
 MEMBER_ID = f"n{MEMBER}"
+# A finding about another node can name the member as its source. The wording depends on the host's release.
+MEMBER_AS_SOURCE = rf"(reported|recently|the last time) by {MEMBER_ID}\b|\b{MEMBER_ID} says so"
 STRATEGIES = ("everybody", "majority")
 TYPE = "replicas"  # It has no store and needs a majority, so its states depend on the member's vote.
 ENTITIES = 100
@@ -71,7 +73,7 @@ class MixedCluster(Cluster):
 
     def check_doctor(self):
         for finding in self.ask(CALLER, "/v1/doctor"):
-            subject = re.sub(rf"(reported|recently) by {MEMBER_ID}\b", "", finding["what"])
+            subject = re.sub(MEMBER_AS_SOURCE, "", finding["what"])
             if re.search(rf"\b({MEMBER_ID}|{re.escape(self.network.address(MEMBER))})\b", subject):
                 raise Failure(f"doctor has a finding about the member: {finding}")
 
