@@ -7,13 +7,14 @@ One binary has all faults, and the environment variable PLANTED selects one.
 import collections
 import os
 import pathlib
+import re
 import shlex
 import subprocess
 import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-ENTITIES = ROOT / "caf_gossip/entities"
+LIBRARY = "caf_gossip_entity_core"
 SEEDS_MAX = 1000
 
 # `code` goes before the first statement of `function`. `symptom` is a part of the violation.
@@ -63,32 +64,38 @@ FAULTS = [
 ]
 
 
-def planted_source():
-    """The callers are compiled again too, because the library may have inlined these functions."""
-    patterns = ["turn/*.cpp", "services/call_queue.cpp", "services/call_schedule.cpp", "services/call_withdrawals.cpp",
-                "activation/loan_table.cpp", "activation/shard_host.cpp", "activation/wakeup_driver.cpp",
-                "effects/erasure_search.cpp"]
-    text = "".join(source.read_text() for pattern in patterns for source in sorted(ENTITIES.glob(pattern)))
+def read_unit(path):
+    """Returns the text of a translation unit, with the sources that it merges."""
+    return re.sub(r'#include "(.+\.cpp)"', lambda match: (ROOT / match[1]).read_text(), path.read_text())
+
+
+def plant_faults(units):
     for number, fault in enumerate(FAULTS, 1):
-        if text.count(fault.function) != 1:
+        if sum(text.count(fault.function) for text in units) != 1:
             sys.exit(f"cannot plant {fault.name}: expected '{fault.function}' once")
+        index, text = next((index, text) for index, text in enumerate(units) if fault.function in text)
         body = text.index("{\n", text.index(fault.function)) + 2
-        text = f"{text[:body]}if (planted == {number}) {{ {fault.code} }}\n{text[body:]}"
-    return '#include <cstdlib>\nstatic const int planted = std::atoi(std::getenv("PLANTED"));\n' + text
+        units[index] = f"{text[:body]}if (planted == {number}) {{ {fault.code} }}\n{text[body:]}"
+    return ['#include <cstdlib>\nstatic const int planted = std::atoi(std::getenv("PLANTED"));\n' + text for text in units]
 
 
 def build(tree, scratch):
+    """Replaces the whole library, because an optimized caller relies on the code and the registers of its callee."""
     commands = subprocess.check_output(["ninja", "-t", "commands", "gossip_sim"], cwd=tree, text=True).splitlines()
-    source, unit, program = (str(scratch / name) for name in ("planted.cpp", "planted.o", "gossip_sim"))
-    pathlib.Path(source).write_text(planted_source())
-    core_commands = (line for line in commands if "caf_gossip_entity_core.dir" in line and " -c " in line)
-    compile_core = shlex.split(next(core_commands))
-    subprocess.run([*compile_core[:compile_core.index("-MD")], "-O0", "-w", "-o", unit, "-c", source],
-                   cwd=tree, check=True)
+    compilations = [shlex.split(line) for line in commands if f"{LIBRARY}.dir" in line and " -c " in line]
+    units = plant_faults([read_unit(tree / command[-1]) for command in compilations])
+    objects = []
+    for number, (command, text) in enumerate(zip(compilations, units)):
+        source = scratch / f"planted_{number}.cpp"
+        source.write_text(text)
+        objects.append(source.with_suffix(".o"))
+        subprocess.run([*command[:command.index("-MD")], "-O0", "-w", "-o", objects[-1], "-c", source], cwd=tree, check=True)
+    program = scratch / "gossip_sim"
     link = shlex.split(commands[-1].split("&&")[1])
     link[link.index("-o") + 1] = program
-    link.insert(next(index for index, word in enumerate(link) if word.endswith((".o", ".a"))), unit)
-    subprocess.run([*link, "-Wl,--allow-multiple-definition"], cwd=tree, check=True)
+    library = next(index for index, word in enumerate(link) if str(word).endswith(f"lib{LIBRARY}.a"))
+    link[library:library + 1] = objects
+    subprocess.run(link, cwd=tree, check=True)
     return program
 
 
