@@ -76,7 +76,8 @@ def plant_faults(units):
         index, text = next((index, text) for index, text in enumerate(units) if fault.function in text)
         body = text.index("{\n", text.index(fault.function)) + 2
         units[index] = f"{text[:body]}if (planted == {number}) {{ {fault.code} }}\n{text[body:]}"
-    return ['#include <cstdlib>\nstatic const int planted = std::atoi(std::getenv("PLANTED"));\n' + text for text in units]
+    selector = '#include <cstdlib>\nstatic const int planted = std::atoi(std::getenv("PLANTED"));\n'
+    return [selector + text for text in units]
 
 
 def build(tree, scratch):
@@ -89,7 +90,8 @@ def build(tree, scratch):
         source = scratch / f"planted_{number}.cpp"
         source.write_text(text)
         objects.append(source.with_suffix(".o"))
-        subprocess.run([*command[:command.index("-MD")], "-O0", "-w", "-o", objects[-1], "-c", source], cwd=tree, check=True)
+        subprocess.run([*command[:command.index("-MD")], "-O0", "-w", "-o", objects[-1], "-c", source],
+                       cwd=tree, check=True)
     program = scratch / "gossip_sim"
     link = shlex.split(commands[-1].split("&&")[1])
     link[link.index("-o") + 1] = program

@@ -29,6 +29,8 @@ if(CAF_GOSSIP_TESTS)
   caf_gossip_scenario(survivors --seeds 50 --expect "whole after the last start<=5000")
   caf_gossip_scenario(form --seeds 100 --expect "one cluster after<=10000")
   caf_gossip_scenario(clocks --seeds 10)
+  # A crash under the mark of a page, and a crash in isolation, park a harmless message.
+  caf_gossip_scenario(effects.page --seed 500869529)
   # Each backlog on the store with slow rows; kills and slow receivers on the store with a varying latency.
   caf_gossip_scenario(backlog --seed 9 --seeds 9)
   caf_gossip_scenario(backlog.latency --seed 24)

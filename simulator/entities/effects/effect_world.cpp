@@ -5,10 +5,35 @@
 #include <chrono>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "caf_gossip/entities/effects/inbox_round.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::test {
+
+namespace {
+
+/// With the earlier messages of a page whose last message has the mark for all.
+std::vector<const inbox_message*> marked_messages(const inbox_model& inboxes) {
+  std::vector<const inbox_message*> marked;
+  for (const auto& receiver : inboxes.receivers()) {
+    const auto& messages = inboxes.messages_of(receiver);
+    std::size_t covered = 0;
+    for (auto entry = messages.rbegin(); entry != messages.rend(); ++entry) {
+      const auto& message = entry->second;
+      if (message.mark == message_mark::suspected)
+        covered = detail::inbox_round::guarded_page;
+      const bool is_marked = message.mark != message_mark::none || covered > 0;
+      if (is_marked && !detail::decode_work_report(message.payload))
+        marked.push_back(&message);
+      covered -= covered > 0 ? 1U : 0U;
+    }
+  }
+  return marked;
+}
+
+} // namespace
 
 using namespace std::chrono_literals;
 
@@ -28,12 +53,10 @@ effect_world::effect_world(simulator& nodes, const entity_config& config, partit
 
 void effect_world::before_crash(host number) {
   const bool is_caused_by_poison = !crashed.empty() && crashed.back() == number;
-  for (const auto& message : store.inboxes.all()) {
-    if (message.mark == message_mark::none || detail::decode_work_report(message.payload))
-      continue;
-    const auto id = ledger::number_in(message.payload);
+  for (const auto* message : marked_messages(store.inboxes)) {
+    const auto id = ledger::number_in(message->payload);
     if (++crashes_while_marked_[id] >= (store.inboxes.has_details ? 3 : 2) && !is_caused_by_poison
-        && message.mark == message_mark::isolated
+        && message->mark == message_mark::isolated
         && host_of(history.operations[id].accounts.front()) == number)
       history.killed_in_isolation.insert(id);
   }
