@@ -86,17 +86,19 @@ def check_wal(cluster, randomness):
         print(f"ok: {result} ({shared / alone:.0%})", flush=True)
 
 
-def check_coordinators(cluster, randomness, callers=HOSTS):
+def check_coordinators(cluster, randomness, has_old_host=False):
     calls = Accounts(randomness).local_calls(["transfer"], CELLS, 30)
     before = cluster.handled_requests()
-    Load(cluster, callers).add(calls).finish()
+    Load(cluster, HOSTS).add(calls).finish()
 
     def counted_runs():
         counts = [end - begin for begin, end in zip(before, cluster.handled_requests(), strict=True)]
         return sum(counts) >= len(calls) and counts
 
     runs = cluster.wait("the metrics count the transactions", counted_runs)
-    require(max(runs) <= TRANSACTION_SHARE_MAX * sum(runs), f"the hosts have run {runs} transactions")
+    # An old host sends the transactions of all cells to the first host, so the other hosts must too.
+    is_expected = runs[0] == sum(runs) if has_old_host else max(runs) <= TRANSACTION_SHARE_MAX * sum(runs)
+    require(is_expected, f"the hosts have run {runs} transactions")
     check_accounts(cluster, calls)
     print(f"ok: the hosts have run {runs} transactions", flush=True)
 
@@ -135,8 +137,8 @@ def check_crash(cluster, randomness, failed_cell, victim, outage):
           flush=True)
 
 
-def check_disagreeing_callers(cluster, randomness):
-    """The old host and a new host choose different coordinators for cell 1, and both want its three accounts.
+def check_contending_callers(cluster, randomness):
+    """The old host and a new host both want the same three accounts of cell 1.
 
     Each host goes on until both have enough responses, so neither may starve the other."""
     accounts, callers, finished = Accounts(randomness, 3), {}, []
@@ -172,7 +174,7 @@ def run_checks(directory, arguments):
         for host in HOSTS:
             cluster.start(host)
         if arguments.old:
-            checks = [functools.partial(check_coordinators, callers=HOSTS[1:]), check_disagreeing_callers]
+            checks = [functools.partial(check_coordinators, has_old_host=True), check_contending_callers]
         else:
             checks = [check_coordinators, check_wal]
         checks += [functools.partial(check_transfers_after_kill, victim=host) for host in HOSTS]

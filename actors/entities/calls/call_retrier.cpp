@@ -1,11 +1,11 @@
 #include "actors/entities/calls/call_retrier.hpp"
 
 #include <random>
-#include <vector>
 
 #include <caf/sec.hpp>
 
 #include "actors/cluster/common/virtual_time.hpp"
+#include "actors/entities/calls/coordinator_lookup.hpp"
 #include "actors/entities/host_directory.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
@@ -58,18 +58,18 @@ caf::error timeout_of(const retried_call& call) {
   return to_caf({errc::timeout, std::move(text)});
 }
 
-/// The trace context follows as a string, if the chosen coordinator takes it.
+/// See `call_layout` of the coordinator.
 caf::message transaction_message(actor_directory& directory, const retried_call& call) {
   auto message =
       call.origin ? caf::make_message(call.request, *call.origin) : caf::make_message(call.request);
-  if (!call.trace)
-    return message;
-  if (!supports(call.coordinator_revision, capability::trace_contexts)) {
+  if (call.trace && supports(call.coordinator_revision, capability::trace_contexts))
+    message = compat::concat_copies(message,
+                                    caf::make_message(detail::encode_context(call.span.context())));
+  else if (call.trace)
     ++directory.wire()->counters().contexts_dropped;
-    return message;
-  }
-  return compat::concat_copies(message,
-                               caf::make_message(detail::encode_context(call.span.context())));
+  if (call.coordinator_may_forward)
+    message = compat::concat_copies(message, caf::make_message(true));
+  return message;
 }
 
 void start_call_span(caf::actor_system& sys, retried_call& call) {
@@ -166,21 +166,14 @@ void call_retrier::attempt(call_map::iterator entry) {
 
 caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const {
   const auto listing = directory_->index().find(transaction_name(call.target));
-  std::vector<detail::coordinator_candidate> candidates;
-  candidates.reserve(listing->size());
-  for (const auto& listed : *listing)
-    candidates.push_back(
-        {.member = &listed->member.id,
-         .is_leaving = listed->local ? directory_->is_leaving() : listed->link->is_draining(),
-         .generation = listed->revision,
-         .database_number = listed->database_number,
-         .index = candidates.size()});
+  auto candidates = coordinator_candidates(*directory_, *listing);
   const host_directory hosts{directory_->index()};
   const auto needed = call.origin ? capability::durable_requests : capability::none;
   while (!candidates.empty()) {
     const auto& listed = *listing->at(call.coordinator.take_best(candidates).index);
     if (const auto revision = hosts.revision_of(listed); revision && supports(*revision, needed)) {
       call.coordinator_revision = *revision;
+      call.coordinator_may_forward = listed.database_number > 1;
       call.coordinator.choose(listed.member.id);
       return listed.handle();
     }

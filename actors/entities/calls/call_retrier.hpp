@@ -54,6 +54,8 @@ struct retried_call {
   detail::coordinator_choice coordinator;
   /// The `remoting_revision` of the chosen coordinator.
   std::uint8_t coordinator_revision = 0;
+  /// The chosen coordinator would forward a call that is not marked as routed.
+  bool coordinator_may_forward = false;
 };
 
 /// A counter follows it in a generated key.

@@ -1,17 +1,21 @@
 #include "actors/entities/calls/coordinator_actor.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <random>
 #include <utility>
 
 #include "actors/cluster/common/virtual_time.hpp"
+#include "actors/entities/calls/coordinator_lookup.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/storage/failover_mark.hpp"
+#include "seam/messages.hpp"
 
 namespace caf_gossip {
 
@@ -30,6 +34,31 @@ public:
 private:
   const caf::actor coordinator_;
   const std::shared_ptr<shard_region> region_;
+};
+
+/// The optional values that follow the `keyed_request` of a call, in this order.
+struct coordinator_actor::call_layout {
+  /// A `call_origin`.
+  bool is_durable = false;
+  /// The trace context, as a string.
+  bool is_traced = false;
+  /// A `bool`: the sender has chosen this member for the transaction's database.
+  bool is_routed = false;
+
+  /// Returns nothing for any other message.
+  [[nodiscard]] static std::optional<call_layout> of(const caf::message& request) {
+    std::size_t next = 0;
+    const auto take = [&]<class Value>(std::in_place_type_t<Value>) {
+      const bool matches = next < request.size() && request.match_element<Value>(next);
+      next += matches ? 1U : 0U;
+      return matches;
+    };
+    if (!take(std::in_place_type<keyed_request>))
+      return std::nullopt;
+    const call_layout layout{take(std::in_place_type<call_origin>),
+                             take(std::in_place_type<std::string>), take(std::in_place_type<bool>)};
+    return next == request.size() ? std::optional{layout} : std::nullopt;
+  }
 };
 
 coordinator_actor::coordinator_actor(caf::actor_config& cfg) : service_actor(cfg) {
@@ -52,34 +81,44 @@ void coordinator_actor::add_type(const std::shared_ptr<shard_region>& region,
 
 caf::strong_actor_ptr
 coordinator_actor::make_entry(const caf::actor& coordinator,
-                              std::weak_ptr<const hosted_transaction> transaction) {
-  const auto receive = [=, weak = std::move(transaction)](caf::mailbox_element& element) {
-    auto caller = std::make_shared<open_request>(element);
-    if (!element.content().match_elements<keyed_request>()
-        && !element.content().match_elements<keyed_request, call_origin>()
-        && !element.content().match_elements<keyed_request, std::string>()
-        && !element.content().match_elements<keyed_request, call_origin, std::string>())
-      return caller->fail(to_caf({errc::invalid_argument,
-                                  "call a transaction through the handle from `transaction`"}),
-                          false);
-    const auto hosted = weak.lock();
+                              std::weak_ptr<const hosted_transaction> transaction,
+                              std::weak_ptr<actor_directory> directory) {
+  const auto receive = [coordinator, weak_transaction = std::move(transaction),
+                        weak_directory = std::move(directory)](caf::mailbox_element& element) {
+    const auto request = compat::take_content(element);
+    const auto layout = call_layout::of(request);
+    if (!layout)
+      return open_request{element}.fail(
+          to_caf(
+              {errc::invalid_argument, "call a transaction through the handle from `transaction`"}),
+          false);
+    const auto hosted = weak_transaction.lock();
     if (!hosted)
-      return caller->fail(to_caf({errc::already_stopped, "this node is terminating"}), false);
-    post<coordinator_actor>(coordinator,
-                            [hosted, caller, request = compat::take_content(element)](auto& actor) {
-                              actor.submit(hosted, caller, request);
-                            });
+      return open_request{element}.fail(to_caf({errc::already_stopped, "this node is terminating"}),
+                                        false);
+    const auto registry = layout->is_routed ? nullptr : weak_directory.lock();
+    if (const auto other =
+            registry ? coordinator_for_old_callers(*registry, hosted->name) : nullptr)
+      return other->send(
+          compat::make_passed(element.sender, element.mid,
+                              compat::concat_copies(request, caf::make_message(true)),
+                              may_be_seen(element)),
+          nullptr, nullptr);
+    post<coordinator_actor>(coordinator, [hosted, caller = std::make_shared<open_request>(element),
+                                          request, layout = *layout](auto& actor) {
+      actor.submit(hosted, caller, request, layout);
+    });
   };
   return function_actor::make(coordinator->home_system(), receive);
 }
 
 void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& transaction,
-                               std::shared_ptr<open_request> caller, const caf::message& request) {
+                               std::shared_ptr<open_request> caller, const caf::message& request,
+                               call_layout layout) {
   auto call = std::make_unique<transaction_request>(transaction, std::move(caller));
-  const auto last = request.size() - 1;
-  const bool is_durable = last > 0 && request.match_element<call_origin>(1);
-  if (last > 0 && request.match_element<std::string>(last))
-    call->start_span(detail::decode_context(request.get_as<std::string>(last)));
+  const bool is_durable = layout.is_durable;
+  if (layout.is_traced)
+    call->start_span(detail::decode_context(request.get_as<std::string>(is_durable ? 2 : 1)));
   // An excluded host may have another database than the owners.
   if (!std::ranges::all_of(transaction->regions, &shard_region::is_admitted))
     call->reject(

@@ -14,13 +14,17 @@
 
 namespace caf_gossip {
 
+class actor_directory;
+
 class coordinator_actor final : public service_actor {
 public:
   explicit coordinator_actor(caf::actor_config& cfg);
 
-  /// Returns the actor that takes the `keyed_request`s of one transaction.
+  /// Returns the actor that takes the `keyed_request`s of one transaction. With a `directory`, it
+  /// forwards the calls that are not marked as routed.
   [[nodiscard]] static caf::strong_actor_ptr
-  make_entry(const caf::actor& coordinator, std::weak_ptr<const hosted_transaction> transaction);
+  make_entry(const caf::actor& coordinator, std::weak_ptr<const hosted_transaction> transaction,
+             std::weak_ptr<actor_directory> directory);
 
   /// Precedes the calls with participants of this type.
   void add_type(const std::shared_ptr<shard_region>& region,
@@ -34,6 +38,7 @@ public:
 
 private:
   class reply_port;
+  struct call_layout;
 
   struct hosted_type {
     std::shared_ptr<shard_region> region;
@@ -44,7 +49,8 @@ private:
 
   time_point proceed(time_point now) override;
   void submit(const std::shared_ptr<const hosted_transaction>& transaction,
-              std::shared_ptr<open_request> caller, const caf::message& request);
+              std::shared_ptr<open_request> caller, const caf::message& request,
+              call_layout layout);
   /// A request uses the store and the monitor of its first entity.
   void call_store(detail::coordinator_actions& actions);
   void warn_uninitialized(const row_id& entity, detail::factory_status status, time_point now);

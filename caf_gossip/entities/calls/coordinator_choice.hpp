@@ -33,8 +33,9 @@ struct coordinator_candidate {
 /// others. That member has the lowest generation, so every host can read what it writes. A member
 /// that cannot read the call is *unable*; the search then continues from the other end.
 ///
-/// The databases go round-robin over equally fit members; a hash could put all on one member. The
-/// first database gets the lowest id, which callers up to 0.6.0 choose for every database.
+/// The databases go round-robin over equally fit members; a hash could put all on one member.
+/// Callers up to 0.6.0 choose the `first` member for every database, and only a later release
+/// forwards their calls. So the databases spread only once every candidate has such a release.
 class coordinator_choice {
 public:
   /// Returns the fitness and the id; lower is better. The result refers to `member`.
@@ -44,29 +45,37 @@ public:
                      ordered_id{&member, !unable_.empty()}};
   }
 
+  [[nodiscard]] auto rank_of(const coordinator_candidate& candidate) const {
+    return rank(*candidate.member, candidate.is_leaving, candidate.generation);
+  }
+
+  /// Returns the candidate with the best rank.
+  [[nodiscard]] coordinator_candidate
+  first(const std::vector<coordinator_candidate>& candidates) const {
+    assert(!candidates.empty());
+    return *std::ranges::min_element(candidates, [this](const auto& left, const auto& right) {
+      return rank_of(left) < rank_of(right);
+    });
+  }
+
   /// Removes the best candidate, and returns it. The order of `candidates` does not matter.
   [[nodiscard]] coordinator_candidate
   take_best(std::vector<coordinator_candidate>& candidates) const {
-    assert(!candidates.empty());
-    const auto rank_of = [this](const coordinator_candidate& candidate) {
-      return rank(*candidate.member, candidate.is_leaving, candidate.generation);
-    };
-    const auto precedes = [&](const auto& left, const auto& right) {
-      return rank_of(left) < rank_of(right);
-    };
-    // Members may number the databases differently, so the best one that has a number decides.
-    const auto numbering = *std::ranges::min_element(candidates, [&](auto& left, auto& right) {
-      return std::pair{left.database_number == 0, rank_of(left)}
-             < std::pair{right.database_number == 0, rank_of(right)};
-    });
-    auto best = std::ranges::min_element(candidates, precedes);
-    if (numbering.database_number > 1 && unable_.empty()) {
-      const auto equals = std::ranges::count(candidates, rank_of(*best).first,
+    // Members may number the databases differently, so the first one decides.
+    const auto numbering = first(candidates);
+    const bool spreads =
+        unable_.empty()
+        && std::ranges::count(candidates, 0U, &coordinator_candidate::database_number) == 0;
+    std::uint64_t turn = 0;
+    if (spreads && numbering.database_number > 1) {
+      const auto equals = std::ranges::count(candidates, rank_of(numbering).first,
                                              [&](auto& other) { return rank_of(other).first; });
-      const auto turn = (numbering.database_number - 1) % static_cast<std::uint64_t>(equals);
-      best = candidates.begin() + static_cast<std::ptrdiff_t>(turn);
-      std::ranges::nth_element(candidates, best, precedes);
+      turn = (numbering.database_number - 1) % static_cast<std::uint64_t>(equals);
     }
+    const auto best = candidates.begin() + static_cast<std::ptrdiff_t>(turn);
+    std::ranges::nth_element(candidates, best, [this](const auto& left, const auto& right) {
+      return rank_of(left) < rank_of(right);
+    });
     const auto taken = *best;
     candidates.erase(best);
     return taken;

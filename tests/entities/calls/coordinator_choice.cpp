@@ -92,16 +92,15 @@ BOOST_AUTO_TEST_CASE(a_retry_goes_where_all_calls_go_once_the_failed_member_is_r
   BOOST_TEST(coordinators("abcd", 5, {}, choice) == coordinators("acd", 5));
 }
 
-BOOST_AUTO_TEST_CASE(members_without_database_numbers_get_their_share) {
+BOOST_AUTO_TEST_CASE(no_database_spreads_beside_a_member_without_database_numbers) {
   const auto as_old = [](const std::string& old_members) {
     return [=](auto& listed) {
       if (old_members.find(*listed.member) != std::string::npos)
         listed.database_number = 0;
     };
   };
-  BOOST_TEST(coordinators("abc", 3, as_old("a")) == "abc");
-  BOOST_TEST(coordinators("abc", 3, as_old("ab")) == "abc");
-  BOOST_TEST(coordinators("abc", 3, as_old("abc")) == "aaa");
+  for (const auto* old_members : {"a", "b", "c", "ab", "abc"})
+    BOOST_TEST(coordinators("abc", 3, as_old(old_members)) == "aaa", old_members);
 }
 
 BOOST_AUTO_TEST_CASE(the_lowest_member_decides_between_different_numberings) {

@@ -1,5 +1,7 @@
 // The transactions of different databases run on different coordinators.
+#include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -8,6 +10,14 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/messages/call_messages.hpp"
+#include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/service_actor.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -57,6 +67,29 @@ struct celled_bank : bank_nodes {
     return hosts;
   }
 
+  /// The same for the messages that callers up to 0.6.0 send to `member`.
+  std::string coordinators_of_plain_calls(const std::string& cells, std::size_t caller,
+                                          const node_id& member) {
+    constexpr std::int64_t far_future = 10'000'000'000'000; // milliseconds since 1970
+    auto& system = nodes[caller]->sys();
+    const auto arguments = encode_reminder_message(system, caf::make_message(1, 2, 3)).value();
+    std::string hosts;
+    for (const char cell : cells) {
+      const keyed_request request{"key " + std::to_string(++last_key), far_future, false,
+                                  arguments};
+      const auto listing = nodes[caller]->services().directory()->index().find(
+          transaction_name(std::string{"pay-"} + cell));
+      const auto entry =
+          std::ranges::find(*listing, member, [](auto& listed) { return listed->member.id; });
+      BOOST_REQUIRE(entry != listing->end());
+      const auto handle = caf::actor_cast<caf::actor>((*entry)->handle());
+      BOOST_TEST(await(nodes[caller]->ask<keyed_response>(handle, request)).text() == "");
+      hosts += last_coordinator;
+    }
+    return hosts;
+  }
+
+  int last_key = 0;
   std::map<std::string, std::shared_ptr<entity_store>> stores;
   caf::actor hosted;
   char last_coordinator = '-';
@@ -94,8 +127,34 @@ BOOST_AUTO_TEST_CASE(the_coordinators_follow_the_hosts) {
   BOOST_TEST(coordinators("xyz", 2) == coordinators("xyz"));
 }
 
-// As when callers of 0.6.0 choose another member. Loans cross only with real latency, for which
-// see the option --old of durability/cells_test.py.
+BOOST_AUTO_TEST_CASE(the_first_member_forwards_the_calls_of_earlier_releases) {
+  for (int count = 0; count < 3; ++count)
+    add_host_of("xyz");
+  for (std::size_t caller = 0; caller < nodes.size(); ++caller)
+    BOOST_TEST(coordinators_of_plain_calls("xyz", caller, "b") == "bcd");
+  // A caller turns to another member only after a failure.
+  BOOST_TEST(coordinators_of_plain_calls("xyz", 0, "c") == "ccc");
+}
+
+BOOST_AUTO_TEST_CASE(the_first_member_keeps_a_call_that_the_coordinator_has_failed) {
+  add_host_of("xy");
+  auto& failing = add_node();
+  int rejections = 0;
+  const auto entry = function_actor::make(failing.sys(), [&](caf::mailbox_element& element) {
+    ++rejections;
+    open_request{element}.fail(
+        to_caf(detail::encode_failure(errc::invalid_state, detail::failure_cause::store, "outage")),
+        false);
+  });
+  BOOST_REQUIRE(failing.services().directory()->publish(transaction_name("pay-y"), entry, {},
+                                                        {.database_number = 2}));
+  world.advance(1s);
+  BOOST_TEST(coordinators("y") == "b");
+  BOOST_TEST(rejections == 1);
+  BOOST_REQUIRE(failing.services().directory()->withdraw(transaction_name("pay-y"), entry));
+}
+
+// As when callers see different members.
 BOOST_AUTO_TEST_CASE(two_coordinators_of_one_database_lose_no_change) {
   constexpr int account_count = 12;
   constexpr int rounds = 10;
