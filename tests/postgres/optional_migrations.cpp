@@ -109,8 +109,10 @@ BOOST_AUTO_TEST_CASE(the_owner_migrates_once_while_other_hosts_write) {
 
 BOOST_AUTO_TEST_CASE(grants_dependents_and_properties_survive) {
   open("user=clerk").add(anna, "ab");
+  // PostgreSQL 17 fills a materialized view with a search path on which the old function fails.
   server.sql("CREATE VIEW names AS SELECT name FROM caf_gossip_feed;"
-             "CREATE MATERIALIZED VIEW page AS SELECT * FROM caf_gossip_read_feed(0, 0, 9);"
+             "CREATE MATERIALIZED VIEW page AS SELECT * FROM caf_gossip_read_feed(0, 0, 9) "
+             "WITH NO DATA;"
              "CREATE TABLE archive (event caf_gossip_feed);"
              "ALTER VIEW caf_gossip_feed SET (security_barrier);"
              "ALTER FUNCTION caf_gossip_lock_feed SECURITY DEFINER SET search_path = '', public;"
