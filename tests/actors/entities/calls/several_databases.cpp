@@ -146,12 +146,14 @@ BOOST_AUTO_TEST_CASE(the_first_member_keeps_a_call_that_the_coordinator_has_fail
         to_caf(detail::encode_failure(errc::invalid_state, detail::failure_cause::store, "outage")),
         false);
   });
-  BOOST_REQUIRE(failing.services().directory()->publish(transaction_name("pay-y"), entry, {},
-                                                        {.database_number = 2}));
+  const auto& directory = failing.services().directory();
+  const auto name = transaction_name("pay-y");
+  const auto generation = directory->index().find(name)->at(0)->revision;
+  BOOST_REQUIRE(directory->publish(name, entry, {}, {generation, 2}));
   world.advance(1s);
   BOOST_TEST(coordinators("y") == "b");
   BOOST_TEST(rejections == 1);
-  BOOST_REQUIRE(failing.services().directory()->withdraw(transaction_name("pay-y"), entry));
+  BOOST_REQUIRE(directory->withdraw(name, entry));
 }
 
 // As when callers see different members.
