@@ -41,6 +41,11 @@ bool is_type_of_library(std::string_view name) {
   return name.starts_with("caf_gossip::");
 }
 
+/// CAF 0.17 has one type for all atoms, and CAF 1.x has one for each. Neither knows the other's.
+bool is_atom_of_caf(std::string_view name) {
+  return name == "@atom" || (name.starts_with("caf::") && name.ends_with("_atom"));
+}
+
 std::string quoted_type(std::string_view name) {
   return in_quotes(beginning_of(name, type_name_bytes_max));
 }
@@ -126,7 +131,7 @@ caf::error message_types::trace::explain(const caf::error& failure, std::uint64_
   const std::string advice = "; give the changed type a new name in "
                              + std::string{compat::registration_name}
                              + ", and send it only when all nodes have it";
-  if (failure == caf::sec::unknown_type && text_in(failure) == "@atom") // Only CAF 0.17 has it.
+  if (failure == caf::sec::unknown_type && is_atom_of_caf(text_in(failure)))
     return caf::make_error(
         caf::sec::unknown_type,
         cannot_read("type " + quoted_type(text_in(failure)))
