@@ -104,7 +104,7 @@ void entity_hosts::set_share(host number, detail::host_share share) {
   for (const auto& [other, node] : processes_)
     later(other, other == number ? duration{} : up_to(50ms), [id, this](process& self) {
       self.shares[id] = shares_.at(id);
-      follow(self);
+      follow_soon(self);
     });
 }
 
