@@ -84,6 +84,11 @@ caf::message without_trace_context(const caf::mailbox_element& message) {
     return caf::make_message(content.get_as<keyed_request>(0));
   if (content.match_elements<keyed_request, call_origin, std::string>())
     return caf::make_message(content.get_as<keyed_request>(0), content.get_as<call_origin>(1));
+  if (content.match_elements<keyed_request, std::string, bool>())
+    return caf::make_message(content.get_as<keyed_request>(0), content.get_as<bool>(2));
+  if (content.match_elements<keyed_request, call_origin, std::string, bool>())
+    return caf::make_message(content.get_as<keyed_request>(0), content.get_as<call_origin>(1),
+                             content.get_as<bool>(3));
   return {};
 }
 

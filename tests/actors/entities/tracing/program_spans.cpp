@@ -20,12 +20,14 @@
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/service.hpp"
+#include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "caf_gossip/tracing.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/test_kit/failure_text.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 #include "tests/support/table_store.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 using namespace caf_gossip;
 using namespace std::chrono_literals;
@@ -55,6 +57,7 @@ struct logging_host {
     throw std::runtime_error{"no log line has " + part};
   }
 
+  test::temporary_folder folder;
   const std::string log =
       std::filesystem::temp_directory_path() / ("program_spans." + std::to_string(::getpid()));
   std::optional<test_cluster> nodes{
@@ -218,21 +221,26 @@ BOOST_AUTO_TEST_CASE(a_message_near_the_size_limit_travels_without_its_context) 
   const auto make = [](caf::stateful_actor<int>*, int) -> caf::behavior {
     return {[](const std::string&) { return static_cast<bool>(current_context()); }};
   };
+  const auto archive = sqlite_store::open(folder.file("archive.db")).value();
   nodes->restart("host-1", [=](cluster& node, const auto& store) {
     const auto run = [](const participant<int, int>&, const std::string&) {
       return static_cast<bool>(current_context());
     };
-    return transaction(node, "upload", run,
-                       node.entities<int>("file", make, {.store = store}).value());
+    BOOST_REQUIRE(transaction(node, "upload", run,
+                              node.entities<int>("file", make, {.store = store}).value()));
+    // The calls of a second database have another layout.
+    return transaction(node, "archive", run,
+                       node.entities<int>("old-file", make, {.store = archive}).value());
   });
   const trace_span span{nodes->node(), "outer", {"", "", "key=" + std::string(3000, 'v')}};
   const auto files = nodes->entities<int>("file");
-  for (const auto& target : {files, once(files), nodes->transaction("upload")}) {
+  for (const auto& target :
+       {files, once(files), nodes->transaction("upload"), nodes->transaction("archive")}) {
     const auto handle = traced(target, span.context());
     BOOST_TEST(!nodes->call<bool>(handle, 1, std::string(logging_bytes_max - 1000, 'x')));
     BOOST_TEST(nodes->call<bool>(handle, 1, std::string(logging_bytes_max - 5000, 'x')));
   }
-  BOOST_TEST(tracing_metrics_of(nodes->node()).contexts_dropped == 3U);
+  BOOST_TEST(tracing_metrics_of(nodes->node()).contexts_dropped == 4U);
 }
 
 BOOST_AUTO_TEST_CASE(the_timeout_of_a_service_ends_the_span_of_its_attempt) {
