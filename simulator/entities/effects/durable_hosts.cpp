@@ -230,9 +230,10 @@ model_actor& durable_hosts::schedule(region& self, const std::string& key) {
   if (std::exchange(actor.is_scheduled, true))
     return actor;
   const bool is_starved = happens(200);
-  actor.was_starved |= is_starved;
-  wires_.later(self.number, up_to(is_starved ? 100ms : 1ms),
-               [this, &self, key] { work(self, key); });
+  const auto delay = up_to(is_starved ? starvation_max : 1ms);
+  if (is_starved)
+    actor.starved_until = world_.now() + delay;
+  wires_.later(self.number, delay, [this, &self, key] { work(self, key); });
   return actor;
 }
 
@@ -318,7 +319,8 @@ void durable_hosts::execute(region& self, entity_action::reap& action) {
 void durable_hosts::execute(region& self, entity_action::abandon& action) {
   auto& actor = self.actors.at(action.key);
   // Delayed workers can outlast a short leave. Every other activation must terminate in time.
-  const bool lacks_worker = actor.was_starved && actor.next_input() != nullptr;
+  const bool was_starved = actor.starved_until > world_.now() - starvation_max;
+  const bool lacks_worker = was_starved && actor.next_input() != nullptr;
   if (!action.is_leaving || !lacks_worker)
     report("an activation is abandoned, although it reacts");
   actor.abandon();

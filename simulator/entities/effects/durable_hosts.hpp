@@ -2,6 +2,7 @@
 /// coordinator. A derived class adds the program, the workload and the checks.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -85,11 +86,13 @@ protected:
   }
 
 private:
+  static constexpr std::chrono::milliseconds starvation_max{100};
+
   struct scheduled_actor : model_actor {
     using model_actor::model_actor;
     bool is_scheduled = false;
-    /// The simulator has delayed a worker of this actor.
-    bool was_starved = false;
+    /// When the latest delayed worker of this actor runs.
+    time_point starved_until = time_point::min();
   };
 
   /// One type on one host.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "caf_gossip/entities/effects/inbox_round.hpp"
+#include "caf_gossip/entities/effects/message_history.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::test {
@@ -22,7 +23,8 @@ std::vector<const inbox_message*> marked_messages(const inbox_model& inboxes) {
     std::size_t covered = 0;
     for (auto entry = messages.rbegin(); entry != messages.rend(); ++entry) {
       const auto& message = entry->second;
-      if (message.mark == message_mark::suspected)
+      if (message.mark == message_mark::suspected
+          && detail::message_history::of(message).level == detail::suspicion::none)
         covered = detail::inbox_round::guarded_page;
       const bool is_marked = message.mark != message_mark::none || covered > 0;
       if (is_marked && !detail::decode_work_report(message.payload))
