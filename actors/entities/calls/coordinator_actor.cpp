@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/cluster/common/virtual_time.hpp"
+#include "actors/entities/calls/call_forwarding.hpp"
 #include "actors/entities/calls/coordinator_lookup.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
@@ -42,7 +43,7 @@ struct coordinator_actor::call_layout {
   bool is_durable = false;
   /// The trace context, as a string.
   bool is_traced = false;
-  /// A `bool`: the sender has chosen this member for the transaction's database.
+  /// A `bool`: the caller or a forwarding member has chosen this member for the database.
   bool is_routed = false;
 
   /// Returns nothing for any other message.
@@ -85,29 +86,26 @@ coordinator_actor::make_entry(const caf::actor& coordinator,
                               std::weak_ptr<actor_directory> directory) {
   const auto receive = [coordinator, weak_transaction = std::move(transaction),
                         weak_directory = std::move(directory)](caf::mailbox_element& element) {
+    const auto caller = std::make_shared<open_request>(element);
     const auto request = compat::take_content(element);
     const auto layout = call_layout::of(request);
     if (!layout)
-      return open_request{element}.fail(
-          to_caf(
-              {errc::invalid_argument, "call a transaction through the handle from `transaction`"}),
-          false);
+      return caller->fail(to_caf({errc::invalid_argument,
+                                  "call a transaction through the handle from `transaction`"}),
+                          false);
     const auto hosted = weak_transaction.lock();
     if (!hosted)
-      return open_request{element}.fail(to_caf({errc::already_stopped, "this node is terminating"}),
-                                        false);
-    const auto registry = layout->is_routed ? nullptr : weak_directory.lock();
+      return caller->fail(to_caf({errc::already_stopped, "this node is terminating"}), false);
+    const auto run_here = [=, layout = *layout] {
+      post<coordinator_actor>(coordinator,
+                              [=](auto& actor) { actor.submit(hosted, caller, request, layout); });
+    };
+    const auto live_directory = layout->is_routed ? nullptr : weak_directory.lock();
     if (const auto other =
-            registry ? coordinator_for_old_callers(*registry, hosted->name) : nullptr)
-      return other->send(
-          compat::make_passed(element.sender, element.mid,
-                              compat::concat_copies(request, caf::make_message(true)),
-                              may_be_seen(element)),
-          nullptr, nullptr);
-    post<coordinator_actor>(coordinator, [hosted, caller = std::make_shared<open_request>(element),
-                                          request, layout = *layout](auto& actor) {
-      actor.submit(hosted, caller, request, layout);
-    });
+            live_directory ? coordinator_for_old_callers(*live_directory, hosted->name) : nullptr)
+      forward_call(coordinator->home_system(), other->handle(), request, caller, run_here);
+    else
+      run_here();
   };
   return function_actor::make(coordinator->home_system(), receive);
 }
