@@ -129,6 +129,17 @@ public:
     return totals_;
   }
 
+  /// Drains can leave all entities to one host, which may run only four at a time.
+  void write_in_batches(const std::vector<std::string>& keys) {
+    constexpr std::size_t batch_size = 150;
+    for (std::size_t index = 0; index < keys.size(); ++index) {
+      if (index > 0 && index % batch_size == 0)
+        world_.run_for(response_time_max);
+      write(keys[index]);
+    }
+    world_.run_for(response_time_max);
+  }
+
   /// The requests from number `since` on have gone to these entities.
   void check_states(const std::vector<std::string>& keys, std::size_t since) {
     is_checking_ = true;
@@ -137,16 +148,14 @@ public:
         was_active_.insert(key);
     // An activation notices the write of another owner only with its own next write.
     if (cfg_.store == store_kind::conditional)
-      for (const auto& key : keys)
-        write(key);
-    world_.run_for(1s);
+      write_in_batches(keys);
+    else
+      world_.run_for(response_time_max);
     const auto first = requests_.size();
-    for (const auto& key : keys)
-      write(key);
-    world_.run_for(1s);
+    write_in_batches(keys);
     std::vector<bool> is_kept(requests_.size());
     for (auto last = first; last < requests_.size(); ++last) {
-      if (requests_[last].is != result::answered)
+      if (requests_[last].latency.value_or(duration::max()) > response_time_max)
         report("entity " + requests_[last].key + " does not answer at the end");
       if (deleted_lives_.contains(requests_[last].life)) {
         ++totals_.resurrected;
@@ -204,6 +213,9 @@ public:
   bool has_reminders = true;
 
 private:
+  /// For the requests of the final checks.
+  static constexpr duration response_time_max = 1s;
+
   enum class result : std::uint8_t { open, answered, not_delivered, unknown };
 
   struct request {
