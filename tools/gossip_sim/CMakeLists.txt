@@ -39,6 +39,8 @@ if(CAF_GOSSIP_TESTS)
   caf_gossip_scenario(backlog.failures --seed 173)
   caf_gossip_scenario(backlog.search --seed 180)
   caf_gossip_scenario(backlog.rate --seed 204)
+  # The load batches shrink beside many receivers, whose loads are queued ahead of the load for a new message.
+  caf_gossip_scenario(backlog.loads --seed 500869189)
   caf_gossip_scenario(sagas --seeds 200)
   # A short leave abandons an activation that waits for a worker.
   caf_gossip_scenario(sagas.starved --seed 577683080)

@@ -68,8 +68,11 @@ void inbox_driver::deliver(const inbox_table::ready_inbox& inbox, bool is_paced,
                            inbox.is_suspect ? work_kind::suspect : work_kind::durable, now);
   if (const auto* refusal = std::get_if<error>(&acquired))
     return inboxes_.handled(key, *refusal, delay_reason::receiver_unavailable, now);
-  if (const auto* reason = std::get_if<blocked_by>(&acquired))
+  if (const auto* reason = std::get_if<blocked_by>(&acquired)) {
+    if (inbox.is_urgent && *reason == blocked_by::load)
+      storage_.prefer_load(shard_of(key, config_.shards), key);
     return inboxes_.block(key, *reason == blocked_by::room || *reason == blocked_by::load, now);
+  }
   auto action = inboxes_.begin(key, now);
   if (!action)
     return;

@@ -425,7 +425,7 @@ std::optional<inbox_table::ready_inbox> inbox_table::next_starting() {
     const auto target = find(starting_.front(), stage::ready);
     starting_.pop_front();
     if (target != inboxes_.end() && target->second.round->page.level() == suspicion::none)
-      return ready_inbox{target->first.second};
+      return ready_inbox{.key = target->first.second, .is_urgent = target->second.round->is_urgent};
   }
   return std::nullopt;
 }

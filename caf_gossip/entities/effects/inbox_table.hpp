@@ -113,6 +113,8 @@ public:
     bool is_suspect = false;
     /// Its activation has the message, and waits for `begin`.
     bool is_continuation = false;
+    /// Its round was read for a hint, and has not started.
+    bool is_urgent = false;
   };
 
   /// Both return an inbox for `begin`, `block` or `handled`. The second has the first messages of

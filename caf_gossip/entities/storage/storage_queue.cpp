@@ -82,6 +82,12 @@ void storage_queue::deactivate(shard_id shard, const std::string& key, time_poin
   reschedule(entry, now);
 }
 
+void storage_queue::prefer_load(shard_id shard, const std::string& key) {
+  preferred_loads_.emplace_back(shard, key);
+  if (preferred_loads_.size() > batch_keys_max)
+    preferred_loads_.pop_front();
+}
+
 write_tag storage_queue::stored_tag(shard_id shard, const std::string& key) const {
   return shards_[shard].rows.at(key).stored;
 }
@@ -322,6 +328,22 @@ void storage_queue::begin_operation(row_entry& entry) {
   lanes_[index_of(target.lane)].taken.emplace_back(target.shard, key);
 }
 
+storage_queue::row_entry* storage_queue::take_preferred_load() {
+  if (std::exchange(was_load_preferred_, false))
+    return nullptr;
+  while (!preferred_loads_.empty()) {
+    const auto [shard, key] = std::move(preferred_loads_.back());
+    preferred_loads_.pop_back();
+    const auto found = shards_[shard].rows.find(key);
+    was_load_preferred_ = found != shards_[shard].rows.end()
+                          && found->second.queued == operation::load
+                          && found->second.lane == detail::store_lane::load;
+    if (was_load_preferred_)
+      return &*found;
+  }
+  return nullptr;
+}
+
 detail::store_request storage_queue::take_request(detail::store_lane lane, detail::batch_size room,
                                                   time_point now) {
   const auto kind = operation_of(lane);
@@ -336,7 +358,8 @@ detail::store_request storage_queue::take_request(detail::store_lane lane, detai
     return take_writes(lane, room, now);
   detail::load_request request;
   while (now >= due(index_of(lane)) && request.keys.size() < room.rows) {
-    auto& entry = *source.waiting.begin()->second;
+    auto* preferred = lane == detail::store_lane::load ? take_preferred_load() : nullptr;
+    auto& entry = preferred != nullptr ? *preferred : *source.waiting.begin()->second;
     request.keys.push_back(entry.first);
     if (kind == operation::load)
       request.needs_items.push_back(entry.second.use.is_loading() && config_.has_effects());

@@ -23,6 +23,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -96,6 +97,9 @@ public:
   [[nodiscard]] std::optional<std::string> activate(shard_id shard, const std::string& key,
                                                     time_point now);
   void deactivate(shard_id shard, const std::string& key, time_point now);
+  /// Lets the load of an active entity overtake older loads. The latest of the preferred loads
+  /// alternates with the oldest load, so the others still advance.
+  void prefer_load(shard_id shard, const std::string& key);
   /// Is the store reading an active entity that may have maps? That can take longer than `wait`.
   [[nodiscard]] bool is_loading_items(shard_id shard, const std::string& key) const;
   /// The tag that the store had when an active entity was last loaded or saved.
@@ -267,6 +271,8 @@ private:
                          const std::optional<error>& failure = {});
 
   void sweep(time_point now);
+  /// Returns nullptr if no preferred load is queued, or if the previous load was preferred.
+  [[nodiscard]] row_entry* take_preferred_load();
   [[nodiscard]] detail::write_request take_writes(detail::store_lane lane, detail::batch_size room,
                                                   time_point now);
   /// Returns nothing while the state waits for its replicas.
@@ -304,6 +310,9 @@ private:
   std::vector<shard_rows> shards_;
   std::array<queue, detail::row_operation_count> queues_;
   std::array<lane_rows, detail::row_lane_count> lanes_;
+  /// At most `batch_keys_max`, the latest last. They may name rows that have left the lane `load`.
+  std::deque<std::pair<shard_id, std::string>> preferred_loads_;
+  bool was_load_preferred_ = false;
   std::vector<shard_id> unfence_requests_;
   /// The shards of the `unfence` action in flight.
   std::vector<shard_id> unfencing_;

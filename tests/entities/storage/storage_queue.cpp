@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -28,6 +29,35 @@ struct stored_cluster : core_cluster {
   [[nodiscard]] bool error_names(const std::string& part) const {
     return last_error.find(part) != std::string::npos;
   }
+};
+
+/// A queue by itself, with a load for each of these keys.
+struct queued_loads {
+  explicit queued_loads(const std::string& keys) {
+    for (const char key : keys)
+      BOOST_TEST(!queue.activate(0, {key}, now));
+  }
+
+  /// Loads a batch, and returns its keys.
+  std::string load(std::size_t rows) {
+    queue.dispatch(now);
+    const auto request = queue.take_request(detail::store_lane::load, {rows, 1}, now);
+    std::string keys;
+    detail::load_reply reply;
+    for (const auto& key : std::get<detail::load_request>(request).keys) {
+      keys += key;
+      reply.rows.emplace_back(stored_state{});
+    }
+    BOOST_TEST(queue.on_reply(detail::store_lane::load, reply, now).loaded.size() == keys.size());
+    return keys;
+  }
+
+  const entity_config config{.store = store_kind::conditional};
+  const time_point now{1h};
+  entity_actions actions;
+  caf_gossip::shard_placement placement{config, actions};
+  caf_gossip::output_gate gate{config, actions};
+  caf_gossip::storage_queue queue{config, placement, gate, actions};
 };
 
 } // namespace
@@ -510,6 +540,33 @@ BOOST_AUTO_TEST_CASE(saves_the_states_of_a_host_without_a_store_but_replaces_no_
     BOOST_TEST(store["fenced"].state == "old");
     BOOST_TEST(losses.size() == (is_legacy ? 1U : 2U));
   }
+}
+
+// -- preferred loads ------------------------------------------------------------------------------
+
+BOOST_AUTO_TEST_CASE(alternates_between_the_latest_preferred_load_and_the_oldest_load) {
+  queued_loads loads{"abcdewxyz"};
+  for (const auto* key : {"x", "y", "z", "z"})
+    loads.queue.prefer_load(0, key);
+  BOOST_TEST(loads.load(1) == "z");
+  BOOST_TEST(loads.load(1) == "a");
+  BOOST_TEST(loads.load(4) == "ybxc");
+  BOOST_TEST(loads.load(4) == "dew");
+}
+
+BOOST_AUTO_TEST_CASE(leaves_the_oldest_preferred_load_in_its_place_beyond_the_limit) {
+  queued_loads loads{"abcdyz"};
+  loads.queue.prefer_load(0, "y");
+  for (std::size_t count = 0; count < caf_gossip::storage_queue::batch_keys_max; ++count)
+    loads.queue.prefer_load(0, "z");
+  BOOST_TEST(loads.load(6) == "zabcdy");
+}
+
+BOOST_AUTO_TEST_CASE(does_not_load_a_preferred_entity_that_is_gone) {
+  queued_loads loads{"abcz"};
+  loads.queue.prefer_load(0, "z");
+  loads.queue.deactivate(0, "z", loads.now);
+  BOOST_TEST(loads.load(4) == "abc");
 }
 
 BOOST_AUTO_TEST_SUITE_END()
