@@ -8,7 +8,7 @@
 #include <caf/deep_to_string.hpp>
 
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/service_actor.hpp"
+#include "actors/entities/one_time_requester.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/test_kit/test_deployment.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -80,10 +80,10 @@ std::shared_ptr<detail::pending_response> test_cluster::send_request(const any_a
   auto pending = std::make_shared<detail::pending_response>();
   pending->request = content;
   const auto request_id = caf::make_message_id(1);
-  const auto requester = function_actor::make(
-      target->get()->home_system(), [weak = std::weak_ptr{pending}](caf::mailbox_element& element) {
-        if (const auto call = weak.lock(); call && !call->response && element.mid.is_response())
-          call->response = compat::take_content(element);
+  const auto requester = one_time_requester::make(
+      target->get()->home_system(), [weak = std::weak_ptr{pending}](caf::message response) {
+        if (const auto call = weak.lock(); call && !call->response)
+          call->response = std::move(response);
       });
   pending->await = [this, requester](detail::pending_response& call) {
     const auto limit = impl_->options().request_timeout;

@@ -9,9 +9,9 @@
 #include "actors/entities/activation/request_port.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/one_time_requester.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
-#include "actors/entities/service_actor.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "seam/actors.hpp"
@@ -99,11 +99,9 @@ void durable_attempt::become_requester(caf::mailbox_element& request) {
   (void)compat::pop_stage(request, stage);
   request.mid = caf::make_message_id(1);
   request.sender =
-      function_actor::make(home_system(), [this, stage](caf::mailbox_element& element) {
-        if (element.mid.is_response() && !has_result_.exchange(true)) {
-          const auto content = compat::take_content(element);
+      one_time_requester::make(home_system(), [this, stage](const caf::message& content) {
+        if (!has_result_.exchange(true))
           respond(&content);
-        }
       });
 }
 

@@ -11,7 +11,7 @@
 
 #include "actors/cluster/common/error.hpp"
 #include "actors/entities/calls/open_request.hpp"
-#include "actors/entities/service_actor.hpp"
+#include "actors/entities/one_time_requester.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"
@@ -28,13 +28,11 @@ namespace caf_gossip {
 
 /// The forwarded call is a request of this node, so a lost connection fails it at once. The caller
 /// attributes every failure to this node and avoids it afterwards, so `run_here` takes over a call
-/// that only `coordinator` may be unable to run.
+/// if `coordinator` cannot reach the store or cannot read the call.
 inline void forward_call(caf::actor_system& sys, const caf::strong_actor_ptr& coordinator,
                          const caf::message& request, std::shared_ptr<open_request> caller,
                          std::function<void()> run_here) {
-  auto relay = [caller = std::move(caller),
-                run_here = std::move(run_here)](caf::mailbox_element& element) {
-    auto response = compat::take_content(element);
+  auto relay = [caller = std::move(caller), run_here = std::move(run_here)](caf::message response) {
     if (!response.match_elements<caf::error>())
       caller->respond(std::move(response));
     else if (const auto& reason = response.get_as<caf::error>(0); may_run_elsewhere(reason))
@@ -42,8 +40,9 @@ inline void forward_call(caf::actor_system& sys, const caf::strong_actor_ptr& co
     else
       caller->fail(reason, !not_delivered(reason));
   };
-  compat::enqueue(coordinator, function_actor::make(sys, std::move(relay)), caf::make_message_id(1),
-                  compat::concat_copies(request, caf::make_message(true)), nullptr);
+  compat::enqueue(coordinator, one_time_requester::make(sys, std::move(relay)),
+                  caf::make_message_id(1), compat::concat_copies(request, caf::make_message(true)),
+                  nullptr);
 }
 
 } // namespace caf_gossip

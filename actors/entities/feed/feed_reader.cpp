@@ -9,6 +9,7 @@
 
 #include "actors/entities/feed/event_pages.hpp"
 #include "actors/entities/feed/feed_schedule.hpp"
+#include "actors/entities/one_time_requester.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "seam/errors.hpp"
 #include "seam/mailbox.hpp"
@@ -217,14 +218,12 @@ void feed_reader::send_page(watch_id id, const outgoing_page& page) {
 
 void feed_reader::request(watch_id id, caf::message content) {
   // Unlike a continuation, it accepts any response.
-  const auto receive = [self = caf::actor_cast<caf::actor>(this), id](caf::mailbox_element& reply) {
-    const auto& values = reply.content();
+  const auto receive = [self = caf::actor_cast<caf::actor>(this), id](const caf::message& values) {
     const auto failure =
         values.match_elements<caf::error>() ? values.get_as<caf::error>(0) : caf::error{};
-    if (reply.mid.is_response())
-      post<feed_reader>(self, [=](feed_reader& actor) { actor.on_response(id, failure); });
+    post<feed_reader>(self, [=](feed_reader& actor) { actor.on_response(id, failure); });
   };
-  compat::enqueue(watches_.at(id).watcher, function_actor::make(system(), receive),
+  compat::enqueue(watches_.at(id).watcher, one_time_requester::make(system(), receive),
                   caf::make_message_id(1), std::move(content), nullptr);
 }
 

@@ -3,8 +3,8 @@
 #include <variant>
 
 #include "actors/cluster/common/error.hpp"
+#include "actors/entities/one_time_requester.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/service_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/tracing.hpp"
@@ -26,11 +26,7 @@ void actor_provider::call(shard_region& region, caf::message request, completion
     return finish(caf::make_message(
         to_caf({errc::entity_failed,
                 "its actor cannot be spawned: " + thrown.value_or("the handle is null")})));
-  auto receive = [finish = std::move(finish)](caf::mailbox_element& element) {
-    if (element.mid.is_response())
-      finish(compat::take_content(element));
-  };
-  auto requester = function_actor::make(region.system(), std::move(receive));
+  auto requester = one_time_requester::make(region.system(), std::move(finish));
   if (const auto trace = current_context()) // For `current_context(self)`.
     requester = make_traced_handle(requester, trace);
   compat::enqueue(actor, std::move(requester), caf::make_message_id(1), std::move(request),

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <caf/actor_config.hpp>
+#include <caf/exit_reason.hpp>
 #include <caf/local_actor.hpp>
 #include <caf/make_actor.hpp>
 
@@ -35,7 +36,10 @@ public:
 private:
   void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
     const detail::trace_scope scope{binding_.context};
+    const bool is_response = element->mid.is_response();
     binding_.target->enqueue(std::move(element), ctx);
+    if (is_response) // The target is a `one_time_requester`, and other nodes know only this handle.
+      cleanup(caf::exit_reason::normal, nullptr);
   }
 
   const trace_binding binding_;

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
 
 #include "actors/cluster/common/clocks.hpp"
@@ -63,9 +64,11 @@ public:
     const auto request = std::move(request_);
     auto result = std::move(result_);
     guard.unlock();
-    if (request)
-      compat::enqueue(request->sender, nullptr, request->mid.response_id(),
-                      caf::make_message(std::move(result)), nullptr);
+    if (!request)
+      return;
+    compat::enqueue(request->sender, nullptr, request->mid.response_id(),
+                    caf::make_message(std::move(result)), nullptr);
+    cleanup(caf::exit_reason::normal, nullptr); // The other nodes release their proxies.
   }
 
 private:

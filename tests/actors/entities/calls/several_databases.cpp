@@ -178,6 +178,16 @@ BOOST_AUTO_TEST_CASE(the_first_member_forwards_the_calls_of_earlier_releases) {
   BOOST_TEST(coordinators_of_plain_calls("xyz", 0, "c") == "ccc");
 }
 
+BOOST_AUTO_TEST_CASE(the_first_member_retains_no_forwarded_call) {
+  add_host_of("xy");
+  add_host_of("xy");
+  const auto& exposed = nodes[1]->services().directory()->wire()->exposed();
+  BOOST_TEST(coordinators_of_plain_calls("y", 0, "b") == "c");
+  const auto retained = exposed.size();
+  BOOST_TEST(coordinators_of_plain_calls("yyyy", 0, "b") == "cccc");
+  BOOST_TEST(exposed.size() == retained);
+}
+
 BOOST_FIXTURE_TEST_CASE(the_first_member_keeps_a_call_that_the_coordinator_has_failed,
                         failing_coordinator) {
   BOOST_TEST(coordinators("y") == "b");

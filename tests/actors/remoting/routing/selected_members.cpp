@@ -211,6 +211,23 @@ BOOST_AUTO_TEST_CASE(a_member_that_dies_gets_an_error_before_the_deadline) {
   BOOST_TEST(summary(collect()) == texts{"b:10"});
 }
 
+BOOST_AUTO_TEST_CASE(no_node_keeps_a_collection_that_is_complete_or_has_timed_out) {
+  serve(1, [](int number) { return number; });
+  const auto retained_after = [this](int collections) {
+    for (int count = 0; count < collections; ++count) {
+      const auto response = collect("worker", 100ms);
+      world.advance(100ms);
+      BOOST_TEST(summary(response).at(0) == "b:10");
+    }
+    return nodes[1]->services().directory()->wire()->proxies().count(nodes[0]->sys().node())
+           + nodes[0]->services().directory()->wire()->exposed().size();
+  };
+  const auto retained = retained_after(1);
+  BOOST_TEST(retained_after(10) == retained);
+  hire(2);
+  BOOST_TEST(retained_after(10) == retained);
+}
+
 BOOST_AUTO_TEST_CASE(no_actor_is_no_error) {
   BOOST_TEST(summary(collect()).empty());
   serve(1, [](int number) { return number; });
