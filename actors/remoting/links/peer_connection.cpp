@@ -187,6 +187,9 @@ void peer_connection::carry_out(std::unique_lock<std::mutex>& guard, send_decisi
                           ? block_reason_
                           : caf::error{caf::sec::request_receiver_down};
   guard.unlock();
+  // A response to a terminated requester is no loss, but the peer may still track the request.
+  if (decision == send_decision::reject_exited && message->mid.is_response())
+    return write_failure(target, message->mid, reason);
   reject(target, *message, reason);
 }
 
