@@ -229,12 +229,12 @@ BOOST_AUTO_TEST_CASE(no_node_keeps_a_collection_that_is_complete_or_has_timed_ou
 }
 
 BOOST_AUTO_TEST_CASE(a_response_after_the_timeout_is_no_lost_message) {
-  hire(1);
+  const auto& slow = hire(1);
   const auto response = collect("worker", 100ms);
   world.advance(200ms);
   BOOST_TEST(summary(response) == texts{"b:timeout"});
-  BOOST_REQUIRE(workers[1].seen == jobs{10});
-  finish(workers[1]);
+  BOOST_REQUIRE(slow.seen == jobs{10});
+  finish(slow);
   BOOST_TEST(facade(1).actor_metrics().messages_failed == 0U);
   BOOST_TEST(facade(0).actor_metrics().messages_failed == 0U);
 }
