@@ -19,6 +19,7 @@
 #include "caf_gossip/test_kit.hpp"
 #include "caf_gossip/tracing.hpp"
 #include "seam/sending.hpp"
+#include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {
 
@@ -126,7 +127,7 @@ BOOST_AUTO_TEST_CASE(ends_with_a_delegated_durable_request) {
 }
 
 BOOST_AUTO_TEST_CASE(ends_with_a_page_that_its_watcher_delegates) {
-  const auto watcher = nodes.system("host-1").spawn(make_watcher);
+  const auto watcher = spawn_role(nodes.system("host-1"), make_watcher);
   BOOST_REQUIRE(watch_events(nodes.node("host-1"), nodes.store(), {}, watcher));
   check_nothing_is_retained([this] { assign("add an event"); });
 }
