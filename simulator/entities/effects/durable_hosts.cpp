@@ -98,6 +98,14 @@ bool durable_hosts::has_suspects() const {
   return false;
 }
 
+bool durable_hosts::may_run_suspect(host number, const row_id& entity) const {
+  if (const auto active_on = host_of(entity))
+    return *active_on == number;
+  const auto found = hosts_.find(number);
+  return found != hosts_.end()
+         && found->second.regions.at(entity.type).core.delivery().suspects > 0;
+}
+
 time_point durable_hosts::run_actions(host number) {
   auto& self = hosts_.at(number);
   run_coordinator(self);

@@ -52,6 +52,9 @@ public:
   [[nodiscard]] std::optional<host> host_of(const row_id& entity) const;
   /// A host runs messages again that were under way in a crash.
   [[nodiscard]] bool has_suspects() const;
+  /// The entity is active on the host, or it is inactive while the host has a suspect of its type.
+  /// An activation can end while the mark for its next turn is being written.
+  [[nodiscard]] bool may_run_suspect(host number, const row_id& entity) const;
   [[nodiscard]] const entity_config& config() const { return config_; }
   [[nodiscard]] std::size_t connections_min() const { return store_calls_.value_or(1); }
   [[nodiscard]] time_point last_retransmission() const { return wires_.last_retransmission(); }

@@ -59,7 +59,7 @@ void effect_world::before_crash(host number) {
     const auto id = ledger::number_in(message->payload);
     if (++crashes_while_marked_[id] >= (store.inboxes.has_details ? 3 : 2) && !is_caused_by_poison
         && message->mark == message_mark::isolated
-        && host_of(history.operations[id].accounts.front()) == number)
+        && may_run_suspect(number, history.operations[id].accounts.front()))
       history.killed_in_isolation.insert(id);
   }
 }
