@@ -299,6 +299,7 @@ private:
     bool is_deferred = false;
   } committed_;
   std::unique_ptr<detail::item_table> items_;
+  detail::item_map no_items_; ///< Always empty. The core may have no static objects.
   struct work_state {
     detail::unfinished_work marks;
     /// The committed bytes from before the first mark, if the entity had no record then.

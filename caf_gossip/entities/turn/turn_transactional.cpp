@@ -171,8 +171,7 @@ std::set<detail::call_number> entity_turn::dropped_tokens() const {
 }
 
 const detail::item_map& entity_turn::loaded_items() const {
-  static const detail::item_map none;
-  return items_ ? items_->all() : none;
+  return items_ ? items_->all() : no_items_;
 }
 
 const detail::item_table* entity_turn::items() {
