@@ -47,6 +47,8 @@ if(CAF_GOSSIP_TESTS)
   # A short leave abandons an activation that waits for a worker.
   caf_gossip_scenario(sagas.starved --seed 577683080)
   caf_gossip_scenario(entities --seeds 10)
+  # A host loses a shard while it writes the second crash mark of a harmless reminder.
+  caf_gossip_scenario(entities.mark --seed 526344748)
   caf_gossip_scenario(entities.hosts --nodes 15 --seeds 2)
   caf_gossip_scenario(entities.types --types 4 --seed 22 --seeds 2)
   # A shard's use is known only from a grant; members without a seat join a minority;

@@ -183,6 +183,12 @@ void crash_guard::returned(const std::string& key, bool has_new_record, time_poi
     erase(target);
 }
 
+void crash_guard::assume_mark_is_stored(const std::string& key) {
+  const auto target = suspects_.find(key);
+  if (target != suspects_.end() && target->second.is == stage::marking)
+    confirm_mark(target);
+}
+
 void crash_guard::deactivating(const std::string& key, bool may_write, time_point now) {
   const auto target = suspects_.find(key);
   if (target == suspects_.end())
