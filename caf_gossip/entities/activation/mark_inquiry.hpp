@@ -24,7 +24,7 @@ public:
 
   explicit mark_inquiry(entity_actions& actions) : actions_(actions) {}
 
-  /// The store has a mark for the entity's last attempt, which this process has survived so far.
+  /// The store may have a mark for the entity's last attempt, which this process has survived.
   void remember(const std::string& key) {
     forget(key);
     if (keys_.size() == marks_max)

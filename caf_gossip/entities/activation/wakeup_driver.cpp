@@ -307,7 +307,7 @@ void wakeup_driver::deactivating(shard_id shard, const activation& target, time_
   const bool may_write = !target.is_fenced && target.suspension != suspension_state::suspended
                          && !(placement_.is_revoked(shard) && config_.save_after);
   if (target.is != phase::loading) {
-    if (!target.is_fenced)
+    if (!target.is_fenced) // After a conflict, the stored mark may be that of another owner.
       guard_.assume_mark_is_stored(target.key);
     guard_.deactivating(target.key, may_write, now);
   }
