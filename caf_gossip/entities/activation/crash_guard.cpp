@@ -183,12 +183,6 @@ void crash_guard::returned(const std::string& key, bool has_new_record, time_poi
     erase(target);
 }
 
-void crash_guard::assume_mark_is_stored(const std::string& key) {
-  const auto target = suspects_.find(key);
-  if (target != suspects_.end() && target->second.is == stage::marking)
-    confirm_mark(target);
-}
-
 void crash_guard::deactivating(const std::string& key, bool may_write, time_point now) {
   const auto target = suspects_.find(key);
   if (target == suspects_.end())
@@ -200,6 +194,10 @@ void crash_guard::deactivating(const std::string& key, bool may_write, time_poin
     entry.record = std::string{};
     return;
   }
+  // A mark whose write is under way can still park the entity at its next owner. If the write fails
+  // instead, a poison wakeup gets one more attempt at most.
+  if (entry.is == stage::marking)
+    confirm_mark(target);
   if (entry.is == stage::running && entry.current.is_in_factory) // The factory has failed cleanly.
     entry.found = {};
   if (std::exchange(entry.current, entry.found) != entry.found && may_write) {

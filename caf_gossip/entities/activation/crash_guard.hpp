@@ -88,9 +88,6 @@ public:
   /// Before and after the record of a wakeup's turn is taken. `has_more` keeps the mark.
   void returning(const std::string& key, bool has_more);
   void returned(const std::string& key, bool has_new_record, time_point now);
-  /// Before a deactivation: a mark whose write is under way can still park the entity at its next
-  /// owner. If the write fails instead, a poison wakeup gets one more attempt at most.
-  void assume_mark_is_stored(const std::string& key);
   /// The activation ends, so this host has not crashed. `may_write` is false if it is fenced.
   void deactivating(const std::string& key, bool may_write, time_point now);
   /// The entity's unsaved records are dropped, so the store may still have its mark.

@@ -306,11 +306,8 @@ void wakeup_driver::deactivating(shard_id shard, const activation& target, time_
   // With write-behind, a write of a former owner would make acknowledged changes conflict.
   const bool may_write = !target.is_fenced && target.suspension != suspension_state::suspended
                          && !(placement_.is_revoked(shard) && config_.save_after);
-  if (target.is != phase::loading) {
-    if (!target.is_fenced) // After a conflict, the stored mark may be that of another owner.
-      guard_.assume_mark_is_stored(target.key);
+  if (target.is != phase::loading)
     guard_.deactivating(target.key, may_write, now);
-  }
   may_wake_more_ |= !window_.has_room();
   window_.forget(target.index);
 }

@@ -72,11 +72,33 @@ struct poisoned_cluster : core_cluster {
     detail::set_crash_mark(store[key].state, {1, false});
     show("abc", "abc", "a");
     pass(500ms);
+    stop_a_in_a_partition();
+    BOOST_REQUIRE(detail::crash_mark_of(store[key].state).attempts == 2);
+    survives_wakeup = std::move(crash_on_poison);
+  }
+
+  /// Host a begins to write the mark of the last attempt. The write waits for `finish_calls_of_a`.
+  void begin_last_mark(const std::string& key) {
+    policy = partition_policy::oldest;
+    write_row(key, {{}, false, {{"r", wall() - 60'000}}});
+    detail::set_crash_mark(store[key].state, {1, false});
+    slow_stores = {'a'};
+    show("abc", "abc", "a");
+    for (pass(500ms); loads == 0; pass(100ms))
+      release_call('a');
+    BOOST_REQUIRE((held_calls['a'].size() == 1U && write_batches.empty() && wakeups.empty()));
+  }
+
+  void stop_a_in_a_partition() {
     show("a");
     pass(500ms);
     BOOST_REQUIRE(core('a').is_stopped());
-    BOOST_REQUIRE(detail::crash_mark_of(store[key].state).attempts == 2);
-    survives_wakeup = std::move(crash_on_poison);
+  }
+
+  void finish_calls_of_a() {
+    slow_stores.clear();
+    while (!held_calls['a'].empty())
+      release_call('a');
   }
 
   void keep_showing(const std::string& living, const std::string& hosts) {
@@ -281,9 +303,7 @@ BOOST_AUTO_TEST_CASE(takes_its_mark_back_when_the_host_stops_in_a_partition) {
   show("abc", "abc", "a");
   pass(500ms);
   BOOST_TEST(detail::crash_mark_of(store["anna"].state).attempts == 2);
-  show("a");
-  pass(500ms);
-  BOOST_REQUIRE(core('a').is_stopped());
+  stop_a_in_a_partition();
   survives_wakeup = {};
   keep_showing("abc", "a");
   BOOST_TEST((parked_keys().empty() && state_of("anna") == "x*"));
@@ -312,6 +332,41 @@ BOOST_AUTO_TEST_CASE(resumes_a_passivated_entity_when_the_writer_of_its_mark_ret
 
 BOOST_AUTO_TEST_CASE(repeats_only_the_attempt_that_the_host_has_survived) {
   strand_last_mark("17");
+  keep_showing("abc", "b");
+  members = "abc";
+  supervise(1min);
+  BOOST_TEST((crashes == 1 && parked_keys() == "17"));
+}
+
+BOOST_AUTO_TEST_CASE(takes_no_mark_that_is_stored_after_its_host_has_stopped_for_a_crash) {
+  cfg.save_after = 50ms;
+  begin_last_mark("anna");
+  stop_a_in_a_partition();
+  finish_calls_of_a();
+  BOOST_REQUIRE(detail::crash_mark_of(store["anna"].state).attempts == 2);
+  keep_showing("abc", "b");
+  BOOST_TEST((parked_keys().empty() && state_of("anna") == "x*"));
+}
+
+BOOST_AUTO_TEST_CASE(allows_one_more_attempt_at_most_if_that_mark_is_never_stored) {
+  begin_last_mark("17");
+  stop_a_in_a_partition();
+  keep_showing("abc", "b");
+  BOOST_REQUIRE(crashed.has_value());
+  finish_calls_of_a();
+  members = "abc";
+  supervise(1min);
+  BOOST_TEST((crashes == 2 && parked_keys() == "17"));
+}
+
+BOOST_AUTO_TEST_CASE(allows_one_more_attempt_at_most_if_another_owner_has_written_its_mark_first) {
+  begin_last_mark("17");
+  detail::set_crash_mark(store["17"].state, {2, false});
+  store["17"].tag += 1000;
+  for (; running['a'].contains("17"); pass(100ms))
+    release_call('a');
+  stop_a_in_a_partition();
+  finish_calls_of_a();
   keep_showing("abc", "b");
   members = "abc";
   supervise(1min);
