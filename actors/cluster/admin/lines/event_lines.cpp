@@ -261,7 +261,8 @@ std::string explain(const cause& why) {
     case cause_kind::flapping:
       return "failed repeatedly (flapping)";
     case cause_kind::roster:
-      return "reported in the member list of " + why.informant;
+      return why.informant.empty() ? "unreachable while no member list was available"
+                                   : "reported in the member list of " + why.informant;
   }
   return std::string{to_string(why.kind)};
 }

@@ -32,6 +32,14 @@ BOOST_AUTO_TEST_CASE(find_no_fault_with_a_clean_leave) {
   BOOST_TEST(lines::to_sentence(what).ends_with(": leave completed"));
 }
 
+BOOST_AUTO_TEST_CASE(name_a_member_list_only_if_a_client_had_one) {
+  member_status_changed event;
+  event.why = {cause_kind::roster, "b"};
+  BOOST_TEST(lines::to_sentence(event).ends_with(": reported in the member list of b"));
+  event.why.informant.clear();
+  BOOST_TEST(lines::to_sentence(event).ends_with(" while no member list was available"));
+}
+
 BOOST_AUTO_TEST_CASE(name_some_of_many_members) {
   topology_updated what;
   const auto named = [&] { return lines::to_sentence(what); };
