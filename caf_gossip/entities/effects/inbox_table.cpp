@@ -19,8 +19,6 @@ constexpr std::chrono::seconds blocked_retry{1};
 constexpr std::chrono::seconds busy_scan_pause{8};
 /// A round makes up to four calls in a row, which must not take longer than its handlers.
 constexpr int slice_round_trips = 8;
-/// A slow receiver is idle during a search for other senders, which gets a twentieth of its time.
-constexpr int browsing_pause_factor = 19;
 
 lock_mode lock_for(const inbox_round& page) {
   return page.level() == suspicion::in_turn ? lock_mode::exclusive : lock_mode::shared;
@@ -132,7 +130,13 @@ void inbox_table::plan_round(entry target, time_point now) {
   set_timer(target, never);
   auto& queue = queue_of(state);
   state.current = stage::queued;
-  state.place = queue.insert(queue.end(), target->first.second);
+  state.waits_since = state.is_hinted ? std::min(state.waits_since, now) : now;
+  // A hint may need several long reads, which go before those of later hints.
+  auto place = queue.end();
+  if (&queue == &stalled_ && state.waits_since < now)
+    place = std::ranges::find_if(
+        queue, [&](const auto& key) { return find(key)->second.waits_since > state.waits_since; });
+  state.place = queue.insert(place, target->first.second);
   // An inbox that has had a round goes behind the new hints.
   if (state.is_hinted && hinted_.size() < inboxes_per_read)
     hinted_.push_front(target->first.second);
@@ -143,7 +147,20 @@ void inbox_table::plan_round(entry target, time_point now) {
 }
 
 inbox_table::key_list& inbox_table::queue_of(const inbox& state) {
-  return state.sizer.next_bytes() > 0 ? oversized_ : queued_;
+  if (state.sizer.next_bytes() > 0)
+    return oversized_;
+  return state.sizer.has_long_reads() ? stalled_ : queued_;
+}
+
+const inbox_table::key_list& inbox_table::queue_named(queue_name name) const {
+  assert(name != queue_name::hinted);
+  if (name == queue_name::oldest)
+    return queued_;
+  return name == queue_name::oversized ? oversized_ : stalled_;
+}
+
+std::size_t inbox_table::queued_inboxes() const {
+  return queued_.size() + oversized_.size() + stalled_.size();
 }
 
 void inbox_table::dequeue(entry target) {
@@ -151,7 +168,7 @@ void inbox_table::dequeue(entry target) {
     queue_of(state).erase(state.place);
     state.current = stage::idle;
   }
-  if (queued_.empty() && oversized_.empty())
+  if (queued_inboxes() == 0)
     hinted_.clear();
 }
 
@@ -168,11 +185,12 @@ bool inbox_table::may_read(queue_name name) const {
   if (name == queue_name::hinted)
     return !hinted_.empty()
            && used_.rounds - std::min(used_.rounds, limits_.unstarted) < config_.running_max;
+  if (name == queue_name::oversized && used_.queued_bytes >= limits_.bytes)
+    return false;
+  if (name == queue_name::stalled && long_reads_.has_long_read())
+    return false;
   return used_.rounds < config_.running_max - config_.running_max / 8
-         && used_.backlog < pace_.backlog_window()
-         && (name == queue_name::oldest
-                 ? !queued_.empty()
-                 : !oversized_.empty() && used_.queued_bytes < limits_.bytes);
+         && used_.backlog < pace_.backlog_window() && !queue_named(name).empty();
 }
 
 std::size_t inbox_table::express_allowance() const {
@@ -182,19 +200,21 @@ std::size_t inbox_table::express_allowance() const {
 
 bool inbox_table::has_lookups() const {
   return context_.marks.has_queued() || may_read(queue_name::hinted) || may_read(queue_name::oldest)
-         || may_read(queue_name::oversized);
+         || may_read(queue_name::oversized) || may_read(queue_name::stalled);
 }
 
 inbox_table::entry inbox_table::next_read() {
-  constexpr int queues = 3;
+  constexpr int queues = 4;
   for (int tried = 0; tried < queues; ++tried) {
     last_queue_ = static_cast<queue_name>((static_cast<int>(last_queue_) + 1) % queues);
     while (may_read(last_queue_)) {
       if (last_queue_ != queue_name::hinted)
-        return find((last_queue_ == queue_name::oldest ? queued_ : oversized_).front());
+        return find(queue_named(last_queue_).front());
       const auto target = find(hinted_.back(), stage::queued);
       hinted_.pop_back();
-      if (target != inboxes_.end() && target->second.sizer.next_bytes() <= express_allowance())
+      if (target == inboxes_.end() || target->second.sizer.has_long_reads())
+        continue;
+      if (target->second.sizer.next_bytes() <= express_allowance())
         return target;
     }
   }
@@ -207,7 +227,7 @@ void inbox_table::fill(effect_query& query, time_point now) {
   assert(reading_.empty());
   sent_at_ = now;
   context_.marks.fill(query, std::min(pace_.rows(), marks_per_query));
-  const auto contenders = std::max<std::size_t>(queued_.size() + oversized_.size(), 1);
+  const auto contenders = std::max<std::size_t>(queued_inboxes(), 1);
   inbox_limits share{std::min(pace_.rows(), limits_.messages) / contenders,
                      std::clamp(express_allowance() / std::min(contenders, inboxes_per_read),
                                 inbox_round::small_payload, inbox_limits{}.bytes)};
@@ -222,31 +242,44 @@ void inbox_table::fill(effect_query& query, time_point now) {
     state.current = stage::reading;
     auto& read =
         query.inboxes.emplace_back(inbox_query{{config_.type, reading_.emplace_back(id.second)}});
-    read.with_parked = config_.blocks_behind_poison;
-    state.senders.begin_read(read, now);
-    const bool passes_failures =
-        state.senders.reads_front() && state.senders.delayed() >= inbox_round::guarded_page;
     share.bytes = std::clamp(express_allowance(), inbox_round::small_payload, share.bytes);
-    state.sizer.plan(read, state.senders.reads_front(), share,
-                     state.guarded > 0 && !passes_failures ? inbox_round::guarded_page
-                                                           : page_sizer::messages_max,
-                     pace_.rows());
-    if (state.senders.is_browsing())
-      state.sizer.limit_search(read, pace_.rows() / (used_.rounds + queued_.size() + 1));
+    plan_read(state, read, share, now);
     state.round = std::make_unique<round_state>(round_state{{context_, id.second, state.senders}});
     state.round->is_urgent = last_queue_ == queue_name::hinted;
     state.round->is_oversized = last_queue_ == queue_name::oversized;
     set_usage(*state.round, {1, 1, read.limits->messages + round_weight, read.limits->bytes});
-    asked_.rows += read.rows_max;
-    asked_.messages += read.limits->messages;
   }
 }
 
+void inbox_table::plan_read(inbox& state, inbox_query& read, inbox_limits share, time_point now) {
+  read.with_parked = config_.blocks_behind_poison;
+  long_reads_.restrain(state.senders, state.sizer, now);
+  state.senders.begin_read(read, now);
+  const auto kind = state.senders.kind();
+  const bool passes_failures =
+      kind == read_kind::front && state.senders.delayed() >= inbox_round::guarded_page;
+  state.sizer.plan(read, kind, share,
+                   state.guarded > 0 && !passes_failures ? inbox_round::guarded_page
+                                                         : page_sizer::messages_max,
+                   pace_.rows());
+  if (state.senders.is_browsing())
+    state.sizer.limit_search(read, pace_.rows() / (used_.rounds + queued_.size() + 1));
+  // The first long read leaves the budget to the other inboxes.
+  const bool is_long = state.sizer.is_long(kind);
+  asked_.rows += is_long && !long_reads_.has_long_read() ? 0 : read.rows_max;
+  asked_.messages += read.limits->messages;
+  if (is_long)
+    long_reads_.add(state.senders);
+}
+
 void inbox_table::finish(expected<effect_rows>& rows, time_point now) {
+  if (long_reads_.has_long_read()) // Its duration is not the store's latency.
+    asked_.rows += page_sizer::long_read_rows;
   if (rows)
     pace_.succeeded(asked_, now - sent_at_);
   else
     pace_.failed();
+  long_reads_.finish(!rows, now - sent_at_, now);
   for (const auto& key : context_.marks.finish(rows.has_value()))
     if (const auto target = find(key, stage::marking); target != inboxes_.end())
       make_ready(target);
@@ -298,8 +331,11 @@ void inbox_table::begin_round(entry target, inbox_page page, time_point now) {
   auto& state = target->second;
   auto& round = *state.round;
   state.sizer.on_page(page);
+  if (state.senders.reads_front() && !page.has_more)
+    state.waits_since = never;
+  // A slow receiver is idle during a search for other senders, which gets a twentieth of its time.
   if (state.senders.is_browsing() && state.sizer.is_slow() && page.messages.empty())
-    state.senders.pause_browsing(now + browsing_pause_factor * (now - sent_at_));
+    state.senders.pause_browsing(now + long_read_pace::pause_factor * (now - sent_at_));
   if (state.sizer.is_exhausted())
     state.held_until = std::max<time_point>(state.held_until, now + blocked_retry);
   auto limit = state.guarded > 0 ? inbox_round::guarded_page : page_sizer::messages_max;

@@ -16,6 +16,7 @@
 /// * An entity has at most one message in its mailbox, so none overtakes a failed message.
 /// * An inbox is read only after the marks and consumptions of its last round are settled.
 /// * A suspect holds no lock, and has no raised mark, while it waits for a response or a loan.
+/// * A query has at most one long read beyond its budget, and the oldest hint gets it.
 /// * Forgetting an inbox between rounds is safe, because a scan finds it again.
 #pragma once
 
@@ -36,6 +37,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/effect_query.hpp"
 #include "caf_gossip/entities/effects/inbox_round.hpp"
+#include "caf_gossip/entities/effects/long_read_pace.hpp"
 #include "caf_gossip/entities/effects/mailbox_pass.hpp"
 #include "caf_gossip/entities/effects/page_sizer.hpp"
 #include "caf_gossip/entities/effects/read_pace.hpp"
@@ -214,6 +216,8 @@ private:
     /// Valid while it is queued.
     key_list::iterator place{};
     bool is_hinted = false;
+    /// When it was queued. A hinted inbox keeps this time until a read has reached its end.
+    time_point waits_since = never;
     /// Set from `reading` on.
     std::unique_ptr<round_state> round{};
     /// How many further messages are guarded, and how many get a commit of their own.
@@ -227,7 +231,7 @@ private:
   using inbox_map = std::map<std::pair<shard_id, std::string>, inbox>;
   using entry = inbox_map::iterator;
 
-  enum class queue_name : std::uint8_t { hinted, oldest, oversized };
+  enum class queue_name : std::uint8_t { hinted, oldest, oversized, stalled };
 
   [[nodiscard]] entry find(const std::string& key);
   /// Returns the end unless the inbox is in this stage.
@@ -238,12 +242,15 @@ private:
   /// Queues the next round of an idle inbox, waits for a retry, or forgets the inbox.
   void plan_round(entry target, time_point now);
   [[nodiscard]] key_list& queue_of(const inbox& state);
+  [[nodiscard]] const key_list& queue_named(queue_name name) const;
+  [[nodiscard]] std::size_t queued_inboxes() const;
   void dequeue(entry target);
   void prefer(entry target);
   [[nodiscard]] bool may_read(queue_name name) const;
   /// The payloads that may be read without queuing.
   [[nodiscard]] std::size_t express_allowance() const;
   [[nodiscard]] entry next_read();
+  void plan_read(inbox& state, inbox_query& read, inbox_limits share, time_point now);
   void begin_round(entry target, inbox_page page, time_point now);
   void make_ready(entry target);
   void continue_round(entry target, time_point now);
@@ -266,17 +273,20 @@ private:
   /// The exclusive lock stays until the marks of this entity are written.
   std::optional<std::string> unlocking_;
   inbox_map inboxes_;
-  /// Each queued inbox is in one of these. In the second, its next message is large.
+  /// Each queued inbox is in one of these. In the second, its next message is large. In the
+  /// third, which is sorted by `waits_since`, its next read may be a long read.
   key_list queued_;
   key_list oversized_;
+  key_list stalled_;
   /// These may name inboxes that have left the stage.
   std::deque<std::string> hinted_;
   std::deque<std::string> starting_;
   std::deque<std::string> ready_;
-  queue_name last_queue_ = queue_name::oversized;
+  queue_name last_queue_ = queue_name::stalled;
   std::set<std::pair<time_point, std::string>> timers_;
   usage used_;
   read_pace pace_;
+  long_read_pace long_reads_;
   bool is_paused_ = false;
   // The query in flight.
   std::vector<std::string> reading_;

@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/effects/read_kind.hpp"
 
 namespace caf_gossip::detail {
 
@@ -16,47 +17,57 @@ public:
   static constexpr std::size_t messages_max = inbox_limits{}.messages;
   /// A page grows to this size however many inboxes wait, so that commits are shared.
   static constexpr std::size_t contended_max = 64;
-  /// A read exceeds the budget while a running commit keeps the store's cursor from moving.
-  static constexpr std::size_t stalled_rows_max = std::size_t{1} << 20U;
+  /// The rows of a *long read*, which exceeds the budget because a running commit keeps the store's
+  /// cursor from moving.
+  static constexpr std::size_t long_read_rows = std::size_t{1} << 20U;
 
   explicit page_sizer(std::size_t messages) : messages_(messages) {}
 
   /// `share` is this inbox's part of what all may read, and `budget` the rows of a whole query.
-  void plan(inbox_query& query, bool is_front, inbox_limits share, std::size_t limit,
+  void plan(inbox_query& query, read_kind kind, inbox_limits share, std::size_t limit,
             std::size_t budget) {
-    is_front_ = is_front;
+    kind_ = kind;
     after_ = query.after.position;
     asked_ = std::min({is_slow_ ? messages_ : std::max(messages_, share.messages), limit, budget});
-    auto& rows = rows_[is_front ? 0 : 1];
-    if (is_front && !query.skipped_senders.empty())
+    auto& rows = reach_of(kind).rows;
+    if (kind == read_kind::front && !query.skipped_senders.empty())
       rows = std::max(rows, std::min(4 * contended_max, share.messages));
-    rows = std::max(std::min(rows, is_stalled() ? stalled_rows_max : budget / 2), asked_);
-    query.rows_max = rows;
+    rows = std::max(std::min(rows, budget / 2), asked_);
+    query.rows_max = is_long(kind) ? long_read_rows : rows;
     query.limits = {asked_, std::max(share.bytes, next_bytes_)};
   }
 
   /// After `plan`: the read examines at most four times the messages of a page. A slow handler
   /// has small pages and leaves the store idle, so its search may examine `spare_rows`.
   void limit_search(inbox_query& query, std::size_t spare_rows) const {
-    if (!is_stalled())
+    if (reach_of(kind_).cursor == cursor_state::moving)
       query.rows_max = std::min(query.rows_max, std::max(4 * asked_, is_slow_ ? spare_rows : 0));
   }
 
   void on_page(const inbox_page& page) {
     const bool is_sparse = page.has_more && page.messages.size() < asked_ && page.next_bytes == 0;
-    auto& rows = rows_[is_front_ ? 0 : 1];
     const bool is_gap = is_sparse && page.messages.empty();
-    // Until the cursor moves, each read has to pass the same rows again.
-    is_stalled_[is_front_ ? 0 : 1] = (is_gap || is_stalled()) && page.next.position <= after_;
-    is_exhausted_ = is_gap && is_stalled() && rows >= stalled_rows_max;
+    const bool has_moved = page.next.position > after_;
+    auto& [rows, cursor] = reach_of(kind_);
+    is_exhausted_ = is_gap && !has_moved && cursor == cursor_state::stalled;
+    // Until the cursor moves, each read has to pass the same rows again, so growing step by step
+    // would only repeat them. The first empty page does not count, because a store may advance its
+    // cursors only once they hold back a read.
+    if (has_moved)
+      cursor = cursor_state::moving;
+    else if (is_gap)
+      cursor = cursor == cursor_state::moving ? cursor_state::held : cursor_state::stalled;
     has_gaps_ |= is_gap;
-    if (is_gap || !is_stalled())
+    if (is_gap || cursor == cursor_state::moving)
       rows = is_sparse ? 4 * rows : rows - rows / 4;
     next_bytes_ = page.messages.empty() ? page.next_bytes : 0;
     if (page.messages.size() >= asked_)
       messages_ = std::min(2 * asked_, is_slow_ ? messages_max : contended_max);
   }
-  void on_failure() { is_stalled_ = {}; }
+  void on_failure() {
+    for (auto& reach : reaches_)
+      reach.cursor = cursor_state::moving;
+  }
   /// The round's time was over after so many messages.
   void on_slow_round(std::size_t handled) {
     is_slow_ = true;
@@ -66,24 +77,42 @@ public:
   /// Of the message that did not fit into the last page although it came first; otherwise 0.
   [[nodiscard]] std::size_t next_bytes() const { return next_bytes_; }
   [[nodiscard]] bool is_slow() const { return is_slow_; }
+  /// The next read of this kind is a long read.
+  [[nodiscard]] bool is_long(read_kind kind) const {
+    return reach_of(kind).cursor == cursor_state::stalled;
+  }
+  [[nodiscard]] bool has_long_reads() const {
+    return std::ranges::count(reaches_, cursor_state::stalled, &read_reach::cursor) > 0;
+  }
   /// Reading again at once would give the same empty page.
   [[nodiscard]] bool is_exhausted() const { return is_exhausted_; }
   /// A read from the start may take several pages to reach a message.
   [[nodiscard]] bool has_gaps() const { return has_gaps_; }
 
 private:
-  [[nodiscard]] bool is_stalled() const { return is_stalled_[is_front_ ? 0 : 1]; }
+  /// `held` and `stalled` follow the first and the second empty page that did not move the cursor.
+  enum class cursor_state : std::uint8_t { moving, held, stalled };
+
+  struct read_reach {
+    std::size_t rows = 0;
+    cursor_state cursor = cursor_state::moving;
+  };
+
+  [[nodiscard]] read_reach& reach_of(read_kind kind) {
+    return reaches_[static_cast<std::size_t>(kind)];
+  }
+  [[nodiscard]] const read_reach& reach_of(read_kind kind) const {
+    return reaches_[static_cast<std::size_t>(kind)];
+  }
 
   std::size_t messages_;
-  /// For the front, and for the other lanes.
-  std::array<std::size_t, 2> rows_{};
+  std::array<read_reach, read_kinds> reaches_{};
   std::size_t next_bytes_ = 0;
   bool is_slow_ = false;
-  std::array<bool, 2> is_stalled_{};
   bool is_exhausted_ = false;
   bool has_gaps_ = false;
   // The last read.
-  bool is_front_ = true;
+  read_kind kind_ = read_kind::front;
   std::int64_t after_ = 0;
   std::size_t asked_ = 0;
 };

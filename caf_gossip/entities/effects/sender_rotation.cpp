@@ -45,6 +45,11 @@ void sender_rotation::rewind() {
   next_rewind_ = never;
 }
 
+void sender_rotation::end_busy_lap(time_point now) {
+  for (const auto& [floor, sender] : std::exchange(busy_.lap, {}))
+    busy_.waiting.emplace(sender->second.due.emplace(now), sender);
+}
+
 void sender_rotation::recheck(time_point now) {
   for (auto next = lagging_.begin(); next != lagging_.end();) {
     const auto [sender, state] = *next;
@@ -82,10 +87,23 @@ time_point sender_rotation::next_read() const {
   return std::min({due(lane_name::front), due(lane_name::busy), due(lane_name::retries)});
 }
 
+read_kind sender_rotation::kind() const {
+  if (reads_front())
+    return read_kind::front;
+  return turn_ == lane_name::busy && !busy_.waiting.empty() ? read_kind::rest_of_lap
+                                                            : read_kind::lap;
+}
+
 sender_rotation::lane* sender_rotation::present_lane() {
   if (turn_ == lane_name::front)
     return nullptr;
   return turn_ == lane_name::busy ? &busy_ : &retries_;
+}
+
+bool sender_rotation::is_paused(time_point now) const {
+  if (!reads_front() || due(lane_name::busy) == never)
+    return false;
+  return now < front_from_ || (!expects_message_ && now < browses_from_);
 }
 
 void sender_rotation::choose_lane(time_point now) {
@@ -93,12 +111,12 @@ void sender_rotation::choose_lane(time_point now) {
   const bool front_yields =
       reads_front() && due(lane_name::busy) != never
       && (!expects_message_ || (empty_pages_ >= hinted_pages && now >= turn_began_ + hinted_time));
-  if (empty_pages_ % empty_pages_max == 0 || front_yields || due(turn_) > now) {
+  if (empty_pages_ % empty_pages_max == 0 || front_yields || is_paused(now) || due(turn_) > now) {
     empty_pages_ = 0;
     turn_began_ = now;
     do
       turn_ = static_cast<lane_name>((static_cast<int>(turn_) + 1) % 3);
-    while (due(turn_) > now || (is_browsing() && now < browses_from_));
+    while (due(turn_) > now || is_paused(now));
   }
   ++empty_pages_;
   auto* const chosen = present_lane();
@@ -206,8 +224,7 @@ void sender_rotation::end_round(time_point now) {
   if (turn_ == lane_name::busy
       && (!round.has_page
           || (empty_pages_ >= empty_pages_max && round.settled >= cursor_.position)))
-    for (const auto& [floor, sender] : std::exchange(busy_.lap, {}))
-      busy_.waiting.emplace(sender->second.due.emplace(now), sender);
+    end_busy_lap(now);
   cursor_.position = std::max(cursor_.position, round.settled);
   if (is_complete) {
     expects_message_ &= is_front_due_;

@@ -13,6 +13,7 @@
 /// * A read admits only the senders that have no waiting message before its start.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -26,6 +27,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/effects/delivery_report.hpp"
+#include "caf_gossip/entities/effects/read_kind.hpp"
 
 namespace caf_gossip::detail {
 
@@ -69,7 +71,11 @@ public:
     expects_message_ |= is_hint;
   }
   /// Until then the front does not browse.
-  void pause_browsing(time_point until) { browses_from_ = until; }
+  void pause_browsing(time_point until) { browses_from_ = std::max(browses_from_, until); }
+  /// Until then the front yields to the busy senders, even after a hint.
+  void pause_front(time_point until) { front_from_ = until; }
+  /// Between rounds: the next busy read begins a lap of all busy senders.
+  void end_busy_lap(time_point now);
   /// Forgets all positions, so the present round moves none.
   void rewind();
   /// Also makes all senders due, and forgets their delayed messages except for `backoff_end`.
@@ -101,6 +107,8 @@ public:
   [[nodiscard]] bool is_browsing() const {
     return reads_front() && !expects_message_ && due(lane_name::busy) != never;
   }
+  /// Of the read that has begun.
+  [[nodiscard]] read_kind kind() const;
   [[nodiscard]] bool reads_front() const { return turn_ == lane_name::front; }
 
 private:
@@ -150,6 +158,7 @@ private:
   [[nodiscard]] bool has_turn(const lagging_sender& sender) {
     return !sender.due && &lane_of(sender) == present_lane();
   }
+  [[nodiscard]] bool is_paused(time_point now) const;
   void choose_lane(time_point now);
   void add(const row_id& sender, const lagging_sender& state);
   void remove(sender_map::iterator sender);
@@ -170,6 +179,7 @@ private:
   time_point turn_began_{};
   time_point next_rewind_ = never;
   time_point browses_from_{};
+  time_point front_from_{};
   round_state round_;
 };
 
