@@ -43,6 +43,10 @@ if(CAF_GOSSIP_TESTS)
   caf_gossip_scenario(backlog.rate --seed 204)
   # The load batches shrink beside many receivers, whose loads are queued ahead of the load for a new message.
   caf_gossip_scenario(backlog.loads --seed 500869189)
+  # Twelve long inboxes behind an open transaction, on the store with slow rows.
+  caf_gossip_scenario(backlog.stalled --seed 136895598)
+  # Three kills in a row hit the turns of one message, which is parked and then resumed.
+  caf_gossip_scenario(backlog.resumed --seed 136895775)
   caf_gossip_scenario(sagas --seeds 200)
   # A short leave abandons an activation that waits for a worker.
   caf_gossip_scenario(sagas.starved --seed 577683080)

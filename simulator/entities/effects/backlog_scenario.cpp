@@ -243,7 +243,7 @@ private:
     const auto deadline = healthy_from + drain_bound();
     do {
       send_probes();
-      if (world_.history.poison != 0)
+      if (world_.history.poison != 0 || !world_.history.killed_in_isolation.empty())
         world_.resume_parked();
       nodes_.run_for(world_.up_to(500ms + (nodes_.now() - started_) / 4));
     } while (!is_drained() && nodes_.now() < deadline && nodes_.violations().empty());
