@@ -187,7 +187,7 @@ bool inbox_table::may_read(queue_name name) const {
            && used_.rounds - std::min(used_.rounds, limits_.unstarted) < config_.running_max;
   if (name == queue_name::oversized && used_.queued_bytes >= limits_.bytes)
     return false;
-  if (name == queue_name::stalled && long_reads_.has_long_read())
+  if (name != queue_name::oldest && long_reads_.has_long_read())
     return false;
   return used_.rounds < config_.running_max - config_.running_max / 8
          && used_.backlog < pace_.backlog_window() && !queue_named(name).empty();
@@ -264,12 +264,11 @@ void inbox_table::plan_read(inbox& state, inbox_query& read, inbox_limits share,
                    pace_.rows());
   if (state.senders.is_browsing())
     state.sizer.limit_search(read, pace_.rows() / (used_.rounds + queued_.size() + 1));
-  // The first long read leaves the budget to the other inboxes.
-  const bool is_long = state.sizer.is_long(kind);
-  asked_.rows += is_long && !long_reads_.has_long_read() ? 0 : read.rows_max;
   asked_.messages += read.limits->messages;
-  if (is_long)
+  if (state.sizer.is_long(kind)) // It leaves the budget to the other inboxes.
     long_reads_.add(state.senders);
+  else
+    asked_.rows += read.rows_max;
 }
 
 void inbox_table::finish(expected<effect_rows>& rows, time_point now) {

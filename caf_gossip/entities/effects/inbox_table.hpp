@@ -16,7 +16,7 @@
 /// * An entity has at most one message in its mailbox, so none overtakes a failed message.
 /// * An inbox is read only after the marks and consumptions of its last round are settled.
 /// * A suspect holds no lock, and has no raised mark, while it waits for a response or a loan.
-/// * A query has at most one long read beyond its budget, and the oldest hint gets it.
+/// * A query has at most one long read, which does not count towards its budget.
 /// * Forgetting an inbox between rounds is safe, because a scan finds it again.
 #pragma once
 
@@ -216,7 +216,7 @@ private:
     /// Valid while it is queued.
     key_list::iterator place{};
     bool is_hinted = false;
-    /// When it was queued. A hinted inbox keeps this time until a read has reached its end.
+    /// When it was queued. A hinted inbox keeps this time until its front has reached the end.
     time_point waits_since = never;
     /// Set from `reading` on.
     std::unique_ptr<round_state> round{};

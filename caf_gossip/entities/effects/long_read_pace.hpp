@@ -1,13 +1,15 @@
 /// Limits the time that the long reads of one type take from the store. See `page_sizer`.
 ///
-/// Browsing, and the rest of a busy lap, each get a twentieth of the time for long reads. So the
-/// store is left to the hints, and to the senders at the start of each inbox. After a long read has
-/// failed, hints pause as well, because the other reads of its query fail with it.
+/// After a long read for browsing, or for the rest of a busy lap, all inboxes pause such reads. So
+/// the store is left to the hints, and to the senders at the start of each inbox. After a long read
+/// has failed, the inboxes with busy senders also pause the long reads for hints, because the other
+/// reads of a query fail with it.
 ///
 /// Invariant: a pause only steers an inbox to its busy senders, so it never leaves the inbox idle.
 #pragma once
 
 #include <algorithm>
+#include <cassert>
 #include <chrono>
 
 #include "caf_gossip/base/time.hpp"
@@ -35,9 +37,10 @@ public:
 
   /// The query gets a long read, which `senders` has just begun.
   void add(const sender_rotation& senders) {
+    assert(!query_.has_long_read);
     query_.has_long_read = true;
-    query_.browses |= senders.is_browsing();
-    query_.continues_lap |= senders.kind() == read_kind::rest_of_lap;
+    query_.browses = senders.is_browsing();
+    query_.continues_lap = senders.kind() == read_kind::rest_of_lap;
   }
 
   void finish(bool has_failed, duration elapsed, time_point now) {

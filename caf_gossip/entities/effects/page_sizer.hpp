@@ -34,39 +34,43 @@ public:
       rows = std::max(rows, std::min(4 * contended_max, share.messages));
     rows = std::max(std::min(rows, budget / 2), asked_);
     query.rows_max = is_long(kind) ? long_read_rows : rows;
+    if (reach_of(kind).held_pages == held_pages_max - 1) // It only checks the cursor again.
+      query.rows_max = asked_;
     query.limits = {asked_, std::max(share.bytes, next_bytes_)};
   }
 
   /// After `plan`: the read examines at most four times the messages of a page. A slow handler
   /// has small pages and leaves the store idle, so its search may examine `spare_rows`.
   void limit_search(inbox_query& query, std::size_t spare_rows) const {
-    if (reach_of(kind_).cursor == cursor_state::moving)
+    if (reach_of(kind_).held_pages == 0)
       query.rows_max = std::min(query.rows_max, std::max(4 * asked_, is_slow_ ? spare_rows : 0));
   }
 
   void on_page(const inbox_page& page) {
     const bool is_sparse = page.has_more && page.messages.size() < asked_ && page.next_bytes == 0;
     const bool is_gap = is_sparse && page.messages.empty();
-    const bool has_moved = page.next.position > after_;
-    auto& [rows, cursor] = reach_of(kind_);
-    is_exhausted_ = is_gap && !has_moved && cursor == cursor_state::stalled;
-    // Until the cursor moves, each read has to pass the same rows again, so growing step by step
-    // would only repeat them. The first empty page does not count, because a store may advance its
-    // cursors only once they hold back a read.
-    if (has_moved)
-      cursor = cursor_state::moving;
-    else if (is_gap)
-      cursor = cursor == cursor_state::moving ? cursor_state::held : cursor_state::stalled;
+    auto& reach = reach_of(kind_);
+    // Any kind of read may be the one that sees the end of the commit.
+    for (auto& other : reaches_)
+      if (page.next.position > (&other == &reach ? after_ : other.held_at))
+        other.held_pages = 0;
+    const bool is_held = is_gap && page.next.position <= after_;
+    is_exhausted_ = is_held && reach.is_long();
+    // Until the cursor moves, each read passes the same rows again, so further growth is wasted.
+    if (reach.held_pages == 0)
+      reach.rows = is_sparse ? 4 * reach.rows : reach.rows - reach.rows / 4;
+    if (is_held) {
+      reach.held_at = after_;
+      reach.held_pages = std::min(reach.held_pages + 1, held_pages_max);
+    }
     has_gaps_ |= is_gap;
-    if (is_gap || cursor == cursor_state::moving)
-      rows = is_sparse ? 4 * rows : rows - rows / 4;
     next_bytes_ = page.messages.empty() ? page.next_bytes : 0;
     if (page.messages.size() >= asked_)
       messages_ = std::min(2 * asked_, is_slow_ ? messages_max : contended_max);
   }
   void on_failure() {
     for (auto& reach : reaches_)
-      reach.cursor = cursor_state::moving;
+      reach.held_pages = 0;
   }
   /// The round's time was over after so many messages.
   void on_slow_round(std::size_t handled) {
@@ -78,11 +82,9 @@ public:
   [[nodiscard]] std::size_t next_bytes() const { return next_bytes_; }
   [[nodiscard]] bool is_slow() const { return is_slow_; }
   /// The next read of this kind is a long read.
-  [[nodiscard]] bool is_long(read_kind kind) const {
-    return reach_of(kind).cursor == cursor_state::stalled;
-  }
+  [[nodiscard]] bool is_long(read_kind kind) const { return reach_of(kind).is_long(); }
   [[nodiscard]] bool has_long_reads() const {
-    return std::ranges::count(reaches_, cursor_state::stalled, &read_reach::cursor) > 0;
+    return std::ranges::any_of(reaches_, &read_reach::is_long);
   }
   /// Reading again at once would give the same empty page.
   [[nodiscard]] bool is_exhausted() const { return is_exhausted_; }
@@ -90,12 +92,17 @@ public:
   [[nodiscard]] bool has_gaps() const { return has_gaps_; }
 
 private:
-  /// `held` and `stalled` follow the first and the second empty page that did not move the cursor.
-  enum class cursor_state : std::uint8_t { moving, held, stalled };
+  /// PostgreSQL advances its cursors only once they hold back a read, and beside running commits
+  /// it needs two reads for that.
+  static constexpr unsigned held_pages_max = 3;
 
   struct read_reach {
     std::size_t rows = 0;
-    cursor_state cursor = cursor_state::moving;
+    /// The empty pages that have left the cursor at `held_at`.
+    unsigned held_pages = 0;
+    std::int64_t held_at = 0;
+
+    [[nodiscard]] bool is_long() const { return held_pages == held_pages_max; }
   };
 
   [[nodiscard]] read_reach& reach_of(read_kind kind) {

@@ -164,6 +164,24 @@ BOOST_AUTO_TEST_CASE(a_long_read_beyond_the_deadline_is_rarely_repeated) {
   BOOST_TEST(std::ranges::count(pass(30s), 'y') == 3);
 }
 
+BOOST_AUTO_TEST_CASE(two_held_pages_make_no_long_read_and_any_read_ends_a_stall) {
+  using detail::read_kind;
+  detail::page_sizer sizer{16};
+  const auto read_empty_page = [&](read_kind kind, std::int64_t after, std::int64_t next) {
+    inbox_query query{.receiver = {}, .after = {after, history}};
+    sizer.plan(query, kind, {}, 16, 1024);
+    sizer.on_page({.next = {next, history}, .has_more = true});
+  };
+  for (int page = 0; page < 3; ++page) {
+    BOOST_TEST(!sizer.has_long_reads());
+    read_empty_page(read_kind::rest_of_lap, 100, 100);
+  }
+  read_empty_page(read_kind::lap, 50, 100);
+  BOOST_TEST(sizer.is_long(read_kind::rest_of_lap));
+  read_empty_page(read_kind::front, 100, 101);
+  BOOST_TEST(!sizer.has_long_reads());
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
