@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
@@ -106,10 +105,10 @@ BOOST_AUTO_TEST_CASE(long_reads_do_not_delay_the_hints_of_other_inboxes) {
 BOOST_AUTO_TEST_CASE(an_earlier_hint_gets_all_its_long_reads_first) {
   add_backlogs(6, 1, 2000, "U");
   pass(3s);
-  std::vector<std::string> receivers;
+  std::string receivers;
   on_commit = [&](const std::string& key, const inbox_message& message) {
     if (message.payload == "y")
-      receivers.push_back(key);
+      receivers += key;
   };
   // Each search finds a further backlog first.
   for (int key = 0; key < 6; ++key) {
@@ -121,8 +120,7 @@ BOOST_AUTO_TEST_CASE(an_earlier_hint_gets_all_its_long_reads_first) {
   pass(1s);
   BOOST_TEST(receivers.size() >= 2U);
   pass(5s);
-  BOOST_TEST(receivers == (std::vector<std::string>{"0", "1", "2", "3", "4", "5"}),
-             boost::test_tools::per_element());
+  BOOST_TEST(receivers == "012345");
 }
 
 BOOST_AUTO_TEST_CASE(constant_hints_for_one_inbox_leave_long_reads_to_another) {
