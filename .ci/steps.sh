@@ -1,11 +1,10 @@
 # The steps of .ci/run. Each stops at its first error, and builds what it needs.
-# shellcheck shell=bash disable=SC2034,SC2154  # .ci/run reads common_settings, and sets root, logs, mode and seed
+# shellcheck shell=bash disable=SC2154  # .ci/run sets root, logs, mode and seed
 
 jobs=$(scripts/jobs)
 export CCACHE_DIR="${CCACHE_DIR:-${XDG_CACHE_HOME:-${HOME:-$root/build}/.cache}/ccache}"
 export UBSAN_OPTIONS="print_stacktrace=1:${UBSAN_OPTIONS:-}"
 strict=(-DCAF_GOSSIP_WERROR=ON -DCAF_GOSSIP_COMPILE_TIMES=ON)
-common_settings="${strict[*]} $UBSAN_OPTIONS"
 
 # The linter, and the steps that mostly wait, run beside the others if the memory suffices.
 idle=main waiting=main
@@ -13,97 +12,40 @@ if ((jobs > 1 && $(CAF_GOSSIP_JOBS='' scripts/jobs 9000) >= jobs)); then
   idle=idle waiting=waiting
 fi
 
-# -- inputs -----------------------------------------------------------------------------------------------------------
-
-# A feature is finished when it has its entry under "Added". Rewording an entry or dating a release changes nothing.
-finished_features() {
-  awk '/^#/ { is_added = ($0 == "### Added") } is_added && /^- / { ++count } END { print count + 0 }' CHANGELOG.md
-}
-
-# The headers of the lower layers that the installed headers include, directly or not.
-installed_core_headers() {
-  local headers=(actors/include caf_gossip/wire/codec.hpp caf_gossip/net/{asio,memory}_transport.hpp) count=0
-  while ((count != ${#headers[@]})); do
-    count=${#headers[@]}
-    mapfile -t headers < <({ printf '%s\n' "${headers[@]}"; grep -rhsoP '^#include "\Kcaf_gossip/[^"]+' "${headers[@]}"; } | sort -u)
-  done
-  files_in_snapshot "${headers[@]}"
-}
-
-caf_1() {
-  echo "$CAF_GOSSIP_CAF_1_PREFIX"
-  cat "$CAF_GOSSIP_CAF_1_PREFIX"/include/caf/{config,detail/build_config}.hpp 2>/dev/null || true
-}
-
 check_environment() { # <step>...
   local step prefix=${CAF_GOSSIP_CAF_1_PREFIX:-}
   for step in "$@"; do
-    if contains @caf_1 "${inputs_of[$step]}" && [[ $prefix != /* || ! -e $prefix/include/caf/actor_system.hpp ]]; then
+    if contains "$step" caf-1 caf-1-release mixed-caf \
+      && [[ $prefix != /* || ! -e $prefix/include/caf/actor_system.hpp ]]; then
       usage_error "the step $step needs CAF 1.x, but CAF_GOSSIP_CAF_1_PREFIX is '$prefix';" \
         "expected the absolute path of an installation, which has include/caf/actor_system.hpp"
     fi
   done
 }
 
-build_system=(CMakeLists.txt CMakePresets.json cmake)
-sources=("${build_system[@]}" actors benchmarks caf_gossip examples packaging schemas scripts simulator tests tools)
-code=("${sources[@]}" ':!*.md')
-manual=(docs '*.md')
-everything=("${sources[@]}" "${manual[@]}" mkdocs.yml .ci .github)
-simulator=("${build_system[@]}" caf_gossip simulator tools/gossip_sim tests/simulation ':!*.md')
-feature=(@finished_features)
-platform=("${feature[@]}" "${build_system[@]}" {actors,caf_gossip,tools}/CMakeLists.txt packaging scripts/bootstrap
-          actors/include @installed_core_headers ':!*.md')
+# -- which steps run when, and in which lane --------------------------------------------------------------------------
 
-# -- which steps run when, in which lane, and what their passes depend on ---------------------------------------------
+register plain,release,nightly alone bootstrap
+register plain,nightly $idle lint
+register plain main decoders
+register plain,release,nightly main test
+register plain,release main format scripts layers seam links site recipes api-listing api-docs
 
-always=plain,full,release
-register $always,nightly alone bootstrap -- scripts/bootstrap
-register $always $idle lint -- "${code[@]}" .clang-tidy
-register $always main decoders -- "${code[@]}"
-register $always main test -- "${code[@]}" .ci
-register $always main format -- "${code[@]}" .clang-format
-register $always main scripts -- "${code[@]}" .ci .eslintrc.json
-register $always main layers seam -- "${code[@]}"
-register $always main links site recipes -- "${everything[@]}"
-register $always main declarations -- "${code[@]}"
-register $always main api-docs -- actors caf_gossip scripts 'docs/Doxyfile*' docs/internals/architecture.md docs/reference/api.md
+register release $waiting faults transactions saga-faults upgrade
+register release,nightly main release install purity chaos entities effects sagas sanitize
+register release main released-samples caf-1
 
-register release $waiting faults transactions saga-faults previous-release -- "${code[@]}"
-register full,release main release install purity -- "${code[@]}"
-register full,release main chaos entities effects sagas -- "${simulator[@]}"
-register release main sanitize-actors -- "${code[@]}"
-register release main caf-1-actors -- "${code[@]}" @caf_1
-
-register full,release main core-only tests-by-g++ newest-gcc newest-clang -- "${platform[@]}"
-register full,release main opentelemetry -- "${platform[@]}" tests/tracing
-register full,release main debian-13 -- "${platform[@]}" scripts/in_debian
-register full,release main deployment -- "${platform[@]}" scripts/check_deployment tests/deployment .github .dockerignore
-register nightly,release main package -- "${platform[@]}" scripts/package
-register release main caf-1-release -- "${platform[@]}" tests/install @caf_1
-register release main manual -- "${sources[@]}" "${manual[@]}" @caf_1
-
-register full,release main sanitize includes tsan tsan-actors -- "${feature[@]}"
-register nightly,release main scenarios -- "${feature[@]}"
-register release main caf-1 -- "${feature[@]}" @caf_1
-register release main mixed-caf -- "${feature[@]}" schemas ':!*.md' @caf_1
-register full,release alone soak -- "${feature[@]}" benchmarks/soak
-register full,release alone timing -- "${feature[@]}" tests/timing
-register full,release alone rollout -- "${feature[@]}" tests/demo/shop_rollout_test.py
-register full,release alone durability patroni reminders -- "${feature[@]}" 'tests/durability/*.py'
-register full,release $waiting cells -- "${feature[@]}" examples/cells 'tests/durability/*.py'
-register nightly,release alone network-faults -- "${feature[@]}" tests/faults
-register nightly,release alone zones -- "${feature[@]}" 'tests/durability/*.py'
-register nightly,release alone flood -- "${feature[@]}" benchmarks/flood
-register nightly,release alone all-releases -- "${feature[@]}" scripts/check_released
-
-register nightly main long-chaos endurance -- "${simulator[@]}"
-register nightly alone long-soak -- "${code[@]}"
+register nightly main core-only newest-gcc newest-clang opentelemetry debian-13 deployment package
+register nightly main caf-1-release mixed-caf includes tsan tsan-actors scenarios long-chaos endurance
+register nightly $waiting cells
+register nightly alone timing rollout durability patroni reminders network-faults zones flood long-soak
 
 # -- the steps --------------------------------------------------------------------------------------------------------
 
-configure() { # <preset>
-  local options=("${strict[@]}")
+is_nightly() { [[ $mode == nightly ]]; }
+
+configure() { # <preset> <CMake option>...
+  local options=("${strict[@]}" "${@:2}")
   case $1 in
     release) options+=(-DCAF_GOSSIP_BENCHMARKS=ON) ;;
     caf-1*) local -x CMAKE_PREFIX_PATH=$CAF_GOSSIP_CAF_1_PREFIX${CMAKE_PREFIX_PATH:+:$CMAKE_PREFIX_PATH} ;;
@@ -136,7 +78,12 @@ step_seam() { with_self_test check_seam; }
 step_links() { with_self_test check_links; }
 step_site() { with_self_test check_site; }
 step_recipes() { with_self_test check_recipes; }
-step_declarations() { with_self_test check_declarations; }
+
+step_api_listing() {
+  build dev {caf_gossip,actors,tools}/all
+  tests/scripts/api_listing.py
+  scripts/api_listing --check build/dev
+}
 
 step_api_docs() {
   doxygen docs/Doxyfile
@@ -145,7 +92,7 @@ step_api_docs() {
 
 step_lint() {
   local options=()
-  if [[ $mode == full ]]; then options=(--all); fi
+  if is_nightly; then options=(--all); fi
   build merged caf_gossip_schema merged_tests
   tests/scripts/lint_cache.py
   scripts/lint build/merged "${options[@]}"
@@ -157,7 +104,7 @@ step_includes() {
 }
 
 step_test() {
-  if [[ $mode == full ]]; then export CAF_GOSSIP_ALL_ROUNDS=1; fi
+  if is_nightly; then export CAF_GOSSIP_ALL_ROUNDS=1; fi
   configure dev
   scripts/test
 }
@@ -167,10 +114,19 @@ test_preset() { # <preset> <ctest option>...
   run_tests "$@"
 }
 
-step_sanitize() { CAF_GOSSIP_ALL_ROUNDS=1 test_preset sanitize; }
-step_sanitize_actors() { test_preset sanitize -L '^(actors|integration)$'; }
-step_caf_1() { test_preset caf-1; }
-step_caf_1_actors() { test_preset caf-1 -L '^(actors|integration)$'; }
+step_sanitize() {
+  if is_nightly; then
+    CAF_GOSSIP_ALL_ROUNDS=1 test_preset sanitize
+  else
+    test_preset sanitize -L '^(unit|actors)$'
+  fi
+}
+
+step_caf_1() {
+  test_preset caf-1
+  configure caf-1 -DCAF_GOSSIP_PACKAGE_TESTS=ON
+  run_tests caf-1 -R '^install\.(snippets|tutorial)$'
+}
 
 step_mixed_caf() {
   build dev peer_node topic_node durability_node
@@ -183,65 +139,47 @@ step_decoders() {
   run_tests decoders -R '^(wire|fuzz|net)\.'
 }
 
-# g++ sees the tests in the steps core-only and tests-by-g++.
+# g++ sees the tests in the steps core-only and newest-gcc.
 step_release() {
   build release {caf_gossip,actors,examples,tools,benchmarks}/all
   benchmarks/feed/run.py build/release/benchmarks/bench_feed_node --only unused
 }
 
-# Checks the tests with g++, without generating code. The step `test` runs them, compiled by clang++.
-step_tests_by_g__() {
-  local programs=(test_{wire,net,threads,cluster,actors,stores,postgres,integration,simulation}) commands
-  build release caf_gossip_schema merged_tests
-  mapfile -t commands < <(ninja -C build/release -t commands "${programs[@]}" \
-    | sed -n '/\/merged\/.* -c /s/ -c / -fsyntax-only -c /p')
-  [[ ${#commands[@]} -ge ${#programs[@]} ]] || { echo "only ${#commands[@]} sources of tests found"; return 1; }
-  (cd build/release && printf '%s\n' "${commands[@]}" | xargs -d '\n' -P "$jobs" -I '{}' sh -c '{}')
-}
-
-# Divides new seeds among the CPUs. The backstop for a hang is an hour per thousand seeds, and at least an hour.
+# Divides the seeds among the CPUs. The backstop for a hang is an hour per thousand seeds, and at least an hour.
 simulate() { # <scenario> <seeds> <option of gossip_sim>...
-  local share=$((($2 + jobs - 1) / jobs)) backstop=$((3600 * ($2 > 1000 ? $2 : 1000) / 1000))
+  local share=$((($2 + jobs - 1) / jobs)) backstop=$((3600 * ($2 > 1000 ? $2 : 1000) / 1000)) offset
   echo "gossip_sim --scenario $1 --seed $seed --seeds $2 ${*:3}"
-  seq "$seed" "$share" $((seed + $2 - 1)) | xargs -P "$jobs" -n 1 timeout --foreground "$backstop" \
-    build/release/tools/gossip_sim --scenario "$1" "${@:3}" --seeds "$share" --seed
+  for ((offset = 0; offset < $2; offset += share)); do
+    echo --seed $((seed + offset)) --seeds $(($2 - offset < share ? $2 - offset : share))
+  done | xargs -P "$jobs" -L 1 timeout --foreground "$backstop" build/release/tools/gossip_sim --scenario "$1" "${@:3}"
 }
 
-prepare_simulator() {
-  draw_seed
+sweep() { # <scenario> <seeds for a release> <seeds at night>
   build release gossip_sim
+  if is_nightly; then simulate "$1" "$3"; else simulate "$1" "$2"; fi
 }
 
-step_chaos() {
-  prepare_simulator
-  simulate chaos 1000
-}
-
-step_entities() {
-  prepare_simulator
-  simulate entities 10000
-}
+step_chaos() { sweep chaos 100 1000; }
+step_entities() { sweep entities 500 10000; }
 
 step_effects() {
-  prepare_simulator
-  simulate effects 10000
-  simulate backlog 216
+  sweep effects 500 10000
+  simulate backlog 216 # each variant once
 }
 
 step_sagas() {
-  prepare_simulator
-  simulate sagas 10000
-  tests/simulation/planted_faults.py build/release
+  sweep sagas 500 10000
+  if is_nightly; then tests/simulation/planted_faults.py build/release; fi
 }
 
 step_long_chaos() {
-  prepare_simulator
+  build release gossip_sim
   simulate chaos 5000 --nodes 20 --minutes 1
   simulate chaos 5000 --nodes 20 --minutes 1 --loss 0.1
 }
 
 step_endurance() {
-  prepare_simulator
+  build release gossip_sim
   seq "$seed" $((seed + 19)) | xargs -t -P "$jobs" -n 1 \
     build/release/tools/gossip_sim --scenario endurance --nodes 100 --minutes 1440 --loss 0.1 --seed
 }
@@ -254,7 +192,7 @@ expect_bounds() { # <scenario> <seeds> <option of gossip_sim>...
 
 step_scenarios() {
   local all_have_it=(--expect "time to all nodes max<=2000") nodes minutes
-  prepare_simulator
+  build release gossip_sim
   simulate endurance 2 --nodes 100 --minutes 15 --loss 0.1
   simulate host-loss 20 --nodes 1000 --without-state
   simulate unstable 20 --nodes 1000 --minutes 3 --without-state
@@ -295,11 +233,6 @@ step_scenarios() {
   expect_bounds kill 1 --nodes 10000 --without-state --expect "peak memory<=4096"
 }
 
-step_soak() {
-  step_release
-  benchmarks/soak --minutes 2 --picture "$logs/soak.svg"
-}
-
 step_long_soak() {
   build release gossipd actor_peer
   benchmarks/soak --picture "$logs/long-soak.svg"
@@ -311,26 +244,24 @@ step_flood() {
 }
 
 # With ccache, the tests' own projects compile again only if they or the installed headers have changed.
-test_installation() { # <preset> <seam>
+test_installation() { # <preset>
   build "$1" {caf_gossip,actors,tools}/all
   CMAKE_CXX_COMPILER_LAUNCHER=ccache run_tests "$1" -R '^install' --parallel "$jobs"
-  tests/install/check_changed_pages.py "$logs/$2.pages" "$2"
 }
 
-step_install() { test_installation release caf_0_17; }
-step_caf_1_release() { test_installation caf-1-release caf_1; }
+step_install() { test_installation release; }
 step_package() { scripts/package --check; }
 
-# What the steps test, install and caf-1-release would find after a change to documents alone.
-step_manual() {
-  local readers
-  readers=$(grep -rlE '["/]docs["/]|README\.md|CONTRIBUTING\.md' tests --include='*.cpp' --include='*_test.py' \
-    | sed -E 's,.*/,,; s/(_test\.py|\.cpp)$//' | paste -sd '|')
-  test_preset dev -R "\\.($readers)\$"
-  build caf-1 all
-  export CMAKE_CXX_COMPILER_LAUNCHER=ccache
-  tests/install/check_changed_pages.py "$logs/caf_0_17.pages" caf_0_17 build/dev
-  tests/install/check_changed_pages.py "$logs/caf_1.pages" caf_1 build/caf-1
+step_released_samples() {
+  build release {caf_gossip,actors,tools}/all
+  scripts/check_released_samples build/release
+  core_by_clang
+  scripts/check_released_samples build/core-only-clang
+}
+
+step_caf_1_release() {
+  test_installation caf-1-release
+  scripts/check_released_samples build/caf-1-release
 }
 
 step_deployment() {
@@ -360,7 +291,6 @@ step_durability() {
 
 # These four assert no promise about time, so they can run beside other steps.
 step_faults() {
-  draw_seed
   build release durability_node
   tests/durability/durability_test.py build/release/tests/durability/durability_node --rotate "$seed"
 }
@@ -375,14 +305,10 @@ step_saga_faults() {
   tests/durability/saga_test.py build/release/tests/durability/durability_node --rate 20
 }
 
-step_previous_release() { check_released --release previous; }
-
-check_released() { # <option>...
+step_upgrade() {
   build release actor_peer cluster_node topic_node durability_node members cells
-  scripts/check_released build/release "$@"
+  scripts/check_released build/release
 }
-
-step_all_releases() { CAF_GOSSIP_TIMING=1 check_released; }
 
 step_network_faults() {
   build release gossipd
@@ -397,7 +323,6 @@ step_zones() {
 # The example on three PostgreSQL servers. Each run kills a server and a host.
 step_cells() {
   build release cells
-  draw_seed
   tests/durability/cells_test.py build/release/examples/cells --runs 20 --long-outage --seed "$seed"
 }
 

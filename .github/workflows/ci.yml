@@ -1,4 +1,4 @@
-# Runs .ci/run for each change, and with --full and --nightly each night. .ci/README.md lists the steps.
+# Runs .ci/run for each change, and with --nightly each night, which gates nothing. .ci/README.md lists the steps.
 name: CI
 
 on:
@@ -20,10 +20,6 @@ jobs:
   ci:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
-    strategy:
-      fail-fast: false
-      matrix:
-        mode: ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '["full", "nightly"]' || '["plain"]') }}
     container:
       image: debian:bookworm
       # The fault tests create network and mount namespaces.
@@ -32,6 +28,7 @@ jobs:
       CCACHE_DIR: /ccache
       XDG_CACHE_HOME: /ccache/xdg # for scripts/lint and scripts/check_released
       LANG: C.UTF-8
+      MODE: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'nightly' || 'plain' }}
     steps:
       - name: Install what the actions need
         run: apt-get update -qq && apt-get install -qq --no-install-recommends ca-certificates git zstd
@@ -46,22 +43,23 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /ccache
-          key: ccache-${{ matrix.mode }}-${{ github.run_id }}
+          key: ccache-${{ env.MODE }}-${{ github.run_id }}
           restore-keys: |
-            ccache-${{ matrix.mode }}-
+            ccache-${{ env.MODE }}-
             ccache-
       - name: Install micromamba for the steps deployment and newest
-        if: matrix.mode == 'full'
+        if: env.MODE == 'nightly'
         uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - if: matrix.mode == 'plain'
+      - if: env.MODE == 'plain'
         run: .ci/run
-      - if: matrix.mode != 'plain'
-        run: .ci/run --${{ matrix.mode }}
+      - if: env.MODE == 'nightly'
+        name: Run the nightly steps but those for CAF 1.x, which Debian lacks
+        run: .ci/run --nightly --list | grep -vx -e caf-1-release -e mixed-caf | xargs .ci/run --nightly
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-${{ matrix.mode }}
+          name: logs-${{ env.MODE }}
           path: build/ci

@@ -1,30 +1,25 @@
 #!/usr/bin/env python3
-""".ci/run with steps that only record that they ran."""
+""".ci/run with steps and programs that only record that they ran."""
 
 import re
 import unittest
 
 from checkout import ROOT, CheckoutTest
 
-# `start` is also a function of the runner, and must not count as a part of the step.
 STEPS = """
-register plain,full,release alone bootstrap -- .ci scripts
-register plain,full idle beside -- src
-register plain,full,release main first -- src
-register plain,full,release main second -- docs @feature
-register full main slow -- src
-register nightly main seeded -- src
-register nightly waiting waits -- src
-register nightly main signals -- src
-register nightly alone timed -- src
-feature() { echo "${FEATURE:-}"; }
+register plain,release,nightly alone bootstrap
+register plain idle beside
+register plain,release main first second
+register release,nightly main seeded
+register nightly waiting waits
+register nightly main signals
+register nightly alone timed
 record() { echo "$1" >>build/ran; }
 step_bootstrap() { true; }
 step_beside() { [[ -z ${FAIL_BESIDE:-} ]]; }
 step_first() { record first; }
-step_second() { : start; eval "${FAULT:-}"; echo second >>build/ran; }
-step_slow() { echo slow >>build/ran; }
-step_seeded() { draw_seed; record "$seed"; eval "${FAULT:-}"; }
+step_second() { eval "${FAULT:-}"; record second; }
+step_seeded() { record "$seed"; eval "${FAULT_OF_SEED:-}"; }
 step_waits() { timeout 60 sh -c 'until grep -q signals build/ran; do sleep 0.05; done'; sleep 0.3; record waits; }
 step_signals() { record signals; }
 step_timed() { record timed; }
@@ -32,49 +27,59 @@ step_timed() { record timed; }
 INTERRUPT = "kill -TERM $$; exit 1"
 
 
-class Repository(CheckoutTest):
+class Steps(CheckoutTest):
     steps = STEPS
 
     def setUp(self):
         super().setUp()
         self.write(".ci/steps.sh", self.steps)
-        self.write(".gitignore", "build\n")
-        self.write("source.cpp", "")
-        self.write("src/a.cpp", "")
-        self.write("docs/a.txt", "")
-        self.environment["GIT_CONFIG_GLOBAL"] = str(self.write("gitconfig", "[user]\nname=ci\nemail=ci@example.org\n"))
-        self.output("sh", "-c", "git init && git add . && git commit -m start")
 
     def steps_run(self, *options, **arguments):
         record = self.write("build/ran", "")
-        self.output(".ci/run", *options, **arguments)
-        return record.read_text().split()
+        self.printed = self.output(".ci/run", *options, **arguments)
+        return record.read_text().splitlines()
 
 
-class Ci(Repository):
-    def test_selects_steps_and_repeats_a_finished_run(self):
+class Runner(Steps):
+    def test_selects_steps(self):
         self.assertEqual(self.steps_run(), ["first", "second"])
-        self.assertEqual(self.steps_run("slow", "first"), ["slow", "first"])
-        self.assertEqual(self.steps_run("--full"), ["first", "second", "slow"])
-        self.assertIn("first second slow", self.output(".ci/run", "third", status=2))
+        self.assertTrue(self.printed.endswith("\n4 passed, 0 failed\n"), self.printed)
+        self.assertEqual(self.steps_run("timed", "first"), ["timed", "first"])
+        self.assertEqual(self.steps_run("--release", "--list"), [])
+        self.assertEqual(self.printed.split(), ["bootstrap", "first", "second", "seeded"])
 
-    def test_step_stops_at_its_first_error_and_the_run_continues(self):
-        self.assertEqual(self.steps_run("--full", FAULT="false", status=1), ["first", "slow"])
-        self.assertEqual(self.steps_run("--full"), ["second"])
-        self.steps_run(FAIL_BESIDE="1", status=1)
+    def test_refuses_bad_arguments(self):
+        self.assertIn("first second seeded", self.output(".ci/run", "third", status=2))
+        self.assertIn("only one of", self.output(".ci/run", "--release", "--nightly", status=2))
+        self.assertIn("a positive integer", self.output(".ci/run", "--nightly", CAF_GOSSIP_SEED="x", status=2))
+
+    def test_step_stops_at_its_first_error_and_the_run_names_the_steps_to_repeat(self):
+        self.assertEqual(self.steps_run("--release", FAULT="false", status=1), ["first", "1"])
+        self.assertTrue(self.printed.endswith(": .ci/run --release second\n"), self.printed)
+        self.steps_run(FAIL_BESIDE="1", FAULT="false", status=1)
+        self.assertTrue(self.printed.endswith(": .ci/run beside second\n"), self.printed)
 
     def test_skip_fails_its_step(self):
         self.steps_run(FAULT="echo skipped: no server", status=1)
 
-    def test_resumes_after_an_interruption(self):
-        self.assertEqual(self.steps_run(FAULT=INTERRUPT, status=130), ["first"])
-        self.assertEqual(self.steps_run(), ["second"])
+    def test_an_interruption_names_the_remaining_steps(self):
+        self.assertEqual(self.steps_run("--release", FAULT=INTERRUPT, status=130), ["first"])
+        self.assertIn(": .ci/run --release second seeded\n", self.printed)
 
-    def test_starts_again_after_a_change_or_on_request(self):
-        for name, options in (("source.cpp", []), ("new.cpp", []), ("build/ignored", ["--restart"])):
-            self.steps_run(FAULT="false", status=1)
-            self.write(name, "changed")
-            self.assertEqual(self.steps_run(*options), ["first", "second"])
+    def test_a_run_does_not_depend_on_earlier_runs(self):
+        for fault, status in ("true", 0), ("false", 1), (INTERRUPT, 130):
+            self.steps_run("--release", FAULT=fault, status=status)
+            self.assertEqual(self.steps_run("--release"), ["first", "second", "1"])
+
+    def test_only_the_night_has_other_seeds(self):
+        self.assertEqual(self.steps_run("seeded"), ["1"])
+        self.assertIn("needs --nightly", self.output(".ci/run", "--release", CAF_GOSSIP_SEED="7", status=2))
+
+    def test_each_night_draws_a_new_seed_and_a_failure_can_be_repeated(self):
+        [failing] = self.steps_run("--nightly", "seeded", FAULT_OF_SEED="false", status=1)
+        self.assertIn(f": CAF_GOSSIP_SEED={failing} .ci/run --nightly seeded\n", self.printed)
+        self.assertNotEqual(self.steps_run("--nightly", "seeded"), [failing])
+        self.assertEqual(self.steps_run("--nightly", "seeded", CAF_GOSSIP_SEED=failing), [failing])
 
     def test_prints_the_cpu_time_of_each_target(self):
         self.write("build/dev/records", "".join(f"{seconds} 1.00 1000000 c++ -o CMakeFiles/core.dir/{name}.o -c x\n"
@@ -85,108 +90,66 @@ class Ci(Repository):
     def test_waiting_step_runs_beside_others_and_a_timed_step_alone(self):
         self.assertEqual(self.steps_run("waits", "signals", "timed", "first"), ["signals", "waits", "timed", "first"])
 
-    def test_draws_new_seeds_but_keeps_a_failing_one(self):
-        [failing] = self.steps_run("seeded", FAULT="false", status=1)
-        self.assertEqual(self.steps_run("seeded", CAF_GOSSIP_SEED="7"), ["7"])
-        self.assertIn(f"CAF_GOSSIP_SEED={failing} .ci/run seeded", self.output(".ci/run", "seeded"))
-        [fresh] = self.steps_run("seeded")
-        self.assertNotEqual(fresh, failing)
-        self.assertIn(f"seed: {fresh};", self.output(".ci/run", "--release", "seeded"))
-        self.assertIn("expected a positive integer", self.output(".ci/run", CAF_GOSSIP_SEED="x", status=2))
 
-
-class Release(Repository):
-    def setUp(self):
-        super().setUp()
-        self.assertEqual(self.steps_run("--release"), ["first", "second"])
-
-    def test_reuses_passes_and_names_their_commit(self):
-        commit = self.output("git", "rev-parse", "--short", "HEAD")
-        self.output("git", "commit", "--allow-empty", "-m", "later")
-        self.assertRegex(self.output(".ci/run", "--release"), f"first +reused, passed at {commit}")
-        self.assertEqual(self.steps_run("--release"), [])
-        self.assertEqual(self.steps_run(), ["first", "second"])
-        self.assertEqual(self.steps_run("--release", "--restart"), ["first", "second"])
-
-    def test_a_change_repeats_the_steps_that_list_it(self):
-        for change in ("echo 1 >src/a.cpp", "touch src/untracked.cpp", "chmod +x src/a.cpp", "rm src/a.cpp"):
-            self.output("sh", "-c", change)
-            self.assertEqual(self.steps_run("--release"), ["first"], change)
-        self.assertEqual(self.steps_run("--release", FEATURE="1"), ["second"])
-
-    def test_an_unlisted_path_or_another_toolchain_repeats_all_steps(self):
-        self.write("unlisted/file", "")
-        self.assertEqual(self.steps_run("--release"), ["first", "second"])
-        self.assertEqual(self.steps_run("--release", CXX="g++"), ["first", "second"])
-
-    def test_a_changed_function_repeats_the_steps_that_call_it(self):
-        self.write(".ci/steps.sh", STEPS.replace("record() {", "record() { true;"))
-        self.assertEqual(self.steps_run("--release"), ["first"])
-
-    def test_a_failure_revokes_the_pass(self):
-        self.steps_run("second", FAULT="false", status=1)
-        self.steps_run("--release", FAULT="false", status=1)
-
-    def test_keeps_no_pass_if_an_input_changes_during_the_step(self):
-        self.steps_run("second", FAULT="echo changed >docs/a.txt")
-        self.assertRegex(self.output(".ci/run", "--release", "--dry-run"), "second +would run")
-        self.write("docs/a.txt", "")
-        self.assertEqual(self.steps_run("--release"), ["second"])
-
-    def test_dry_run_changes_nothing(self):
-        self.write("src/a.cpp", "changed")
-        self.assertRegex(self.output(".ci/run", "--release", "--dry-run"), "first +would run\nsecond +reused")
-        self.assertEqual(self.steps_run("--release", "--dry-run", "--restart"), [])
-        self.assertEqual(self.steps_run("--release"), ["first"])
-
-
-class RealSteps(Repository):
-    """The real lists of inputs. Each step must be defined, and is then replaced."""
+class RealModes(Steps):
+    """The real list of steps. Each step must be defined, and is then replaced."""
 
     steps = (ROOT / ".ci/steps.sh").read_text() + """
 for step in "${all_steps[@]}"; do
-  declare -F "step_${step//[^a-z0-9]/_}" >/dev/null
-  eval "step_${step//[^a-z0-9]/_}() { true; }"
+  declare -F "step_${step//-/_}" >/dev/null
+  eval "step_${step//-/_}() { echo $step >>build/ran; }"
 done
 """
 
-    def repeated_after(self, name, text):
-        path = self.root / name
-        before = path.read_text()
-        path.write_text(before + text)
-        output = self.output(".ci/run", "--release", "--dry-run")
-        path.write_text(before)
-        return set(re.findall(r"(?m)^(\S+) +would run", output)) - {"bootstrap"}
+    def test_each_mode_has_exactly_its_steps(self):
+        self.environment["CAF_GOSSIP_CAF_1_PREFIX"] = str(self.root / "build/caf")
+        self.write("build/caf/include/caf/actor_system.hpp", "")
+        documents = "format scripts layers seam links site recipes api-listing api-docs"
+        library = "release install purity chaos entities effects sagas sanitize"
+        plain = f"bootstrap test lint decoders {documents}"
+        release = f"bootstrap test {documents} {library} caf-1 released-samples faults transactions saga-faults upgrade"
+        self.assertCountEqual(self.steps_run(), plain.split())
+        self.assertCountEqual(self.steps_run("--release"), release.split())
+        others = set(self.output(".ci/run", "--list").split()) - set(plain.split()) - set(release.split())
+        self.assertCountEqual(self.steps_run("--nightly"), [*others, *f"bootstrap test lint {library}".split()])
 
-    def test_each_step_is_documented(self):
-        documented = {name.strip() for line in (ROOT / ".ci/README.md").read_text().splitlines()
-                      if line.startswith("|") for name in line.split("|")[1].split(",")}
-        self.assertEqual(set(self.output(".ci/run", "--list").split()) - documented, set())
+    def test_each_step_is_documented_and_each_of_a_release_has_its_cost(self):
+        def names_in_tables(text):
+            return {name.strip() for cell in re.findall(r"(?m)^\|(.*?)\|", text) for name in cell.split(",")}
+
+        page = (ROOT / ".ci/README.md").read_text()
+        costs, _, steps = page.partition("\n## Steps\n")
+        self.assertLessEqual(set(self.output(".ci/run", "--list").split()), names_in_tables(steps))
+        self.assertLessEqual(set(self.output(".ci/run", "--release", "--list").split()), names_in_tables(costs))
 
     def test_release_needs_caf_1(self):
         self.assertIn("CAF_GOSSIP_CAF_1_PREFIX", self.output(".ci/run", "--release", status=2))
 
-    def test_each_kind_of_change_repeats_its_steps(self):
-        self.environment["CAF_GOSSIP_CAF_1_PREFIX"] = str(self.root / "build/caf")
-        self.write("build/caf/include/caf/actor_system.hpp", "")
-        self.write("CHANGELOG.md", "### Added\n\n- A feature.\n\n### Fixed\n\n")
-        self.write("actors/include/caf_gossip/a.hpp", '#include "caf_gossip/base/b.hpp"\n')
-        self.write("caf_gossip/base/b.hpp", '#include "caf_gossip/base/c.hpp"\n')
-        for name in "actors/a.cpp", "caf_gossip/base/c.hpp", "caf_gossip/entities/a.hpp":
-            self.write(name, "")
-        self.output(".ci/run", "--release")
 
-        documents = {"links", "site", "recipes", "manual"}
-        self.assertEqual(self.repeated_after("docs/a.txt", "text"), documents)
-        self.assertEqual(self.repeated_after("CHANGELOG.md", "- A fix.\n"), documents)
-        library = self.repeated_after("actors/a.cpp", "code")
-        self.assertLess({"test", "install", "sanitize-actors", "caf-1-actors", "faults", "previous-release"}, library)
-        self.assertFalse(library & {"chaos", "sanitize", "durability", "debian-13"})
-        self.assertEqual(self.repeated_after("caf_gossip/entities/a.hpp", "code"),
-                         library | {"chaos", "entities", "effects", "sagas"})
-        self.assertIn("debian-13", self.repeated_after("caf_gossip/base/c.hpp", "code"))
-        self.assertLess({"sanitize", "caf-1", "durability", "all-releases", "debian-13"},
-                        self.repeated_after("CHANGELOG.md", "### Added\n- Another feature.\n"))
+class RealSweeps(Steps):
+    """The real steps of the simulator, with a simulator that records its seeds."""
+
+    steps = (ROOT / ".ci/steps.sh").read_text() + "build() { :; }\nstep_bootstrap() { :; }\n"
+
+    def seeds(self, *options, **environment):
+        self.write_program("build/release/tools/gossip_sim", 'echo "$*" >>build/ran')
+        self.write_program("tests/simulation/planted_faults.py", "true")
+        found = {}
+        for call in self.steps_run(*options, "chaos", "entities", "effects", "sagas", **environment):
+            scenario, first, count = re.fullmatch(r"--scenario (\w+) --seed (\d+) --seeds (\d+)", call).groups()
+            found[scenario] = sorted([*found.get(scenario, []), *range(int(first), int(first) + int(count))])
+        return found
+
+    def test_a_release_has_the_same_seeds_on_any_machine(self):
+        counts = {"chaos": 100, "entities": 500, "effects": 500, "backlog": 216, "sagas": 500}
+        for jobs in "2", "7":
+            self.assertEqual(self.seeds("--release", CAF_GOSSIP_JOBS=jobs),
+                             {scenario: list(range(1, 1 + count)) for scenario, count in counts.items()})
+
+    def test_the_night_has_more_seeds(self):
+        counts = {"chaos": 1000, "entities": 10000, "effects": 10000, "backlog": 216, "sagas": 10000}
+        self.assertEqual(self.seeds("--nightly", CAF_GOSSIP_SEED="700"),
+                         {scenario: list(range(700, 700 + count)) for scenario, count in counts.items()})
 
 
 if __name__ == "__main__":
