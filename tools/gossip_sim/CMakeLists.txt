@@ -45,6 +45,9 @@ if(CAF_GOSSIP_TESTS)
   caf_gossip_scenario(backlog.loads --seed 500869189)
   # Twelve long inboxes behind an open transaction, on the store with slow rows.
   caf_gossip_scenario(backlog.stalled --seed 136895598)
+  # New senders wait for the passes of several long inboxes: with slow rows behind an open transaction, and with slow calls.
+  caf_gossip_scenario(backlog.row_passes --seed 13806)
+  caf_gossip_scenario(backlog.call_passes --seed 136896471)
   # Three kills in a row hit the turns of one message, which is parked and then resumed.
   caf_gossip_scenario(backlog.resumed --seed 136895775)
   caf_gossip_scenario(sagas --seeds 200)

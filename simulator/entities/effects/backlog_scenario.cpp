@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "caf_gossip/entities/effects/page_budget.hpp"
 #include "simulator/entities/effects/effect_world.hpp"
 
 namespace caf_gossip::test {
@@ -107,12 +108,29 @@ public:
 private:
   [[nodiscard]] const store_profile& store() const { return world_.store.meter.profile; }
 
-  /// A delivery reads the inbox, loads the entity, marks the message and commits. Each call waits
-  /// for one other call, or with a single connection for three. No call needs more than 250 ms for
-  /// its rows. The backlog is not part of this bound.
+  /// Each call waits for one other call, or with a single connection for three.
+  [[nodiscard]] std::int64_t calls_in_line() const { return world_.connections_min() == 1 ? 4 : 2; }
+
+  /// A delivery reads the inbox, loads the entity, marks the message and commits. No call needs
+  /// more than 250 ms for its rows. The backlog is not part of this bound.
   [[nodiscard]] duration probe_bound() const {
     const auto row_time = std::min<duration>(250ms, 50'000 * store().row_time);
-    return 4 * (world_.connections_min() == 1 ? 4 : 2) * (store().latency_max + row_time);
+    return 4 * calls_in_line() * (store().latency_max + row_time);
+  }
+
+  /// The store has no index by sender, so finding a new sender takes a pass over the inbox. The
+  /// inboxes of a host share one query at a time, and each of them may get a new sender. So a
+  /// message can wait for one pass of each inbox that exceeds a query. These passes visit each row
+  /// once, in queries of at least `rows_initial` rows, which are so many that the mean latency
+  /// counts.
+  [[nodiscard]] duration passes_bound() const {
+    constexpr auto query_rows = static_cast<std::int64_t>(detail::page_budget::rows_initial);
+    std::int64_t rows = 0;
+    for (const auto& receiver : receivers_)
+      if (const auto length = std::ssize(world_.store.inboxes.messages_of(receiver));
+          length > query_rows)
+        rows += length;
+    return rows * store().row_time + rows / query_rows * calls_in_line() * store().latency_max / 2;
   }
 
   /// Receivers work in parallel. A message costs the store at most 20 rows, and a call serves at
@@ -256,7 +274,8 @@ private:
   void send_probes() {
     for (std::size_t type = 0; type < effect_world::types.size(); ++type)
       send_probe(new_account(type), probe_bound(), "an idle entity");
-    send_probe(any_receiver(), 2 * probe_bound() + turns_ahead(), "a receiver with a backlog");
+    send_probe(any_receiver(), 2 * probe_bound() + passes_bound() + turns_ahead(),
+               "a receiver with a backlog");
   }
 
   /// An entity runs one message at a time, so each other sender may have one turn first. A sender
