@@ -11,16 +11,6 @@
 
 namespace caf_gossip {
 
-namespace {
-
-template <class Condition>
-listed_actor_ptr first_gate(const actor_listing& gates, const Condition& condition) {
-  const auto gate = std::ranges::find_if(gates, condition);
-  return gate == gates.end() ? nullptr : *gate;
-}
-
-} // namespace
-
 host_directory::host_directory(const name_index& index)
     : index_(index), gates_(index.find(gate_name)) {}
 
@@ -55,49 +45,32 @@ bool host_directory::has_regions(const std::string& type) const {
   return !index_.find(region_name(type))->empty();
 }
 
-expected<listed_actor_ptr> host_directory::member(const node_id& id, capability needed) const {
-  auto gate = first_gate(*gates_, [&](const auto& listed) { return listed->member.id == id; });
-  if (!gate)
+expected<listed_actor_ptr> host_directory::member(const node_id& id) const {
+  const auto gate =
+      std::ranges::find_if(*gates_, [&](const auto& listed) { return listed->member.id == id; });
+  if (gate == gates_->end())
     return fail(errc::unreachable, "it is joining or leaving");
-  if (!gate->supports(needed))
-    return fail(errc::wrong_protocol, "it runs an earlier version of caf_gossip");
-  return gate;
+  return *gate;
 }
 
-std::optional<std::uint8_t> host_directory::revision_of(const listed_actor& actor) const {
-  if (actor.local)
-    return remoting_revision;
+bool host_directory::is_accepted(const listed_actor& actor) const {
   // Another incarnation of the member has another connection.
-  const auto gate = first_gate(*gates_, [&](const auto& listed) {
-    return listed->link == actor.link && listed->member.id == actor.member.id;
-  });
-  return gate ? std::optional{gate->revision} : std::nullopt;
-}
-
-bool host_directory::all_support(capability needed) const {
-  return std::ranges::all_of(*gates_, [&](const auto& gate) { return gate->supports(needed); });
-}
-
-listed_actor_ptr host_directory::host_without(const std::string& type, capability needed) const {
-  if (all_support(needed)) // Each durable request asks, so the usual case reads no region.
-    return nullptr;
-  return first_gate(hosts_of(type), [&](const auto& gate) { return !gate->supports(needed); });
+  const auto is_its_gate = [&](const auto& gate) {
+    return gate->link == actor.link && gate->member.id == actor.member.id;
+  };
+  return actor.local || (std::ranges::any_of(*gates_, is_its_gate) && !actor.is_refused());
 }
 
 bool host_directory::reports_for(const std::string& type,
                                  const std::function<std::set<std::string>()>& rivals) const {
   const auto hosts = hosts_of(type);
   const auto precedes_this_node = [&](const auto& gate) {
-    return gate->supports(capability::inbox_commands) && gate->member.id < hosts[0]->member.id;
+    return gate->member.id < hosts[0]->member.id;
   };
   return !hosts.empty() && hosts[0]->local && std::ranges::none_of(hosts, precedes_this_node)
          && std::ranges::none_of(rivals(), [&](const std::string& rival) {
-              return rival < type && first_with(hosts_of(rival), capability::inbox_commands);
+              return rival < type && !hosts_of(rival).empty();
             });
-}
-
-listed_actor_ptr first_with(const actor_listing& gates, capability needed) {
-  return first_gate(gates, [&](const auto& gate) { return gate->supports(needed); });
 }
 
 } // namespace caf_gossip

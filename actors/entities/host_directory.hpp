@@ -1,10 +1,8 @@
-/// Finds the gates of members and hosts in the actor registry, and knows what they support.
+/// Finds the gates of members and hosts in the actor registry.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 
@@ -17,7 +15,7 @@ namespace caf_gossip {
 /// A snapshot of the gates, for one decision. Each call reads the current regions of its type.
 ///
 /// The names of a starting member arrive one by one, and a leaving member withdraws its gate first.
-/// Without its gate a member has no known revision, and is no host here.
+/// Without its gate a member may run a refused release, and is no host here.
 class host_directory {
 public:
   /// `index` must outlive this object.
@@ -32,18 +30,14 @@ public:
 
   /// Also true if the gates of all these members are unknown.
   [[nodiscard]] bool has_regions(const std::string& type) const;
-  /// Returns the gate. Errors: unreachable (no gate), wrong_protocol.
-  [[nodiscard]] expected<listed_actor_ptr> member(const node_id& id, capability needed) const;
-  /// Returns the revision of the node that has published `actor`, or nothing without its gate.
-  [[nodiscard]] std::optional<std::uint8_t> revision_of(const listed_actor& actor) const;
-
-  [[nodiscard]] bool all_support(capability needed) const;
-  /// Returns null if all hosts of the type have the capability.
-  [[nodiscard]] listed_actor_ptr host_without(const std::string& type, capability needed) const;
+  /// Returns the gate. Errors: unreachable.
+  [[nodiscard]] expected<listed_actor_ptr> member(const node_id& id) const;
+  /// Has the gate of the node that has published `actor` arrived, and is that node not refused?
+  [[nodiscard]] bool is_accepted(const listed_actor& actor) const;
 
   /// Elects the reporter of a database: the host with the lowest id of the first type by name.
-  /// Hosts without `capability::inbox_commands` do not count. `rivals` returns the types that could
-  /// make the same report, and is called only on the first host of `type`.
+  /// `rivals` returns the types that could make the same report, and is called only on the first
+  /// host of `type`.
   [[nodiscard]] bool reports_for(const std::string& type,
                                  const std::function<std::set<std::string>()>& rivals) const;
 
@@ -51,8 +45,5 @@ private:
   const name_index& index_;
   std::shared_ptr<const actor_listing> gates_;
 };
-
-/// Returns the first gate with the capability, or null.
-[[nodiscard]] listed_actor_ptr first_with(const actor_listing& gates, capability needed);
 
 } // namespace caf_gossip

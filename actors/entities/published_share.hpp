@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <map>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -25,7 +24,7 @@ struct published_share {
   std::uint32_t weight = host_share{}.weight;
   bool is_capped = false;
   bool is_draining = false;
-  /// A client before 0.5.0 routes as if all shares were equal, so all members have to do the same.
+  /// Always false. A member of 0.7.0 expects the field, and ignores all shares if it is set.
   bool serves_older_client = false;
 
   [[nodiscard]] host_share share() const { return {is_draining ? 0 : weight, is_capped}; }
@@ -39,11 +38,7 @@ using share_map = std::map<node_id, published_share>;
 
 [[nodiscard]] share_map published_shares(const state_access& node);
 
-/// Sets the shares of the members, unless a member serves an older client.
+/// Sets the shares of the members.
 void apply_shares(const share_map& shares, std::vector<placement_member>& members);
-
-/// Returns why all hosts count as equal; empty if their shares count.
-[[nodiscard]] std::string why_shares_are_ignored(const share_map& shares,
-                                                 const std::vector<placement_member>& members);
 
 } // namespace caf_gossip::detail

@@ -18,8 +18,11 @@ namespace {
 
 class follower_delivery {
 public:
-  follower_delivery(const feed_store& feed, feed_follower follower, const delivery_terms& terms)
-      : feed_(feed), follower_(std::move(follower)), terms_(terms), place_(follower_.cursor) {}
+  follower_delivery(const feed_store& feed, feed_follower follower, std::size_t inbox_max)
+      : feed_(feed),
+        follower_(std::move(follower)),
+        inbox_max_(inbox_max),
+        place_(follower_.cursor) {}
 
   expected<feed_progress> run() {
     auto done = load_place().and_then([this] { return measure_inbox(); });
@@ -67,8 +70,8 @@ private:
 
   /// Other senders keep half of the inbox.
   expected<void> measure_inbox() {
-    const auto half = std::max<std::size_t>(terms_.inbox_max / 2, 1);
-    const auto window = std::clamp<std::size_t>(terms_.inbox_max / 16, 1, window_max);
+    const auto half = std::max<std::size_t>(inbox_max_ / 2, 1);
+    const auto window = std::clamp<std::size_t>(inbox_max_ / 16, 1, window_max);
     const count_query query{follower_.target, 0, half};
     const auto counts = feed_.store().count_inboxes({&query, 1});
     if (!counts)
@@ -82,7 +85,7 @@ private:
     }
     progress_.counted_rows = size.waiting + size.parked;
     allowance_.events = half - std::min(half, progress_.counted_rows);
-    if (allowance_.events == 0 || (!terms_.may_set_aside && !place_.has_set_aside()))
+    if (allowance_.events == 0)
       return {};
     allowance_.share = std::max<std::size_t>(window / share_divisor, 1);
     return feed_.tables()
@@ -126,7 +129,7 @@ private:
   }
 
   /// With sources set aside, the row has the floor, which holds back expiry and erasure. Its
-  /// negative stamp names the note, and keeps hosts of 0.6.0 from delivering behind that floor.
+  /// negative stamp names the note.
   feed_cursor row_cursor(const std::string& note) const {
     if (note.empty())
       return place_.lead();
@@ -162,7 +165,7 @@ private:
   const feed_store& feed_;
   /// Its cursor is that of the row, as of the last commit.
   feed_follower follower_;
-  const delivery_terms& terms_;
+  const std::size_t inbox_max_;
   follower_place place_;
   inbox_allowance allowance_;
   feed_progress progress_;
@@ -173,12 +176,12 @@ private:
 } // namespace
 
 expected<feed_progress> deliver_events(const feed_store& feed, const feed_follower& follower,
-                                       const delivery_terms& terms) {
+                                       std::size_t inbox_max) {
   return follower_table{feed}.find(follower).and_then(
       [&](std::optional<feed_follower> stored) -> expected<feed_progress> {
         if (!stored || !stored->has_work() || stored->source_type.empty())
           return feed_progress{};
-        return follower_delivery{feed, std::move(*stored), terms}.run();
+        return follower_delivery{feed, std::move(*stored), inbox_max}.run();
       });
 }
 

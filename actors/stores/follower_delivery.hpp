@@ -7,16 +7,10 @@
 
 namespace caf_gossip::detail {
 
-struct delivery_terms {
-  std::size_t inbox_max = 0;
-  /// False beside hosts of 0.6.0, which cannot continue such a follower.
-  bool may_set_aside = true;
-};
-
 /// Blocks, and any host may make or repeat it. The copies are messages from their sources, and
 /// commit with the follower's place. It writes nothing for a follower that is inactive, has no
 /// unread event, or has a backlog in its inbox.
 [[nodiscard]] expected<feed_progress>
-deliver_events(const feed_store& feed, const feed_follower& follower, const delivery_terms& terms);
+deliver_events(const feed_store& feed, const feed_follower& follower, std::size_t inbox_max);
 
 } // namespace caf_gossip::detail

@@ -45,7 +45,7 @@ detail::write_reply plain_backend::write(const typed_request& part) {
 expected<void> plain_backend::save_all(const typed_request& part,
                                        std::span<const store_write> writes) {
   std::map<std::string, std::string> states;
-  for (const auto& write : writes) // Nodes of 7245f65 may read these rows.
+  for (const auto& write : writes) // The rows of such a store are bare states.
     states.emplace(write.key, write.state.substr(plain_header_size(write.state)));
   return monitored_call(std::array{&part.monitor}, store_call::write,
                         [&] { return store_->save_all(part.type, states); });

@@ -20,10 +20,6 @@ auto store_adapter::call_store(store_call kind, const Call& call) {
   return monitored_call(std::array{&monitor_}, kind, call);
 }
 
-expected<void> store_adapter::unfence(const std::vector<shard_id>& shards) {
-  return call_store(store_call::other, [&] { return traits_.conditional->unfence(type_, shards); });
-}
-
 expected<std::vector<std::string>> store_adapter::list_keys(const std::optional<std::string>& after,
                                                             std::size_t limit) {
   return call_store(store_call::list,

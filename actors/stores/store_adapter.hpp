@@ -26,7 +26,6 @@ public:
 
   /// Writes in batches until all are done or the store fails.
   void write_finally(std::span<const store_write> writes);
-  [[nodiscard]] expected<void> unfence(const std::vector<shard_id>& shards);
 
   /// These two need a conditional store.
   [[nodiscard]] expected<std::vector<std::string>>

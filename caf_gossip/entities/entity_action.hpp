@@ -219,11 +219,6 @@ struct poll {
   std::shared_ptr<const wakeup_query> query;
 };
 
-/// Call `unfenced`.
-struct unfence {
-  std::vector<shard_id> shards;
-};
-
 struct report_loss {
   std::vector<shard_id> shards;
   loss_cause cause = loss_cause::members_gone;
@@ -246,10 +241,10 @@ struct report_side {
   bool may_run = false;
 };
 
-using any = std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate,
-                         abandon, release_shard, reap, respond, offer, write_finally, poll, unfence,
-                         report_loss, warn, report_side, deliver_durable, replay, suspend, resume,
-                         notify, hint, start_call>;
+using any =
+    std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate, abandon,
+                 release_shard, reap, respond, offer, write_finally, poll, report_loss, warn,
+                 report_side, deliver_durable, replay, suspend, resume, notify, hint, start_call>;
 
 } // namespace entity_action
 

@@ -316,11 +316,6 @@ void entity_core::on_reply(detail::store_lane lane, detail::store_reply reply, t
   settle(now);
 }
 
-void entity_core::unfenced(const expected<void>& result, time_point now) {
-  storage_.unfenced(result, now);
-  settle(now);
-}
-
 // -- time and queries -----------------------------------------------------------------------------
 
 void entity_core::tick(time_point now) {
@@ -339,7 +334,6 @@ void entity_core::settle(time_point now) {
     host_.proceed(now);
   }
   last_input_ = now;
-  storage_.unfence(placement_.take_unfence_requests());
   storage_.dispatch(now);
   host_.dispatch(now);
 }

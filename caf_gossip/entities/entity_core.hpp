@@ -228,7 +228,6 @@ public:
   [[nodiscard]] detail::store_request take_request(detail::store_lane lane, detail::batch_size room,
                                                    time_point now);
   void on_reply(detail::store_lane lane, detail::store_reply reply, time_point now);
-  void unfenced(const expected<void>& result, time_point now);
 
   // -- time, actions and queries ------------------------------------------------------------------
 

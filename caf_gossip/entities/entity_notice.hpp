@@ -12,7 +12,7 @@ namespace caf_gossip::detail {
 /// Whether the stored state of a lent entity includes its factory's changes. That matters only for
 /// an entity without a state. The numbers are on the wire.
 enum class factory_status : std::uint8_t {
-  /// In a grant: the owner runs 0.5.0.
+  /// In a request: the factory need not run.
   unknown,
   /// In a request: activate the entity first.
   wanted,

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t request_hash_bytes = sizeof(std::uint64_t);
 
-/// It precedes the response. 0.5.0 writes '=', and reads any byte.
+/// It precedes the response. The receipts of 0.5.0 have '='.
 char generation_byte(const keyed_call& call) {
   return static_cast<char>('=' + call.generation);
 }
@@ -43,7 +43,7 @@ bool is_same_request(const keyed_call& call, std::string_view receipt) {
 
 std::string encode_receipt(const keyed_call& call, std::optional<std::string_view> response) {
   std::string receipt;
-  append_number(receipt, call.legacy_hash.value_or(call.request_hash));
+  append_number(receipt, call.request_hash);
   if (response)
     receipt.append(1, generation_byte(call)).append(*response);
   return receipt;

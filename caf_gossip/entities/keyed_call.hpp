@@ -32,8 +32,6 @@ struct keyed_call {
   /// Equal requests can have different bytes, so the upper half of `request_hash` covers the
   /// content, and the lower half the bytes. Either proves a match.
   bool has_hash_table = false;
-  /// The receipt is written as by 0.5.0, with this hash of the bytes, for a member that runs it.
-  std::optional<std::uint64_t> legacy_hash{};
   /// Its owner remembers an earlier request with this key.
   bool is_repeated = false;
 };

@@ -1,7 +1,4 @@
 /// The control messages by which members place and replicate shards.
-///
-/// The fields that `for_each_extension` visits are unknown to nodes of 7245f65. Their defaults are
-/// the safe assumption. Fields that are marked as compact travel only in a `control_bundle`.
 #pragma once
 
 #include <cstdint>
@@ -33,21 +30,21 @@ struct claimed_shard {
   bool is_unused = false;
   /// From an owner: `shard_content::history`, and then the `gap_epoch` as the changes of epoch 0.
   std::vector<shard_version> history{};
-  /// Compact, from an owner: the shard is unused, but the receiver will not learn of its first use.
+  /// From an owner: the shard is unused, but the receiver will not learn of its first use.
   bool is_use_unknown = false;
-  /// Compact, from an owner: the receiver may claim the shard without asking all members.
+  /// From an owner: the receiver may claim the shard without asking all members.
   bool is_deputy = false;
 
   friend bool operator==(const claimed_shard&, const claimed_shard&) = default;
 };
 
-/// The sender wants to own these shards, or announces that it does. Compact: without shards, the
+/// The sender wants to own these shards, or announces that it does. Without shards, the
 /// sender leaves, and asks the receiver to claim without delay.
 struct shard_claim {
   std::vector<claimed_shard> shards;
   /// Sorted hashes of the members that the sender knows, including itself.
   std::vector<std::uint64_t> members;
-  /// Compact: stands for `members` if that is empty.
+  /// Stands for `members` if that is empty.
   std::uint64_t view_digest = 0;
 
   friend bool operator==(const shard_claim&, const shard_claim&) = default;
@@ -62,9 +59,9 @@ struct granted_shard {
   bool has_orphans = false;
   /// The owner of `newest` has only announced the shard as unused.
   bool is_unused = false;
-  /// Compact: the sender is no witness of that owner.
+  /// The sender is no witness of that owner.
   bool is_use_unknown = false;
-  /// Compact: that owner has passed on unread messages, which any member may hold.
+  /// That owner has passed on unread messages, which any member may hold.
   bool has_inherited = false;
 
   friend bool operator==(const granted_shard&, const granted_shard&) = default;
@@ -97,7 +94,7 @@ struct shard_change {
   /// Nothing removes the state.
   std::optional<std::string> state;
   state_lineage lineage{};
-  /// Compact: `state` is the difference from the previous state (control/state_delta.hpp).
+  /// `state` is the difference from the previous state (control/state_delta.hpp).
   bool is_delta = false;
 
   friend bool operator==(const shard_change&, const shard_change&) = default;
@@ -128,54 +125,8 @@ struct shard_echo {
   friend bool operator==(const shard_echo&, const shard_echo&) = default;
 };
 
+/// The index of the alternative is on the wire.
 using shard_message =
     std::variant<shard_claim, shard_grant, shard_snapshots, shard_change, replica_ack, shard_echo>;
-
-/// Makes `message` an empty message of that kind. Returns false if there is no such kind.
-[[nodiscard]] bool select_alternative(shard_message& message, std::uint64_t index);
-
-/// Calls `visit` for each extension field of a message, in a fixed order. The other fields
-/// determine how many there are.
-template <class F>
-void for_each_extension(shard_message& message, const F& visit) {
-  const auto visit_states = [&](entity_states& states) {
-    for (auto& [key, state] : states)
-      visit(state.lineage);
-  };
-  const auto visit_contents = [&](std::vector<shard_content>& contents) {
-    for (auto& content : contents) {
-      visit(content.gap_epoch);
-      visit(content.history);
-      visit_states(content.states);
-    }
-  };
-  if (auto* claim = std::get_if<shard_claim>(&message)) {
-    for (auto& entry : claim->shards) {
-      visit(entry.is_unused);
-      visit(entry.history);
-    }
-  } else if (auto* grant = std::get_if<shard_grant>(&message)) {
-    for (auto& entry : grant->shards)
-      visit(entry.is_unused);
-    visit_contents(grant->contents);
-    for (auto& [shard, states] : grant->orphans)
-      visit_states(states);
-  } else if (auto* snapshots = std::get_if<shard_snapshots>(&message)) {
-    visit_contents(snapshots->shards);
-  } else if (auto* change = std::get_if<shard_change>(&message); change && change->state) {
-    visit(change->lineage);
-  }
-}
-
-/// Removes the headers from plain records, so that a node of 7245f65 can read their states.
-void strip_plain_headers(shard_message& message);
-
-/// Removes the plain records that have a fingerprint from a grant, and returns their keys. For a
-/// state type that a node of 7245f65 treats as transient: it would fail all requests for them.
-[[nodiscard]] std::vector<std::string> remove_typed_states(shard_message& message);
-
-/// Gives a lineage to each state in a message without extensions. Such a state may replace only a
-/// row that was not written conditionally.
-void add_legacy_lineages(shard_message& message);
 
 } // namespace caf_gossip

@@ -20,20 +20,16 @@ struct stats_readers {
   static constexpr std::size_t gossiping_members_max = 6;
 
   std::size_t members = 0;
-  /// A member runs 0.4.0 or earlier, and expects every change.
-  bool has_older_member = false;
   /// A member has no remoting, or is joining or leaving.
   bool has_member_without_actors = false;
 
-  [[nodiscard]] bool get_every_change() const {
-    return members <= gossiping_members_max || has_older_member;
-  }
+  [[nodiscard]] bool get_every_change() const { return members <= gossiping_members_max; }
 };
 
 class stats_schedule {
 public:
   /// The delays grow with the cluster, which keeps the traffic of each member constant. The second
-  /// one is for older clients, which hosts cannot see.
+  /// one is for readers of the shared state that hosts cannot see, such as clients.
   static constexpr std::chrono::milliseconds delay_per_member{500};
   static constexpr std::chrono::seconds background_delay_per_member{10};
 

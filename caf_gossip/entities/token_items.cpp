@@ -88,12 +88,11 @@ item_changes recall_token(open_calls& calls, const item_map& items, call_number 
   return changes;
 }
 
-item_changes place_tokens(open_calls& calls, const item_map& items, std::string_view state,
-                          bool may_use_items) {
+item_changes place_tokens(open_calls& calls, const item_map& items, std::string_view state) {
   token_search in_state{calls};
   in_state.scan(state);
   item_changes changes;
-  if (!may_use_items || !needs_token_items(calls, in_state.found())) {
+  if (!needs_token_items(calls, in_state.found())) {
     for (auto& [token, caller] : read_token_items(items))
       move_to_record(calls, token, std::move(caller), changes);
     return changes;

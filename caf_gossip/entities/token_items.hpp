@@ -19,7 +19,7 @@
 namespace caf_gossip::detail {
 
 /// Tokens leave the record above either limit, and return at half of both. Up to here a record
-/// costs about as much as any commit, and 0.6.0 can read it.
+/// costs about as much as any commit.
 inline constexpr std::size_t record_tokens_max = 100;
 inline constexpr std::size_t record_token_bytes_max = std::size_t{64} << 10U;
 
@@ -40,8 +40,8 @@ using item_changes = std::map<std::string, std::optional<std::string>>;
 /// Moves the token into the record, if an item has it.
 [[nodiscard]] item_changes recall_token(open_calls& calls, const item_map& items,
                                         call_number token);
-/// Moves tokens to where the next commit stores them. Without `may_use_items` that is the record.
+/// Moves tokens to where the next commit stores them.
 [[nodiscard]] item_changes place_tokens(open_calls& calls, const item_map& items,
-                                        std::string_view state, bool may_use_items);
+                                        std::string_view state);
 
 } // namespace caf_gossip::detail

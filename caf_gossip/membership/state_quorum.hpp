@@ -24,8 +24,7 @@ struct state_gaps {
   std::set<node_id> missing{};
   /// They have withdrawn their actors in order to leave.
   std::set<node_id> departing{};
-  /// Their heartbeat has arrived, but their vote does not say whether they have actors, as in
-  /// 0.4.0.
+  /// Their heartbeat has arrived, but they have no vote that says whether they have actors.
   std::set<node_id> unannounced{};
 };
 

@@ -15,8 +15,8 @@
 namespace caf_gossip {
 
 namespace detail {
-/// Clients from 0.5.0 on number their questions from here, and older ones from 1. So a member knows
-/// which clients route by the weights of the hosts.
+/// Clients number their questions from here. A lower number makes a member of 0.7.0 suspend all
+/// weights and drains.
 inline constexpr std::uint64_t weighted_questions_from = std::uint64_t{1} << 48U;
 } // namespace detail
 

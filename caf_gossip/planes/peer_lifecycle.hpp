@@ -107,7 +107,7 @@ public:
 
   /// Either node may have opened the connection.
   [[nodiscard]] connection_role on_connected() {
-    if (phase_ == peer_phase::closed)
+    if (phase_ == peer_phase::closed || is_blocked_)
       return connection_role::refused;
     if (std::exchange(has_connection_, true) || phase_ == peer_phase::draining)
       return connection_role::additional;
@@ -172,7 +172,7 @@ public:
     return is_flushing_ ? entries{} : take_all();
   }
 
-  /// No message can ever reach the peer. Returns the entries to reject.
+  /// No message may pass to or from the peer. Returns the entries to reject.
   [[nodiscard]] entries block() {
     is_blocked_ = true;
     return take_all();

@@ -261,11 +261,8 @@ void entity_hosts::follow(process& self) {
   for (const auto& one : view.membership->members) {
     const auto said = self.hosts.find(one.rec.id);
     if (knows_actors_of(self, one.rec.id))
-      view.reachable.push_back({{one.rec.id, one.rec.incarnation, {}},
-                                said != self.hosts.end() && said->second,
-                                false,
-                                {},
-                                true});
+      view.reachable.push_back(
+          {{one.rec.id, one.rec.incarnation, {}}, said != self.hosts.end() && said->second});
     else
       view.gaps.missing.insert(one.rec.id);
     const auto other = processes_.find(world_.number_of(one.rec.id));

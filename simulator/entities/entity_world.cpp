@@ -765,8 +765,6 @@ private:
     self.actors.at(step.key).abandon();
   }
 
-  void carry_out(part&, const entity_action::unfence&) { report("no member needs unfenced rows"); }
-
   void carry_out(part&, type_index type, const entity_action::report_loss& step) {
     for (const auto shard : step.shards)
       lost_shards_.emplace(type, shard);

@@ -1,12 +1,10 @@
 #include "caf_gossip/entities/entity_record.hpp"
 
 #include <string>
-#include <variant>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
-#include "caf_gossip/entities/shard_message.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 
 namespace caf_gossip::test {
@@ -102,18 +100,6 @@ BOOST_AUTO_TEST_CASE(has_limits_for_reminders) {
   BOOST_TEST((code({"one more", noon}) == errc::limit_reached));
   BOOST_TEST((code({"7", -5}) == errc::none), "it replaces one");
   BOOST_TEST(find_reminder(header, "7")->due == first_reminder_time);
-}
-
-BOOST_AUTO_TEST_CASE(only_plain_typed_states_are_removed_from_a_grant) {
-  const auto typed = encode_record({{0, 7}}, "state");
-  shard_grant grant;
-  grant.contents.emplace_back().states = {{"last message", {{}, "bytes"}},
-                                          {"remembered", {{}, encode_record({{0, 7}, true}, "s")}},
-                                          {"typed", {{}, typed}}};
-  grant.orphans[1] = {{"orphan", {{}, typed}}};
-  shard_message message{grant};
-  BOOST_TEST((remove_typed_states(message) == std::vector<std::string>{"typed", "orphan"}));
-  BOOST_TEST(std::get<shard_grant>(message).contents.at(0).states.size() == 2U);
 }
 
 BOOST_AUTO_TEST_CASE(fires_missed_periods_once_and_keeps_their_phase) {

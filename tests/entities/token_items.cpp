@@ -23,9 +23,7 @@ struct token_store {
         items.erase(name);
     BOOST_REQUIRE(detail::has_all_tokens(calls, items));
   }
-  void place(std::string_view state = "") {
-    apply(detail::place_tokens(calls, items, state, true));
-  }
+  void place(std::string_view state = "") { apply(detail::place_tokens(calls, items, state)); }
   /// The first number is 7.
   detail::call_number add(detail::waiting_caller caller = {}) {
     return calls.add_token(std::move(caller), 6);
@@ -53,7 +51,7 @@ BOOST_AUTO_TEST_CASE(the_format_is_stable_and_0_6_refuses_it) {
   BOOST_CHECK(open_calls::decode(calls.encode()) == calls);
   BOOST_TEST(in_record.ends_with(number("\7") + items.at('\0' + number("\7"))));
   BOOST_CHECK(detail::find_token(calls, items, token).value().context == large);
-  apply(detail::place_tokens(calls, items, "", false));
+  apply(detail::recall_token(calls, items, token));
   BOOST_CHECK(calls.encode() == in_record && in_record.front() == '\1');
   // Without any item, an entity that has had items would not run.
   BOOST_CHECK((items == detail::item_map{{"\0"s, ""}}));

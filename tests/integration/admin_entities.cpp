@@ -311,7 +311,7 @@ BOOST_AUTO_TEST_CASE(show_a_locked_database_and_bound_the_listings_that_wait_for
   other.run("ROLLBACK");
 }
 
-BOOST_AUTO_TEST_CASE(are_not_purged_by_mistake_or_beside_an_old_host) {
+BOOST_AUTO_TEST_CASE(are_not_purged_by_mistake) {
   create<int>("order", {7});
   auto facade = node.facade();
   BOOST_REQUIRE(facade.entities<int>("plain", make_booking<int>).has_value());
@@ -328,11 +328,6 @@ BOOST_AUTO_TEST_CASE(are_not_purged_by_mistake_or_beside_an_old_host) {
   BOOST_TEST(purge("unknown").status == 404);
   BOOST_TEST(mentions(purge("plain").body, "needs a transactional_store"));
   BOOST_TEST(mentions(purge("lazy").body, "grace period is too short"));
-  entity_stats outdated;
-  outdated.kind = "other";
-  outdated.member = "old"; // It publishes no `entity_reports_key`.
-  publish_entity_stats(facade, outdated);
-  BOOST_TEST(eventually([&] { return mentions(purge("order").body, "first upgrade 'old'"); }));
   BOOST_TEST(http("GET /v1/purge/order").status == 404);
   BOOST_TEST(mentions(sqlite_client{folder.file("db")}.run("SELECT 1 FROM caf_gossip_tombstones"),
                       "no such table"));
@@ -545,7 +540,7 @@ BOOST_AUTO_TEST_CASE(move_when_an_operator_drains_or_weights_their_host) {
 }
 #endif
 
-BOOST_AUTO_TEST_CASE(are_surveyed_without_hosts_that_hang_or_run_an_older_release) {
+BOOST_AUTO_TEST_CASE(are_surveyed_without_hosts_that_hang) {
   create<int>("order", {7});
   std::atomic<bool> hangs = true;
   host old{{{"node-id", caf::config_value{"old"}},
@@ -566,16 +561,10 @@ BOOST_AUTO_TEST_CASE(are_surveyed_without_hosts_that_hang_or_run_an_older_releas
   entity_services::of(old.sys())->service_thread()->set_alarm(
       0, time_point{}, [&] { eventually([&] { return !hangs; }); });
   BOOST_TEST(eventually([&] { return surveyed(1, 1); }));
+  BOOST_TEST(json::parse(http("GET /v1/parked").body)["missing"][0]["host"] == "old");
   hangs = false;
   BOOST_TEST(eventually([&] { return surveyed(2, 0); }));
-  BOOST_REQUIRE(
-      detail::library_state{publisher}.remove_map_state(entity_reports_key, "v1").has_value());
-  BOOST_TEST(eventually([&] { return surveyed(1, 1); }));
-  BOOST_TEST(mentions(http("GET /v1/top").body, "earlier version"));
-  BOOST_TEST(json::parse(http("GET /v1/parked").body)["missing"][0]["host"] == "old");
-  BOOST_TEST(mentions(http("DELETE /v1/parked/order?all=true").body, "earlier version"));
   BOOST_TEST(http("DELETE /v1/parked/order?all=true&id=7").status == 400);
-  BOOST_TEST(mentions(http("PUT /v1/wakeups-paused/old").body, "earlier version"));
 }
 
 BOOST_AUTO_TEST_CASE(reject_a_wrong_selection_of_messages) {

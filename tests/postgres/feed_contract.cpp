@@ -495,12 +495,12 @@ BOOST_FIXTURE_TEST_CASE(only_hosts_need_privileges_and_the_standby, feed_server)
   require_standby("absent");
   for (const auto& outcome :
        {interrupt("pg_cancel_backend", [&] { return probe.feed.number(); }),
-        interrupt("pg_cancel_backend", [&] { return deliver_events(probe.feed, totals, {99}); })})
+        interrupt("pg_cancel_backend", [&] { return deliver_events(probe.feed, totals, 99); })})
     BOOST_TEST(mentions(error_text(outcome), "synchronous standby"));
   BOOST_TEST(reader.pages() == "a");
   BOOST_TEST(open(server.connection_string("options=-cdefault_transaction_read_only=on")).pages()
              == "a");
-  BOOST_CHECK(reader.feed.number() && deliver_events(reader.feed, totals, {99})
+  BOOST_CHECK(reader.feed.number() && deliver_events(reader.feed, totals, 99)
               && reader.feed.expire(INT64_MAX));
 }
 

@@ -56,7 +56,7 @@ std::string consume(const feed_probe& probe, const std::string& held_source = ""
 std::string catch_up(const feed_probe& probe, std::size_t inbox_max = 100'000,
                      const std::string& held_source = "") {
   for (std::string names;;) {
-    const auto progress = test::value_or_throw(deliver_events(probe.feed, totals, {inbox_max}));
+    const auto progress = test::value_or_throw(deliver_events(probe.feed, totals, inbox_max));
     names += consume(probe, held_source);
     if (progress.events + progress.skipped == 0)
       return names;
@@ -253,9 +253,8 @@ void check_held_sources_at_the_limits(const feed_probe& probe) {
   probe.sql(shift_time + "+ 3600000");
   BOOST_TEST(probe.deliver(totals, inbox_max) == 0U);
   probe.sql(shift_time + "- 3610001");
-  const auto beside_0_6 = deliver_events(probe.feed, totals, {inbox_max, false});
-  BOOST_TEST((beside_0_6.value().events == 350U && probe.deliver(totals, inbox_max) == 0U));
-  BOOST_TEST(probe.status().followers.at(0).cursor.stamp >= 0);
+  BOOST_TEST(probe.deliver(totals, inbox_max) == 0U);
+  BOOST_TEST(probe.status().followers.at(0).cursor.stamp < 0);
 
   probe.add(bob, "b");
   BOOST_TEST(probe.deliver(totals, 2 * inbox_max) == 1U);

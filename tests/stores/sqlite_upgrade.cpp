@@ -77,24 +77,6 @@ BOOST_AUTO_TEST_CASE(an_old_node_cannot_undo_a_fenced_write_or_deletion) {
   });
 }
 
-BOOST_AUTO_TEST_CASE(an_old_node_takes_over_unfenced_shards) {
-  in_each_encoding([](sqlite_client& old_node, const auto& open) {
-    const auto store = open();
-    const std::vector<store_write> writes{{"live", "new", no_row, 10, 7},
-                                          {"deleted", "", no_row, 11, 7},
-                                          {"stays", "new", no_row, 12, 8}};
-    BOOST_TEST(initials(store->write_rows("users", writes)) == "ddd");
-    BOOST_CHECK(store->unfence("users", std::vector<std::uint16_t>{7}));
-    BOOST_TEST(old_node.load("users", "live") == "new");
-    BOOST_CHECK(load_row(*store, "deleted", "users") == stored_state{});
-    BOOST_TEST(old_node.save("users", "live", "old") == "");
-    BOOST_TEST(old_node.save("users", "deleted", "old") == "");
-    BOOST_TEST(old_node.save("users", "stays", "old") != "");
-    BOOST_TEST(!is_done(write_row(*store, {"live", "stale", 10, 13, 7}, "users")));
-    BOOST_CHECK((load_row(*store, "live", "users") == stored_state{"old", unfenced_tag("old")}));
-  });
-}
-
 BOOST_AUTO_TEST_CASE(a_former_owner_notices_the_write_of_an_old_node) {
   in_each_encoding([](sqlite_client& old_node, const auto& open) {
     const auto store = open();
@@ -121,8 +103,6 @@ BOOST_AUTO_TEST_CASE(unconditional_calls_keep_a_key_fenced_or_unfenced) {
     BOOST_CHECK(store->remove("user", "fenced"));
     BOOST_CHECK(load_row(*store, "free") == stored_state{});
     BOOST_TEST(old_node.save("user", "fenced", "3") != "");
-    BOOST_CHECK(store->unfence("user", std::vector<std::uint16_t>{7}));
-    BOOST_TEST(old_node.save("user", "fenced", "3") == "");
   });
 }
 
@@ -146,7 +126,7 @@ BOOST_AUTO_TEST_CASE(an_old_node_sees_no_plain_header_and_its_write_gets_none) {
     const auto store = open();
     BOOST_TEST(is_done(write_row(*store, {"anna", encode_record({{0, 5}}, "new"), no_row, 10, 7})));
     BOOST_TEST(old_node.load("user", "anna") == "new");
-    BOOST_CHECK(store->unfence("user", std::vector<std::uint16_t>{7}));
+    BOOST_TEST(old_node.run("DELETE FROM caf_gossip_tags") == "");
     BOOST_TEST(old_node.save("user", "anna", "old") == "");
     BOOST_CHECK((load_row(*store, "anna") == stored_state{"old", unfenced_tag("old")}));
   });

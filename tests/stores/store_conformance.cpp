@@ -46,7 +46,6 @@ enum class defect {
   ignores_types,
   reverses_results,
   refuses_whole_batches,
-  unfences_all_shards,
   checks_before_writing,
   drops_wake_times,
   wakes_all_shards,
@@ -146,11 +145,6 @@ public:
   expected<void> release_lease(const std::string& name, const std::string& holder) override {
     return flaw_ == defect::ignores_release ? expected<void>{}
                                             : inner_->release_lease(name, holder);
-  }
-
-  expected<void> unfence(const std::string& type, std::span<const std::uint16_t> shards) override {
-    const std::vector<std::uint16_t> all{7, 8, 9};
-    return inner_->unfence(type, flaw_ == defect::unfences_all_shards ? all : shards);
   }
 
 private:
@@ -315,7 +309,6 @@ BOOST_AUTO_TEST_CASE(finds_each_defect) {
       {defect::ignores_types, "types"},
       {defect::reverses_results, "batches"},
       {defect::refuses_whole_batches, "refusal"},
-      {defect::unfences_all_shards, "unfence"},
       {defect::drops_wake_times, "wake times"},
       {defect::wakes_all_shards, "wakeup selection"},
       {defect::ignores_cursors, "wakeup pages"},

@@ -56,7 +56,7 @@ struct feed_probe {
   /// Returns the number of copies.
   std::size_t deliver(const detail::feed_follower& follower,
                       std::size_t inbox_max = 100'000) const {
-    return value_or_throw(deliver_events(feed, follower, {inbox_max})).events;
+    return value_or_throw(deliver_events(feed, follower, inbox_max)).events;
   }
 
   template <class Rows>

@@ -154,25 +154,6 @@ void print_remains(const json& remains, bool as_json) {
   }
 }
 
-/// For a host of 0.6.0 or earlier.
-void print_kept_sums(const json& purge) {
-  if (purge.value("unread_deletions", 0) > 0)
-    std::cerr
-        << "gossipctl: followers have not handled " << purge["unread_deletions"]
-        << " or more deletions, so the events of those entities remain; see `gossipctl feed`\n";
-  if (purge.value("kept_receipts", 0) > 0)
-    std::cerr << "gossipctl: " << purge["kept_receipts"]
-              << " or more empty receipts keep the hash of an id until they expire\n";
-  if (purge.value("kept_messages", 0) > 0)
-    std::cerr
-        << "gossipctl: " << purge["kept_messages"]
-        << " or more durable messages to or from deleted entities remain; see `gossipctl messages "
-           "list`, and retry or discard them\n";
-  if (purge.value("skipped_effects", false))
-    std::cerr << "gossipctl: any items, messages and stored responses remain, because the role "
-                 "lacks privileges on the tables for groups\n";
-}
-
 } // namespace
 
 void list_entities(const node& at, const entity_arguments& arguments) {
@@ -242,10 +223,6 @@ void delete_entity(const node& at, const entity_arguments& arguments) {
   const auto [absence, entity] = check_deletion(at, arguments);
   if (absence && arguments.must_exist)
     throw std::runtime_error{*absence};
-  // An older node would ignore the parameter.
-  if (arguments.inbox != "default" && at.connect().ask("GET", "/v1/messages").status == 404)
-    throw std::runtime_error{"the node runs 0.5.0 or earlier, which does not support --inbox; pass "
-                             "the --address of a newer node"};
   const auto response = delete_while_progressing(at, arguments);
   print_disposal(at, response.empty() ? json::object() : json::parse(response));
   warn_of_open_requests(entity);
@@ -283,10 +260,7 @@ void purge_entities(const node& at, const entity_arguments& arguments) {
       returns > 0)
     std::cerr << "gossipctl: discarded " << returns
               << " durable messages that had returned to deleted entities\n";
-  if (purge.contains("remains"))
-    print_remains(purge["remains"], at.as_json);
-  else
-    print_kept_sums(purge);
+  print_remains(purge.at("remains"), at.as_json);
 }
 
 void list_parked(const node& at) {

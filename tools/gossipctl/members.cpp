@@ -14,7 +14,6 @@ using nlohmann::json;
 
 namespace {
 
-/// Older nodes report no labels.
 json labels_in(const json& member) {
   return member.value("labels", json::object());
 }

@@ -178,9 +178,6 @@ void change_messages(const node& at, const message_arguments& arguments, const c
 } // namespace
 
 json parse_response(const node& at, const reply& response) {
-  if (response.status == 404 && response.body.find("unknown path") != std::string::npos)
-    throw std::runtime_error{"the node runs 0.5.0 or earlier, which cannot manage durable "
-                             "messages or the feed; pass the --address of a newer node"};
   try {
     at.require(response);
   } catch (const std::runtime_error& failure) {

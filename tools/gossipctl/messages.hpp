@@ -23,7 +23,7 @@ struct message_arguments {
   bool has_calls = false;
 };
 
-/// Returns the body of a response from a route that 0.5.0 lacks, or throws its error.
+/// Returns the body of a response, or throws its error.
 [[nodiscard]] nlohmann::json parse_response(const node& at, const reply& response);
 /// The same for a new request. Parameters that are too long for a URL travel as the body.
 [[nodiscard]] nlohmann::json request_route(const node& at, const char* method,

@@ -127,7 +127,6 @@ json for_people(json what) {
       what[field] = moment(what[field], "%Y-%m-%d %H:%M:%S UTC");
   if (what.contains("labels") && what["labels"].is_object())
     what["labels"] = label_texts(what["labels"]);
-  // Older nodes do not say it.
   if (what.contains("value") && what.contains("text"))
     what["value"] = what["text"];
   return what;
@@ -146,7 +145,6 @@ std::string event_line(const json& event) {
   return text.str();
 }
 
-/// Older nodes do not say it.
 std::string why_not_ready(const json& self) {
   return text_of(self.value("why_not_ready", ""));
 }

@@ -7,8 +7,8 @@
 
 namespace caf_gossip {
 
-/// The gossiped findings that `doctor` treats specially. Hosts up to 0.6.0 report `refusals`.
-enum class finding_topic : std::uint8_t { other, paused_wakeups, parked_entity, refusals };
+/// The gossiped findings that `doctor` treats specially.
+enum class finding_topic : std::uint8_t { other, paused_wakeups, parked_entity };
 
 struct finding {
   std::string what;

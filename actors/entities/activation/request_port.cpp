@@ -14,7 +14,6 @@
 #include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/calls/outbox.hpp"
-#include "actors/entities/host_directory.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
@@ -84,14 +83,7 @@ public:
     if (region_->store().traits().batching == nullptr)
       return checked(prefix,
                      fail(errc::invalid_argument, "it needs sqlite_store or postgres_store"));
-    auto message = detail::make_withdrawal(service, number);
-    const auto check_hosts = [this](const std::string& type) {
-      return check_request_hosts(*region_, type, capability::withdrawals);
-    };
-    return checked(prefix,
-                   check_hosts(region_->name())
-                       .and_then([&] { return check_hosts(message.receiver.type); })
-                       .and_then([&] { return activation_.turn().send(std::move(message)); }));
+    return checked(prefix, activation_.turn().send(detail::make_withdrawal(service, number)));
   }
 
   expected<void> defer(caf::scheduled_actor& self, detail::call_number& token) const {
@@ -139,19 +131,11 @@ public:
 
   void keep_open() const {
     detail::report_dropped_tokens(activation_.turn(), detail::with_trace_id({}, current_context()));
-    if (!has_older_host())
-      activation_.turn().allow_token_items();
   }
 
 private:
   [[nodiscard]] wake_time now() const {
     return region_->time_of_day() / std::chrono::milliseconds{1};
-  }
-
-  [[nodiscard]] bool has_older_host() const {
-    return region_
-           && host_directory::of(region_->system())
-                  .host_without(region_->name(), capability::token_items);
   }
 
   [[nodiscard]] bool is_open(detail::call_number token) const {
@@ -176,8 +160,7 @@ private:
     if (is_open(token))
       return fail(errc::invalid_state, "the reply token is open for an earlier request; check "
                                        "is_open(), or keep a token for each caller");
-    return region_->config().require_effects("it").and_then(
-        [this] { return check_request_hosts(*region_, region_->name()); });
+    return region_->config().require_effects("it");
   }
 
   [[nodiscard]] expected<detail::call_number> add_token() const {

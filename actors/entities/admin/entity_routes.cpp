@@ -109,8 +109,8 @@ http_response start_purge(entity_route_context& at, const admin_request& request
     grace = std::chrono::seconds{seconds};
   }
   if (query_value(request.request.target, "irreversible") != "true")
-    return problem(400, "a purge enables erasure, which cannot be undone and rules out a rollback "
-                        "to 0.4.0; confirm with --irreversible (HTTP: ?irreversible=true)");
+    return problem(400, "a purge enables erasure, which cannot be undone; "
+                        "confirm with --irreversible (HTTP: ?irreversible=true)");
   if (const auto started = at.purger.start(at.node, at.types, request.name, grace); !started)
     return error_response(started.error());
   auto response = json_answer({{"status", "running"}});

@@ -38,12 +38,8 @@ expected<std::vector<feed_report>> find_feeds(caf::actor_system& sys, const std:
   else
     for (const auto& host : *hosts) {
       const auto identity = published_inbox_database(node, host.kind).value_or("");
-      const auto known = responses.find(identity);
-      // Another type of the database may have an upgraded host.
-      if (known == responses.end()
-              ? !identity.empty()
-              : !known->second && known->second.error().code == errc::wrong_protocol)
-        responses.insert_or_assign(identity, request_feed(sys, {.store_of = host.kind}));
+      if (!identity.empty() && !responses.contains(identity))
+        responses.emplace(identity, request_feed(sys, {.store_of = host.kind}));
     }
   std::vector<feed_report> feeds;
   for (auto& [identity, response] : responses) {

@@ -211,7 +211,7 @@ http_response remove_entity(cluster& node, const admin_request& request) {
   auto given =
       decode_parameters(request.request, !query_value(request.request.target, "id").empty());
   const auto ids = std::erase_if(given, [](const auto& entry) { return entry.first == "id"; });
-  // 0.5.0 has ignored other parameters, so only requests about the inbox are checked.
+  // Only a request about the inbox is refused for an unknown parameter.
   if (std::ranges::none_of(given, concerns_inbox)) {
     auto response = done(node.delete_entity(command));
     if (!given.empty())
@@ -236,7 +236,7 @@ http_response remove_entity(cluster& node, const admin_request& request) {
                         {"discarded", changes->discarded},
                         {"discarded_reports", changes->discarded_reports}});
   const auto& reason = changes.error();
-  if (inbox != "default" || (reason.code != errc::wrong_protocol && reason.code != errc::disabled))
+  if (inbox != "default" || reason.code != errc::disabled)
     return error_response(reason);
   const auto deleted = node.delete_entity(command);
   return deleted ? json_answer({{"warning", "the entity is deleted, but any durable messages to it "

@@ -22,25 +22,6 @@ bool is_purging(const std::shared_future<expected<purge_report>>& purge) {
   return purge.wait_for(std::chrono::seconds{0}) != std::future_status::ready;
 }
 
-/// The hosts of all types count, because the guard in PostgreSQL rejects their writes too.
-expected<void> require_hosts_with_erasure(const cluster& node) {
-  if (const auto reason = node.why_not_ready())
-    return fail(errc::invalid_state, "a purge needs a ready node: " + reason->what);
-  const auto hosts = published_entity_stats(node, {});
-  if (!hosts)
-    return tl::unexpected<error>{hosts.error()};
-  auto skipped = reporting_hosts(node);
-  std::string outdated;
-  for (const auto& host : *hosts)
-    if (skipped.insert(host.member).second)
-      outdated.append(outdated.empty() ? "" : ", ").append(in_quotes(host.member));
-  if (outdated.empty())
-    return {};
-  return fail(errc::wrong_protocol,
-              "erasure would lock out hosts of caf_gossip 0.4.0 or earlier; first upgrade "
-                  + outdated);
-}
-
 expected<void> refuse_unhosted_purge(const cluster& node, const std::string& type) {
   const auto hosts = published_entity_hosts(node, type);
   if (!hosts || hosts->empty())
@@ -82,8 +63,8 @@ expected<void> tombstone_purger::start(const cluster& node, const entity_types& 
     return fail(errc::invalid_argument,
                 "the default grace period is too short for the idle or save_after of "
                     + in_quotes(type) + "; pass a longer one");
-  if (auto allowed = require_hosts_with_erasure(node); !allowed)
-    return allowed;
+  if (const auto reason = node.why_not_ready())
+    return fail(errc::invalid_state, "a purge needs a ready node: " + reason->what);
   auto run = [this, store = std::move(store), type,
               grace = grace.value_or(default_grace)]() mutable {
     // The future keeps this function after the purge.

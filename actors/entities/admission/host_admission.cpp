@@ -28,7 +28,7 @@ std::map<node_id, host_profile> published_profiles(const cluster& node, std::str
 }
 
 bool is_comparable(const placement_member& entry, const entity_view& view) {
-  return entry.is_host && !entry.is_legacy && entry.member.id != view.membership->self.id;
+  return entry.is_host && entry.member.id != view.membership->self.id;
 }
 
 } // namespace
@@ -127,7 +127,7 @@ bool host_admission::compare_profiles(entity_view& view) {
     for (const auto& [member, required] : published_profiles(node_, required_profile_key, type_))
       hosts.push_back({{member, 0, {}}, required, true});
   hosts.push_back(self);
-  // Hosts compare profiles exactly, as older releases do, so all adopt the reference's spelling.
+  // Hosts compare profiles exactly, so all adopt the reference's spelling.
   if (const auto* reference = reference_host(hosts);
       reference != nullptr && key_types_match(reference->profile.key_type, profile_.key_type))
     hosts.back().profile.key_type = profile_.key_type = reference->profile.key_type;

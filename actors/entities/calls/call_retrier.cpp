@@ -59,14 +59,12 @@ caf::error timeout_of(const retried_call& call) {
 }
 
 /// See `call_layout` of the coordinator.
-caf::message transaction_message(actor_directory& directory, const retried_call& call) {
+caf::message transaction_message(const retried_call& call) {
   auto message =
       call.origin ? caf::make_message(call.request, *call.origin) : caf::make_message(call.request);
-  if (call.trace && supports(call.coordinator_revision, capability::trace_contexts))
+  if (call.trace)
     message = compat::concat_copies(message,
                                     caf::make_message(detail::encode_context(call.span.context())));
-  else if (call.trace)
-    ++directory.wire()->counters().contexts_dropped;
   if (call.coordinator_may_forward)
     message = compat::concat_copies(message, caf::make_message(true));
   return message;
@@ -156,23 +154,20 @@ void call_retrier::attempt(call_map::iterator entry) {
                       compat::make_element(sender_, id, caf::make_message(true, call.request)),
                       context(), call.span.context());
   else if (const auto receiver = choose_coordinator(call))
-    compat::enqueue(receiver, sender_, id, transaction_message(*directory_, call), context());
+    compat::enqueue(receiver, sender_, id, transaction_message(call), context());
   else
-    on_failure(entry, as_not_delivered(to_caf(
-                          {errc::actor_not_found,
-                           "no member has registered the transaction " + in_quotes(call.target)
-                               + (call.origin ? " with a release after 0.5.0" : "")})));
+    on_failure(entry, as_not_delivered(
+                          to_caf({errc::actor_not_found, "no member has registered the transaction "
+                                                             + in_quotes(call.target)})));
 }
 
 caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const {
   const auto listing = directory_->index().find(transaction_name(call.target));
   auto candidates = coordinator_candidates(*directory_, *listing);
   const host_directory hosts{directory_->index()};
-  const auto needed = call.origin ? capability::durable_requests : capability::none;
   while (!candidates.empty()) {
     const auto& listed = *listing->at(call.coordinator.take_best(candidates).index);
-    if (const auto revision = hosts.revision_of(listed); revision && supports(*revision, needed)) {
-      call.coordinator_revision = *revision;
+    if (hosts.is_accepted(listed)) {
       call.coordinator_may_forward = listed.database_number > 1;
       call.coordinator.choose(listed.member.id);
       return listed.handle();
@@ -212,10 +207,7 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
   call.is_in_flight = false;
   if (failure == caf::sec::request_receiver_down)
     call.coordinator.note_unreachable();
-  else if (!call.region
-           && call.coordinator.note_error(
-               from_caf(failure),
-               supports(call.coordinator_revision, capability::participant_factories))
+  else if (!call.region && call.coordinator.note_error(from_caf(failure))
            && choose_coordinator(call) && call.coordinator.is_able())
     return set_due(entry, clock().now());
   const auto next = call.schedule.failed(classify_attempt(failure), !not_delivered(failure),

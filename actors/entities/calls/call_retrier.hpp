@@ -52,9 +52,7 @@ struct retried_call {
   /// Of the next attempt, or of the timeout.
   time_point due = never;
   detail::coordinator_choice coordinator;
-  /// The `remoting_revision` of the chosen coordinator.
-  std::uint8_t coordinator_revision = 0;
-  /// The chosen coordinator would forward a call that is not marked as routed.
+  /// A coordinator of 0.7.0 would forward a call that is not marked as routed.
   bool coordinator_may_forward = false;
 };
 
@@ -80,7 +78,7 @@ private:
 
   time_point proceed(time_point now) override;
   void attempt(call_map::iterator entry);
-  /// Returns null if no member of a known revision has registered the transaction.
+  /// Returns null if no accepted member has registered the transaction.
   [[nodiscard]] caf::strong_actor_ptr choose_coordinator(retried_call& call) const;
   void on_response(std::uint64_t request_id, const caf::message& response);
   void on_failure(call_map::iterator entry, const caf::error& failure);

@@ -45,9 +45,7 @@ expected<void> call_services::add(caf::actor_system& sys,
         coordinator, [participant, executor = module.entities().transaction_executor(*participant)](
                          auto& actor) { actor.add_type(participant, executor); });
   transactions_[name] = transaction;
-  // All releases choose the same coordinator for the first database.
-  const auto entry = coordinator_actor::make_entry(coordinator, transaction,
-                                                   number > 1 ? module.directory() : nullptr);
+  const auto entry = coordinator_actor::make_entry(coordinator, transaction);
   transaction_marks marks{.database_number = number};
   guard.unlock();
   marks.generation = transaction->generation();

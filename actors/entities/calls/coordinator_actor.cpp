@@ -8,8 +8,6 @@
 #include <utility>
 
 #include "actors/cluster/common/virtual_time.hpp"
-#include "actors/entities/calls/call_forwarding.hpp"
-#include "actors/entities/calls/coordinator_lookup.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
@@ -43,8 +41,6 @@ struct coordinator_actor::call_layout {
   bool is_durable = false;
   /// The trace context, as a string.
   bool is_traced = false;
-  /// A `bool`: the caller or a forwarding member has chosen this member for the database.
-  bool is_routed = false;
 
   /// Returns nothing for any other message.
   [[nodiscard]] static std::optional<call_layout> of(const caf::message& request) {
@@ -57,7 +53,8 @@ struct coordinator_actor::call_layout {
     if (!take(std::in_place_type<keyed_request>))
       return std::nullopt;
     const call_layout layout{take(std::in_place_type<call_origin>),
-                             take(std::in_place_type<std::string>), take(std::in_place_type<bool>)};
+                             take(std::in_place_type<std::string>)};
+    take(std::in_place_type<bool>); // It keeps a member of 0.7.0 from forwarding the call.
     return next == request.size() ? std::optional{layout} : std::nullopt;
   }
 };
@@ -82,10 +79,9 @@ void coordinator_actor::add_type(const std::shared_ptr<shard_region>& region,
 
 caf::strong_actor_ptr
 coordinator_actor::make_entry(const caf::actor& coordinator,
-                              std::weak_ptr<const hosted_transaction> transaction,
-                              std::weak_ptr<actor_directory> directory) {
-  const auto receive = [coordinator, weak_transaction = std::move(transaction),
-                        weak_directory = std::move(directory)](caf::mailbox_element& element) {
+                              std::weak_ptr<const hosted_transaction> transaction) {
+  const auto receive = [coordinator,
+                        weak_transaction = std::move(transaction)](caf::mailbox_element& element) {
     const auto caller = std::make_shared<open_request>(element);
     const auto request = compat::take_content(element);
     const auto layout = call_layout::of(request);
@@ -96,16 +92,9 @@ coordinator_actor::make_entry(const caf::actor& coordinator,
     const auto hosted = weak_transaction.lock();
     if (!hosted)
       return caller->fail(to_caf({errc::already_stopped, "this node is terminating"}), false);
-    const auto run_here = [=, layout = *layout] {
-      post<coordinator_actor>(coordinator,
-                              [=](auto& actor) { actor.submit(hosted, caller, request, layout); });
-    };
-    const auto live_directory = layout->is_routed ? nullptr : weak_directory.lock();
-    if (const auto other =
-            live_directory ? coordinator_for_old_callers(*live_directory, hosted->name) : nullptr)
-      forward_call(coordinator->home_system(), other->handle(), request, caller, run_here);
-    else
-      run_here();
+    post<coordinator_actor>(coordinator, [=, layout = *layout](auto& actor) {
+      actor.submit(hosted, caller, request, layout);
+    });
   };
   return function_actor::make(coordinator->home_system(), receive);
 }
@@ -173,9 +162,7 @@ void coordinator_actor::warn_uninitialized(const row_id& entity, detail::factory
   if (now < type.next_warning)
     return;
   type.next_warning = now + region_reports::log_interval;
-  const std::string reason = status == declined      ? "its factory has quit"
-                             : status >= unavailable ? "its owner is leaving"
-                                                     : "its owner runs caf_gossip 0.5.0";
+  const std::string reason = status == declined ? "its factory has quit" : "its owner is leaving";
   type.region->reports().warn_of_loss(
       entity.key,
       "a transaction starts it from the default state, without the changes of its factory, because "
@@ -191,8 +178,7 @@ void coordinator_actor::complete(detail::transaction_response& outcome) {
     auto& region = *types_.at(outcome.late->type).region;
     failure.text += ": " + region.reports().label(outcome.late->key)
                     + "it is busy or migrating, or its owner "
-                    + in_quotes(region.owner(outcome.late->key).value_or(""))
-                    + " is unreachable or runs a release without transactions";
+                    + in_quotes(region.owner(outcome.late->key).value_or("")) + " is unreachable";
   }
   // A late participant may wait for the store too, even if this host's calls succeed. The core does
   // not know the store's name.

@@ -20,11 +20,9 @@ class coordinator_actor final : public service_actor {
 public:
   explicit coordinator_actor(caf::actor_config& cfg);
 
-  /// Returns the actor that takes the `keyed_request`s of one transaction. With a `directory`, it
-  /// forwards the calls that are not marked as routed.
+  /// Returns the actor that takes the `keyed_request`s of one transaction.
   [[nodiscard]] static caf::strong_actor_ptr
-  make_entry(const caf::actor& coordinator, std::weak_ptr<const hosted_transaction> transaction,
-             std::weak_ptr<actor_directory> directory);
+  make_entry(const caf::actor& coordinator, std::weak_ptr<const hosted_transaction> transaction);
 
   /// Precedes the calls with participants of this type.
   void add_type(const std::shared_ptr<shard_region>& region,

@@ -8,7 +8,6 @@
 #include "actors/entities/calls/keyed_handles.hpp"
 #include "actors/entities/entity_ref.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/host_directory.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
@@ -134,13 +133,9 @@ make_outgoing_request(shard_region& senders, const std::string& key, detail::dur
   detail::outgoing_request result;
   return senders.config()
       .require_effects("it")
-      .and_then([&] { return check_request_hosts(senders, senders.name()); })
       .and_then([&] { return request_receiver(senders, request).map_error(as_missing_host); })
       .and_then([&](row_id receiver) {
         result.receiver = std::move(receiver);
-        return check_request_hosts(senders, result.receiver.type);
-      })
-      .and_then([&] {
         return checks_backlog ? check_backlog(senders, key, result.receiver) : expected<void>{};
       })
       .and_then([&] { return encode_durable(sys, request.content); })
@@ -155,18 +150,6 @@ make_outgoing_request(shard_region& senders, const std::string& key, detail::dur
         result.now = senders.time_of_day() / std::chrono::milliseconds{1};
         return std::move(result);
       });
-}
-
-expected<void> check_request_hosts(const shard_region& local, const std::string& type,
-                                   capability needed) {
-  const auto directory = local.services().directory();
-  if (!directory)
-    return fail(errc::already_stopped, "this node is terminating");
-  if (const auto host = host_directory{directory->index()}.host_without(type, needed))
-    return fail(errc::wrong_protocol,
-                "the host " + in_quotes(host->member.id) + " of the entity type " + in_quotes(type)
-                    + " runs " + last_release_without(needed) + " or earlier; upgrade it first");
-  return {};
 }
 
 } // namespace caf_gossip

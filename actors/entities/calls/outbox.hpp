@@ -3,7 +3,6 @@
 
 #include <string>
 
-#include "actors/remoting/directory/capability.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
@@ -23,9 +22,5 @@ class shard_region;
 [[nodiscard]] expected<detail::outgoing_request>
 make_outgoing_request(shard_region& senders, const std::string& key, detail::durable_send request,
                       const caf::message& context, bool checks_backlog);
-
-/// Fails with `wrong_protocol` while a host of `type` lacks the capability.
-[[nodiscard]] expected<void> check_request_hosts(const shard_region& local, const std::string& type,
-                                                 capability needed = capability::durable_requests);
 
 } // namespace caf_gossip

@@ -7,13 +7,13 @@
 
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
-#include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/added_fields.hpp"
 #include "actors/entities/serialization/message_schemas.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
+#include "actors/entities/serialization/request_hashes.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
@@ -167,7 +167,7 @@ expected<void> transaction_request::decode(const keyed_request& request, bool is
     if (const auto limit = region->config().request_age_max)
       age_max = std::min(*limit, age_max.value_or(*limit));
   arrival_ = transaction_->regions.front()->now();
-  key = identify_call(system(), request);
+  key = with_equivalent_hashes(system(), request.call(), request.message);
   key.id = 't' + transaction_->name + '\0' + key.id;
   if (is_durable)
     key.expires_at = (detail::store_time_of_day(system()) + durable_receipt_lifetime)

@@ -161,7 +161,6 @@ expected<void> start_follower(const std::string& name, shard_region& sources,
       .and_then([&] { return check_followed_type(sources, followers); })
       .and_then(
           [&] { return feeds.follows().check_unique(follower.target, sources.name(), rules); })
-      .and_then([&] { return check_follower_hosts(followers, follower); })
       .and_then([&] { return feed_store::of(store.get()); })
       .and_then([&](const feed_store& feed) {
         return follower_table{feed}.add(follower, follower.cursor.position).map([&](auto change) {

@@ -14,12 +14,6 @@
 
 namespace caf_gossip::detail {
 
-expected<void> check_follower_hosts(const shard_region& local, const feed_follower& follower) {
-  return check_request_hosts(local, follower.source_type).and_then([&] {
-    return check_request_hosts(local, follower.target.type);
-  });
-}
-
 void feed_writer::note_commit(const caf::actor& writer) {
   if (!writer)
     return;
@@ -200,12 +194,7 @@ expected<feed_progress> feed_writer::deliver(const feed_follower& follower) {
   const auto region = module_.entities().find(follower.target.type);
   if (!region || !owns(follower.target))
     return feed_progress{};
-  const delivery_terms terms{
-      region->config().inbox_max,
-      check_request_hosts(*region, region->name(), capability::set_aside_sources).has_value()};
-  auto progress = check_follower_hosts(*region, follower).and_then([&] {
-    return deliver_events(*feed_, follower, terms);
-  });
+  auto progress = deliver_events(*feed_, follower, region->config().inbox_max);
   if (progress && progress->events > 0) {
     report_test_step(system(), "a delivery to the follower " + follower.name);
     region->drive(nullptr, [&](entity_core& core, time_point now) {

@@ -76,8 +76,4 @@ private:
   std::atomic<bool> has_commits_ = false;
 };
 
-/// Fails with `wrong_protocol` while a host of the follower or of its sources lacks the feed.
-[[nodiscard]] expected<void> check_follower_hosts(const shard_region& local,
-                                                  const feed_follower& follower);
-
 } // namespace caf_gossip::detail

@@ -40,12 +40,6 @@ namespace {
 
 constexpr std::chrono::milliseconds inspection_retry{50};
 
-error legacy_host_error(const listed_actor& gate) {
-  return {errc::wrong_protocol, "host " + in_quotes(gate.member.id)
-                                    + " runs an earlier version of caf_gossip, which cannot list, "
-                                      "describe or delete entities; finish the upgrade first"};
-}
-
 error host_error(const node_id& host, const caf::error& failure) {
   const auto reason = from_caf(failure);
   return {reason.code, "host " + in_quotes(host)
@@ -214,42 +208,32 @@ private:
     return begin_command<inbox_response>(std::move(op), std::move(request));
   }
 
-  /// Any host routes the command to the entity's owner. A newer host is preferred.
+  [[nodiscard]] expected<listed_actor_ptr> first_host_of(const std::string& type) const {
+    return hosts_of(type).map([](const actor_listing& gates) { return gates.front(); });
+  }
+
+  /// Any host routes the command to the entity's owner.
   [[nodiscard]] expected<listed_actor_ptr> choose_gate(const operation& op) const {
-    return hosts_of(op.type).and_then([](const actor_listing& gates) -> expected<listed_actor_ptr> {
-      for (const auto needed : {capability::inbox_commands, capability::entity_commands})
-        if (auto gate = first_with(gates, needed))
-          return gate;
-      return tl::unexpected<error>{legacy_host_error(*gates.front())};
-    });
+    return first_host_of(op.type);
   }
 
   /// Sets `store_of`. A type without a host is searched in the stores of the other types.
   [[nodiscard]] expected<listed_actor_ptr> choose_gate(command<inbox_request>& op) const {
-    const auto upgraded_host = [&](const std::string& type) {
+    const auto search_through = [&](const std::string& type) {
       op.request.store_of = type;
-      return hosts_of(type).and_then([](const actor_listing& gates) -> expected<listed_actor_ptr> {
-        constexpr auto needed = capability::inbox_commands;
-        for (const auto preferred : {capability::token_items, needed})
-          if (auto gate = first_with(gates, preferred))
-            return gate;
-        return fail(errc::wrong_protocol, "all its hosts run caf_gossip "
-                                              + last_release_without(needed)
-                                              + " or earlier; upgrade one, such as "
-                                              + in_quotes(gates.front()->member.id));
-      });
+      return first_host_of(type);
     };
-    auto own = upgraded_host(op.type);
+    auto own = search_through(op.type);
     if (own || own.error().code != errc::actor_not_found || op.request.is_deletion())
       return own;
     for (const auto& host :
          published_entity_hosts(cluster::of(system()), {}).value_or(std::vector<entity_stats>{}))
       if (!op.searched.contains(host.kind))
-        if (auto other = upgraded_host(host.kind))
+        if (auto other = search_through(host.kind))
           return other;
     return fail(errc::actor_not_found,
-                "no member hosts this type, and it is not in the database of any host newer than "
-                "0.5.0; `gossipctl messages` lists the types");
+                "no member hosts this type, and it is not in the database of any host; "
+                "`gossipctl messages` lists the types");
   }
 
   /// Does the search continue in another type's store after this error?
@@ -277,9 +261,6 @@ private:
     auto hosts = hosts_of(op->type);
     if (!hosts)
       return retry_if_hosted_here(*op, hosts.error(), [this, op] { begin_round(op); });
-    for (const auto& gate : *hosts)
-      if (!gate->supports(capability::entity_commands))
-        return op->reject(legacy_host_error(*gate));
     if (op->page.position().is_in_store)
       hosts->resize(1);
     const key_batch_request batch_request{op->query.type, op->query.key_type, op->page.position(),

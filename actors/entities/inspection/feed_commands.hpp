@@ -30,8 +30,8 @@ void report_feed(shard_region& region, inspection_jobs& jobs, std::function<void
 /// An entity type and one of its hosts. Readers prefer the report of the lowest pair.
 using reporter_id = std::pair<std::string, node_id>;
 
-/// Hosts of 0.6.0 leave the feed to the owner of the empty key, so an elected host of that release
-/// may report nothing. That owner therefore reports until a preceding region has `published`.
+/// The elected host reports nothing if its program has no events yet, as in a rollout. So the owner
+/// of the empty key reports until a preceding region has `published`.
 [[nodiscard]] inline bool stands_in(const reporter_id& self, const std::optional<node_id>& owner,
                                     const std::optional<reporter_id>& published) {
   return owner == self.second && self <= published.value_or(self);

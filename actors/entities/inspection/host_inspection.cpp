@@ -152,18 +152,12 @@ caf::response_promise host_inspection::handle(const describe_entity& request) {
 caf::response_promise host_inspection::handle(const delete_entity& request) {
   auto promise = manager_.make_response_promise();
   const auto deletion = deletion_request(request, inbox_disposal::return_to_senders);
-  auto respond = [promise](const expected<inbox_response>& result) mutable {
-    if (result)
-      fulfil(promise);
-    else
-      promise.deliver(to_caf(result.error()));
-  };
   erase(deletion, inboxes_.is_supported(),
-        [this, deletion, respond](const expected<inbox_response>& result) mutable {
-          if (result || result.error().code != errc::wrong_protocol)
-            return respond(result);
-          region_->reports().warn("a deletion leaves the entity's inbox: " + result.error().text);
-          erase(deletion, false, respond);
+        [promise](const expected<inbox_response>& result) mutable {
+          if (result)
+            fulfil(promise);
+          else
+            promise.deliver(to_caf(result.error()));
         });
   return promise;
 }

@@ -44,8 +44,7 @@ expected<Response> ask_gate(caf::actor_system& sys, const listed_actor_ptr& gate
 } // namespace
 
 expected<detail::survey_plan> detail::plan_survey(caf::actor_system& sys, const std::string& type,
-                                                  const std::optional<node_id>& only,
-                                                  capability needed) {
+                                                  const std::optional<node_id>& only) {
   auto hosts = surveyed_hosts(sys, type);
   if (!hosts)
     return tl::unexpected<error>{hosts.error()};
@@ -56,15 +55,12 @@ expected<detail::survey_plan> detail::plan_survey(caf::actor_system& sys, const 
   if (const auto enabled = services->directory()->require_enabled(); !enabled && !hosts->empty())
     return tl::unexpected<error>{enabled.error()};
   const auto node = cluster::of(sys);
-  const auto reporting = reporting_hosts(node);
   const host_directory directory{services->directory()->index()};
   survey_plan plan{.own_id = node.self().id};
   for (const auto& host : *hosts)
     if (host == plan.own_id)
       plan.own_types = &services->entities();
-    else if (!reporting.contains(host))
-      plan.missing[host] = {errc::wrong_protocol, "it runs an earlier version of caf_gossip"};
-    else if (const auto gate = directory.member(host, needed))
+    else if (const auto gate = directory.member(host))
       plan.remote_gates.push_back(*gate);
     else
       plan.missing[host] = gate.error();
@@ -94,12 +90,10 @@ expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
 
 json_response request_json(caf::actor_system& sys, const node_id& owner,
                            const json_request& request, std::chrono::milliseconds timeout) {
-  const auto gate = host_directory::of(sys).member(owner, capability::json_states);
+  const auto gate = host_directory::of(sys).member(owner);
   const auto subject = "its owner " + in_quotes(owner);
-  if (!gate && gate.error().code == errc::unreachable)
-    return {{}, subject + " is leaving; try again"};
   if (!gate)
-    return {{}, subject + " runs a release that cannot print states; upgrade it"};
+    return {{}, subject + " is leaving; try again"};
   auto response = ask_gate<json_response>(sys, *gate, request, timeout);
   if (!response)
     return {{}, subject + " has not sent it: " + response.error().text};
@@ -108,11 +102,9 @@ json_response request_json(caf::actor_system& sys, const node_id& owner,
 
 expected<detail::entity_waits> request_waits(caf::actor_system& sys, const node_id& owner,
                                              const entity_selector& entity) {
-  const auto gate = host_directory::of(sys).member(owner, capability::inbox_commands);
-  if (!gate && gate.error().code == errc::unreachable)
-    return fail(errc::unreachable, "its owner " + in_quotes(owner) + " is leaving; try again");
+  const auto gate = host_directory::of(sys).member(owner);
   if (!gate)
-    return {};
+    return fail(errc::unreachable, "its owner " + in_quotes(owner) + " is leaving; try again");
   const inbox_request request{
       inbox_operation::describe_waits, {entity.type, entity.id}, {}, entity.type};
   auto response = ask_gate<inbox_response>(sys, *gate, request, survey_timeout);
@@ -130,15 +122,11 @@ expected<detail::feed_response> request_feed(caf::actor_system& sys,
                  : tl::unexpected<error>{hosts.error()};
   if (const auto enabled = services->directory()->require_enabled(); !enabled)
     return fail(errc::invalid_state, enabled.error().text);
-  constexpr auto needed = capability::inbox_commands;
   const auto gates = host_directory::of(sys).members(*hosts);
-  if (const auto gate = first_with(gates, needed))
-    return ask_gate<detail::feed_response>(sys, gate, request, request.timeout);
-  const auto subject = "all hosts of " + in_quotes(request.store_of);
   if (gates.empty())
-    return fail(errc::unreachable, subject + " are joining or leaving; try again");
-  return fail(errc::wrong_protocol, subject + " run caf_gossip " + last_release_without(needed)
-                                        + " or earlier, which has no feed; upgrade one");
+    return fail(errc::unreachable, "all hosts of " + in_quotes(request.store_of)
+                                       + " are joining or leaving; try again");
+  return ask_gate<detail::feed_response>(sys, gates.front(), request, request.timeout);
 }
 
 } // namespace caf_gossip

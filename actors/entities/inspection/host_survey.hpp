@@ -3,7 +3,7 @@
 /// The calls block for at most `survey_timeout` and need no worker of CAF. Their errors are
 /// not_started, disabled (this node has no remoting), and actor_not_found (no such host).
 ///
-/// A new request needs a handler, `execute_on_host`, and an overload of `needed_for`.
+/// A new request needs a handler in the gate, and an overload of `execute_on_host`.
 #pragma once
 
 #include <chrono>
@@ -38,20 +38,11 @@ inline constexpr std::chrono::seconds survey_timeout{2};
 template <class Response>
 struct survey {
   std::map<node_id, Response> responses;
-  /// The hosts that failed, did not respond in time, or run an older release.
+  /// The hosts that failed, or did not respond in time.
   std::map<node_id, error> missing;
 };
 
 namespace detail {
-
-// clang-format off
-constexpr capability needed_for(const report_request&) { return capability::none; }
-constexpr capability needed_for(const resume_request&) { return capability::none; }
-constexpr capability needed_for(const pause_request&) { return capability::none; }
-constexpr capability needed_for(const share_request&) { return capability::compact_messages; }
-constexpr capability needed_for(const calls_request&) { return capability::inbox_commands; }
-constexpr capability needed_for(const attempts_request&) { return capability::next_attempts; }
-// clang-format on
 
 /// The hosts that a survey asks, and those that it cannot ask.
 struct survey_plan {
@@ -64,8 +55,7 @@ struct survey_plan {
 
 /// Selects the hosts of `type`, or of any type if it is empty, or `only` one of these.
 [[nodiscard]] expected<survey_plan> plan_survey(caf::actor_system& sys, const std::string& type,
-                                                const std::optional<node_id>& only,
-                                                capability needed);
+                                                const std::optional<node_id>& only);
 /// The error for a host that a survey has no response from.
 [[nodiscard]] tl::unexpected<error> host_failure(caf::actor_system& sys, const node_id& host,
                                                  const std::map<node_id, error>& missing);
@@ -99,7 +89,7 @@ auto execute_locally(caf::actor_system& sys, const entity_types& types, const Re
 template <class Request>
 auto run_survey(caf::actor_system& sys, const std::string& type, const std::optional<node_id>& only,
                 const Request& request) {
-  return plan_survey(sys, type, only, needed_for(request)).map([&](survey_plan plan) {
+  return plan_survey(sys, type, only).map([&](survey_plan plan) {
     using own_result = decltype(execute_locally(sys, *plan.own_types, request));
     survey<typename own_result::value_type> result{{}, std::move(plan.missing)};
     if (plan.own_types != nullptr) {
@@ -143,7 +133,7 @@ template <class Request>
 [[nodiscard]] json_response request_json(caf::actor_system& sys, const node_id& owner,
                                          const json_request& request,
                                          std::chrono::milliseconds timeout);
-/// The result is empty if the owner's release or store cannot tell.
+/// The result is empty if the owner's store cannot tell.
 [[nodiscard]] expected<detail::entity_waits>
 request_waits(caf::actor_system& sys, const node_id& owner, const entity_selector& entity);
 /// Asks a host of `request.store_of`, and waits up to `request.timeout`. Fails with disabled only

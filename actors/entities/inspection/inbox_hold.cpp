@@ -31,18 +31,13 @@ error message_in_progress(std::int64_t position) {
                                "a minute; repeat the command"};
 }
 
-/// Errors: wrong_protocol if the owner knows no `inbox_notice`, and timeout.
+/// Errors: timeout.
 expected<caf::actor> gate_of_owner(shard_region& region, const std::string& key) {
-  constexpr auto needed = capability::inbox_commands;
   const auto owner = region.owner(key).value_or("");
-  const auto gate = host_directory::of(region.system()).member(owner, needed);
+  const auto gate = host_directory::of(region.system()).member(owner);
   if (gate)
     return caf::actor_cast<caf::actor>((*gate)->handle());
-  if (gate.error().code != errc::wrong_protocol)
-    return tl::unexpected<error>{unresponsive_owner()};
-  return fail(errc::wrong_protocol,
-              "its owner " + in_quotes(owner) + " runs caf_gossip " + last_release_without(needed)
-                  + " or earlier, and may be handling its messages; upgrade or drain that host");
+  return tl::unexpected<error>{unresponsive_owner()};
 }
 
 } // namespace

@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "actors/entities/calls/outbox.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/entities/message_kind.hpp"
@@ -39,9 +38,7 @@ expected<void> resume_rolled_back(shard_region& region, inbox_range& range) {
 } // namespace
 
 void rollback_repair::poll(std::uint64_t parked_messages) {
-  if (!check_request_hosts(region_, region_.name())) {
-    is_due_ = true;
-  } else if (is_due_ && !is_running_ && parked_messages > 0) {
+  if (is_due_ && !is_running_ && parked_messages > 0) {
     is_due_ = false;
     repair_page(std::make_shared<inbox_range>(
         inbox_range{.type = region_.name(), .selects_waiting = false}));

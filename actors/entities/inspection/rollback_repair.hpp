@@ -1,8 +1,8 @@
 /// Resumes the requests and responses that a host of 0.5.0 has parked, because it could not handle
 /// them. Only such a host parks a message without storing an error.
 ///
-/// It passes over the type's messages once after this host's start, and again after each time that
-/// an earlier release has hosted the type. Without a parked message it does not call the store.
+/// It passes over the type's messages once after this host's start. Without a parked message it
+/// does not call the store.
 #pragma once
 
 #include <cstdint>

@@ -57,8 +57,7 @@ void request_stats(caf::event_based_actor* self, const listed_actor& gate,
 stats_readers stats_readers_of(const cluster& node, actor_directory& directory) {
   const host_directory hosts{directory.index()};
   const auto members = node.snapshot()->members.size();
-  return {members, !hosts.all_support(capability::compact_messages),
-          hosts.members().size() < members};
+  return {members, hosts.members().size() < members};
 }
 
 void stats_collector::set_local(const entity_stats& stats) {

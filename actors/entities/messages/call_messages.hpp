@@ -1,4 +1,4 @@
-/// The wire format of keyed requests, transactions and notices. Needs `capability::effects`.
+/// The wire format of keyed requests, transactions and notices.
 #pragma once
 
 #include <cstdint>

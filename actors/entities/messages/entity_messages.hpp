@@ -9,11 +9,9 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
 
 #include <caf/deserializer.hpp>
 #include <caf/detail/network_order.hpp>
-#include <caf/sec.hpp>
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/base/member_ref.hpp"
@@ -21,20 +19,18 @@
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/placement/host_profile.hpp"
 #include "caf_gossip/entities/shard.hpp"
-#include "caf_gossip/entities/shard_message.hpp"
-#include "caf_gossip/entities/state_lineage.hpp"
 #include "caf_gossip/fields.hpp"
 #include "seam/messages/inspection.hpp"
 
 namespace caf_gossip {
 
-/// The first value of each control message between two nodes. Recalls need no `from`.
+/// The first value of a recall or a notice between two nodes. Recalls need no `from`.
 struct control_header {
   std::string type;
   member_ref from;
 };
 
-/// Replaces the `entity_header` of a message that has a trace context. Needs `trace_contexts`.
+/// Replaces the `entity_header` of a message that has a trace context.
 struct traced_header {
   entity_header header;
   /// From `encode_context`.
@@ -46,11 +42,6 @@ struct recall_ack {
   std::uint64_t number = 0;
 };
 
-/// A control message for nodes of 0.4.0. Older ones get the bare alternatives, newer ones bundles.
-struct extended_shard_message {
-  shard_message message;
-};
-
 /// A message for an entity that the library handles, also if the state cannot be read. The response
 /// is the `entity_info` from before the command.
 struct entity_command {
@@ -58,8 +49,7 @@ struct entity_command {
   bool erase = false;
 };
 
-/// Goes to the gate of a host, and then to the entity like an `entity_command`. Needs
-/// `capability::json_states`.
+/// Goes to the gate of a host, and then to the entity like an `entity_command`.
 struct json_request {
   std::string type;
   /// As text.
@@ -94,23 +84,8 @@ using letter_head = entity_header;
 using letter_recall = message_recall;
 using letters_recalled = recall_ack;
 using placement_head = control_header;
-using slot_claim = shard_claim;
-using slot_grant = shard_grant;
-using slot_contents = shard_snapshots;
-using slot_change = shard_change;
-using slots_copied = replica_ack;
-using slot_echo = shard_echo;
 
 CAF_GOSSIP_FIELDS(control_header, type, from)
-CAF_GOSSIP_FIELDS(shard_version, epoch, changes)
-CAF_GOSSIP_FIELDS(tag_range, first, last)
-CAF_GOSSIP_FIELDS(state_lineage, own, earlier, stored, gap_epoch, is_acknowledged,
-                  has_write_in_doubt)
-CAF_GOSSIP_FIELDS(shard_grant, shards, contents, orphans)
-CAF_GOSSIP_FIELDS(shard_snapshots, number, shards)
-CAF_GOSSIP_FIELDS(replicated_shard, shard, version)
-CAF_GOSSIP_FIELDS(replica_ack, number, shards)
-CAF_GOSSIP_FIELDS(shard_echo, number, is_response)
 CAF_GOSSIP_FIELDS(entity_header, key, origin, number, deadline, may_be_seen)
 CAF_GOSSIP_FIELDS(message_recall, origin, number, shards)
 CAF_GOSSIP_FIELDS(recall_ack, number)
@@ -118,13 +93,6 @@ CAF_GOSSIP_FIELDS(host_profile, key_type, store, store_identity, store_name)
 CAF_GOSSIP_FIELDS(entity_command, erase)
 CAF_GOSSIP_FIELDS(json_request, type, id)
 CAF_GOSSIP_FIELDS(json_response, state, problem)
-
-// These leave out the extensions and the compact fields.
-
-template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, shard_claim& x) {
-  return inspect_fields(f, "shard_claim", "shards, members", x.shards, x.members);
-}
 
 template <class Inspector>
 compat::inspect_result<Inspector> inspect(Inspector& f, entity_census& x) {
@@ -136,66 +104,10 @@ compat::inspect_result<Inspector> inspect(Inspector& f, entity_census& x) {
 }
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, entity_state& x) {
-  return inspect_fields(f, "entity_state", "version, bytes", x.version, x.bytes);
-}
-
-template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, shard_content& x) {
-  return inspect_fields(f, "shard_content", "shard, version, base, states", x.shard, x.version,
-                        x.base, x.states);
-}
-
-template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, claimed_shard& x) {
-  return inspect_fields(f, "claimed_shard", "shard, claim, version, won_by, base, is_replica",
-                        x.shard, x.claim, x.version, x.won_by, x.base, x.is_replica);
-}
-
-template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, granted_shard& x) {
-  return inspect_fields(f, "granted_shard", "shard, claim, newest, has_orphans", x.shard, x.claim,
-                        x.newest, x.has_orphans);
-}
-
-template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, shard_change& x) {
-  return inspect_fields(f, "shard_change", "shard, version, key, state", x.shard, x.version, x.key,
-                        x.state);
-}
-
-template <class Inspector>
 concept loading_inspector = std::derived_from<Inspector, caf::deserializer>;
 template <class Inspector>
 concept binary_inspector =
     std::derived_from<Inspector, caf::serializer> || loading_inspector<Inspector>;
-
-/// The index of the alternative, the alternative, and then its extensions.
-template <binary_inspector Inspector>
-caf::error inspect_extended(Inspector& f, shard_message& message) {
-  auto index = static_cast<std::uint8_t>(message.index());
-  if (auto failed = compat::apply(f, index))
-    return failed;
-  if constexpr (loading_inspector<Inspector>)
-    if (!select_alternative(message, index))
-      return caf::sec::unknown_type;
-  auto failed =
-      std::visit([&](auto& alternative) { return compat::apply(f, alternative); }, message);
-  for_each_extension(message, [&](auto& field) {
-    if (!failed)
-      failed = compat::apply(f, field);
-  });
-  return failed;
-}
-
-/// Only this library's own serializers need it.
-template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, extended_shard_message& x) {
-  if constexpr (binary_inspector<Inspector>)
-    return compat::to_inspect_result(f, inspect_extended(f, x.message));
-  else
-    return compat::not_inspectable(f);
-}
 
 /// Each message for an entity has a header, and CAF makes several virtual calls for each number. So
 /// this passes the same bytes in one call.

@@ -1,4 +1,4 @@
-/// An operator's requests about the event feed. They need `capability::inbox_commands`.
+/// An operator's requests about the event feed.
 #pragma once
 
 #include <chrono>

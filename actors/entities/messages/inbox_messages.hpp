@@ -1,4 +1,4 @@
-/// An operator's requests about stored messages. They need `capability::inbox_commands`.
+/// An operator's requests about stored messages.
 #pragma once
 
 #include <chrono>
@@ -65,7 +65,6 @@ struct calls_response {
   std::vector<detail::queue_status> queues;
 };
 
-/// Needs `capability::next_attempts`.
 struct attempts_request {
   /// Empty = all types.
   std::string type;

@@ -49,7 +49,7 @@ struct key_batch {
   bool has_store = false;
 };
 
-// -- only for `reporting_hosts` -------------------------------------------------------------------
+// -- reports and commands of hosts ----------------------------------------------------------------
 
 /// Asks for a `host_report`.
 struct report_request {

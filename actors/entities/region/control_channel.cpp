@@ -1,10 +1,7 @@
 #include "actors/entities/region/control_channel.hpp"
 
-#include <variant>
-
 #include <caf/message.hpp>
 
-#include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "seam/mailbox.hpp"
 
@@ -20,26 +17,10 @@ caf::message bundled(const control_bundle& bundle) {
   return caf::make_message(control_channel::bundle_format, encode_bundle(bundle));
 }
 
-caf::message unbundled(const listed_actor& gate, const control_header& header,
-                       shard_message message) {
-  if (gate.supports(capability::control_extensions))
-    return caf::make_message(header, extended_shard_message{std::move(message)});
-  strip_plain_headers(message);
-  return std::visit([&](auto& bare) { return caf::make_message(header, std::move(bare)); },
-                    message);
-}
-
 } // namespace
 
 bool control_channel::send(const listed_actor_ptr& gate, const std::string& type,
                            entity_action::send_control action, compat::execution_unit* ctx) {
-  if (!gate->supports(capability::compact_messages)) {
-    // An older process may have replaced the addressee, and would take a delta for a state.
-    if (const auto* change = std::get_if<shard_change>(&action.message);
-        change == nullptr || !change->is_delta)
-      send_to_gate(*gate, unbundled(*gate, {type, action.from}, std::move(action.message)), ctx);
-    return false;
-  }
   if (!is_holding_ && control_outbox::is_urgent(action.message)) {
     control_bundle bundle{std::move(action.from), {}};
     bundle.entries.push_back({type, std::move(action.message)});

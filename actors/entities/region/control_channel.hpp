@@ -1,4 +1,4 @@
-/// Sends the control messages of all entity types of a node, in the format of each receiver.
+/// Sends the control messages of all entity types of a node, in bundles.
 ///
 /// Thread-safe. Messages keep their order if their calls do not overlap.
 #pragma once

@@ -281,15 +281,14 @@ private:
       feed.receive(std::move(*entry));
     } else if (content.match_elements<subscription_grant>()) {
       feed.receive(content.get_as<subscription_grant>(0), now, out);
-    } else {
-      const auto publication = publication_in(*element);
+    } else if (const auto publication = publication_in(*element)) {
       auto bytes = compat::received_bytes(*element);
       if (bytes > 0)
         out.count_as_unread(unread_, bytes);
       else if (feed.is_handing_over())
-        bytes = serialized_size(publication.content);
-      feed.receive(publication, bytes + byte_count::overhead,
-                   feed.has_cuts() && has_unknown_relay(name, publication), now, out);
+        bytes = serialized_size(publication->content);
+      feed.receive(*publication, bytes + byte_count::overhead,
+                   feed.has_cuts() && has_unknown_relay(name, *publication), now, out);
     }
   }
 

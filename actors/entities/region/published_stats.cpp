@@ -21,16 +21,10 @@ namespace {
 using health_values = std::map<std::string, std::uint64_t>;
 using finding_texts = std::vector<std::map<std::string, std::string>>;
 
-/// Hosts up to 0.6.0 report a high share of business refusals, with this advice.
-constexpr std::string_view refusal_advice =
-    "the handlers respond with these errors; check the services that they call";
-
 finding_topic topic_of(std::string_view advice) {
   if (advice == paused_wakeups_advice)
     return finding_topic::paused_wakeups;
-  if (advice == parked_entity_advice)
-    return finding_topic::parked_entity;
-  return advice == refusal_advice ? finding_topic::refusals : finding_topic::other;
+  return advice == parked_entity_advice ? finding_topic::parked_entity : finding_topic::other;
 }
 
 expected<merged_map> entries_of_type(const state_access& node, std::string_view key,
@@ -134,14 +128,6 @@ expected<std::vector<entity_stats>> published_entity_hosts(const state_access& n
   });
 }
 
-std::set<node_id> reporting_hosts(const state_access& node) {
-  auto formats = node.get_merged_map_state(entity_reports_key).value_or(merged_map{});
-  std::set<node_id> hosts;
-  for (const auto& [host, value] : formats[entity_report_format])
-    hosts.insert(host);
-  return hosts;
-}
-
 void publish_entity_findings(state_access& node, const std::string& type,
                              const std::vector<finding>& findings) {
   finding_texts texts;
@@ -168,8 +154,7 @@ std::vector<finding> published_entity_findings(const state_access& node) {
       for (auto& found : findings_in(bytes).value_or(std::vector<finding>{})) {
         found.types = {type};
         found.hosts = {host};
-        if (found.topic != finding_topic::refusals)
-          result.push_back(std::move(found));
+        result.push_back(std::move(found));
       }
   return result;
 }

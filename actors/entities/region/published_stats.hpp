@@ -1,6 +1,6 @@
 /// How hosts gossip their `entity_stats`.
 ///
-/// Nodes of 7245f65 reject a value of `caf.census` with more fields than they know. So later fields
+/// A node rejects a value of `caf.census` with more fields than it knows. So all further fields
 /// travel under `caf.health`, as a map from names to numbers without the zeros. Readers skip names
 /// that they do not know, and a host without such numbers publishes nothing there.
 ///
@@ -12,7 +12,6 @@
 #include <array>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,7 +28,7 @@ struct encoded_stats;
 
 inline constexpr std::string_view entity_health_key = "caf.health";
 inline constexpr std::string_view entity_faults_key = "caf.faults";
-/// Published once by each host whose gate knows `report_request` and the messages beside it.
+/// Published once by each host. A node of 0.7.0 sends its surveys only to hosts with this key.
 inline constexpr std::string_view entity_reports_key = "caf.reports";
 /// The map key under `entity_reports_key`.
 inline constexpr const char* entity_report_format = "v1";
@@ -104,10 +103,6 @@ void publish_entity_stats(state_access& node, const entity_stats& stats);
 /// The same, with zeros for each host that has gossiped only its profile or candidacy.
 [[nodiscard]] expected<std::vector<entity_stats>> published_entity_hosts(const state_access& node,
                                                                          std::string_view type);
-
-/// Returns the hosts that publish `entity_reports_key`. Hosts of 0.4.0 do not, and would log each
-/// such request as refused.
-[[nodiscard]] std::set<node_id> reporting_hosts(const state_access& node);
 
 /// Writes only if they have changed. Omits the last findings if the value would be too large.
 void publish_entity_findings(state_access& node, const std::string& type,

@@ -88,14 +88,12 @@ void shard_region::run(entity_action::notify& action, const action_context& cont
   if (action.to.id == self.id)
     return receive(self, *action.notice, context.unit);
   const auto* gate = context.to.gates.find(action.to.id);
-  if (gate == nullptr || !(*gate)->supports(capability::effects))
+  if (gate == nullptr)
     return;
   const control_header header{name_, self};
   auto suffix = encode_notice_suffix(*action.notice);
   compat::enqueue((*gate)->handle(), nullptr, caf::make_message_id(),
-                  !(*gate)->supports(capability::participant_factories)
-                      ? caf::make_message(header, std::move(*action.notice))
-                      : caf::make_message(header, std::move(*action.notice), std::move(suffix)),
+                  caf::make_message(header, std::move(*action.notice), std::move(suffix)),
                   context.unit);
 }
 

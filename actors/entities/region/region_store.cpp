@@ -95,13 +95,6 @@ void region_store::run(const entity_action::poll& action) {
   executor_->submit(id_, detail::store_lane::poll, detail::poll_request{action.query});
 }
 
-void region_store::run(entity_action::unfence& action) {
-  submit([this, shards = std::move(action.shards)] {
-    const auto result = adapter_.unfence(shards);
-    finish(0, [&](entity_core& core, time_point now) { core.unfenced(result, now); });
-  });
-}
-
 // -- for the executor -----------------------------------------------------------------------------
 
 detail::store_request region_store::take_request(detail::store_lane lane, detail::batch_size room) {

@@ -46,7 +46,6 @@ public:
   void run(const entity_action::offer& action);
   void run(entity_action::write_finally& action);
   void run(const entity_action::poll& action);
-  void run(entity_action::unfence& action);
   /// Runs a job that may block, and may call `adapter`.
   void submit(std::function<void()> job, detail::store_lane lane = detail::store_lane::job);
 

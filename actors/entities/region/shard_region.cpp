@@ -20,10 +20,10 @@
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
-#include "actors/entities/calls/call_identity.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/serialization/request_hashes.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
 #include "actors/entities/services/service_provider.hpp"
 #include "actors/entities/spans/traced_envelope.hpp"
@@ -129,7 +129,8 @@ std::unique_ptr<entity_payload> make_envelope(caf::actor_system& sys,
   if (const auto& content = element->content();
       content.size() == 2 && compat::holds_at<keyed_request>(content, 1)) {
     const auto& request = content.get_as<keyed_request>(1);
-    call = std::make_shared<detail::keyed_call>(identify_call(sys, request));
+    call = std::make_shared<detail::keyed_call>(
+        with_equivalent_hashes(sys, request.call(), request.message));
   }
   auto envelope = std::make_unique<entity_envelope>(std::move(element), may_be_seen);
   envelope->call = std::move(call);
@@ -600,10 +601,6 @@ void shard_region::run(entity_action::send_control& action, const action_context
   const auto* gate = context.to.gates.find(action.to.id);
   if (gate == nullptr)
     return;
-  if (!(*gate)->supports(capability::control_extensions) && type_.may_use_last_message)
-    if (const auto keys = remove_typed_states(action.message); !keys.empty())
-      reports_.report_dropped_states(
-          keys, "its new host runs version 0.3.0, which keeps no state without `inspect`");
   const caf::timespan delay = action.delay_max;
   if (module_.entities().control().send(*gate, name_, std::move(action), context.unit))
     compat::tell(context.to.own.manager, delay, caf::flush_atom{});
@@ -611,27 +608,10 @@ void shard_region::run(entity_action::send_control& action, const action_context
 
 void shard_region::run(entity_action::forward& action, const action_context& context) {
   auto& envelope = static_cast<entity_envelope&>(*action.message.payload);
-  const bool is_keyed = envelope.call != nullptr;
-  if (const auto* gate =
-          is_keyed || envelope.is_command() ? context.to.gates.find(action.to.id) : nullptr;
-      gate != nullptr
-      && !(*gate)->supports(is_keyed ? capability::effects : capability::entity_commands))
-    return decide([&](entity_core& core, time_point) {
-      core.reject(std::move(action.message),
-                  {errc::invalid_state,
-                   "the entity's owner " + in_quotes(action.to.id) + " runs a release that cannot "
-                       + (is_keyed ? "handle keyed requests" : "describe or delete entities")
-                       + "; upgrade it"});
-    });
   if (action.message.header.is_inherited())
     keep_response_route(wire(), envelope);
   const auto* region = context.to.proxies.find(action.to.id);
-  const auto* gate = envelope.trace ? context.to.gates.find(action.to.id) : nullptr;
-  const auto address = gate != nullptr && (*gate)->supports(capability::trace_contexts)
-                           ? address_with_context
-                           : for_region;
-  if (envelope.trace && address == for_region && region != nullptr)
-    ++wire().counters().contexts_dropped;
+  const auto address = envelope.trace ? address_with_context : for_region;
   if (region == nullptr)
     decide([&](entity_core& core, time_point at) { core.receive(std::move(action.message), at); });
   else if ((*region)->local)

@@ -10,8 +10,7 @@ namespace {
 /// Only `settle_time` separates two owners for a message without a sequence number.
 bool is_above(const watermark_map& watermarks, const topic_publication& publication) {
   const auto known = watermarks.find(publication.origin);
-  return known == watermarks.end() || publication.sequence == 0
-         || publication.sequence > known->second;
+  return known == watermarks.end() || publication.sequence > known->second;
 }
 
 void raise_watermarks(watermark_map& watermarks, const watermark_map& others) {
@@ -79,7 +78,7 @@ bool subscription_feed::has_released() const {
 
 void subscription_feed::receive(const topic_publication& publication, std::size_t bytes,
                                 bool has_unknown_relay, time_point now, output& out) {
-  if (publication.sequence > 0 && !watermarks_.advance(publication.origin, publication.sequence))
+  if (!watermarks_.advance(publication.origin, publication.sequence))
     return;
   expire_cuts(now);
   for (const auto& limit : cuts_)
@@ -87,9 +86,7 @@ void subscription_feed::receive(const topic_publication& publication, std::size_
   for (const auto& [key, known_cut] : active_)
     if (const auto limit = known_cut.lock(); !limit || is_above(limit->watermarks, publication))
       out.deliver(key, publication);
-  if (publication.sequence == 0 && (!pending_.empty() || !released_.empty()))
-    out.report_loss(1, "its publisher runs an earlier release, and a subscribed entity migrates");
-  if (publication.sequence == 0 || (pending_.empty() && released_.empty()))
+  if (pending_.empty() && released_.empty())
     return;
   log_.push_back({publication, bytes});
   log_bytes_ += bytes;

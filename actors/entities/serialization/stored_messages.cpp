@@ -128,7 +128,7 @@ expected<std::string> encode_outcome(caf::actor_system& sys, const caf::message&
 }
 
 std::string response_or_error(caf::actor_system& sys, expected<std::string> response) {
-  if (response && detail::decode_refusal(*response)) // A caller of 0.5.0 knows only errors.
+  if (response && detail::decode_refusal(*response)) // Keyed callers expect an error.
     response = encode_response(sys, decode_response(sys, *response));
   return response ? std::move(*response)
                   : encode_response(sys, caf::make_message(to_caf(response.error()))).value_or("");

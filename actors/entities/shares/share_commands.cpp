@@ -19,11 +19,6 @@ namespace caf_gossip::detail {
 
 namespace {
 
-std::string why_cluster_ignores_shares(const cluster& node, const entity_services& services) {
-  return why_shares_are_ignored(published_shares(node),
-                                current_entity_view(node, *services.directory(), "").living());
-}
-
 void add_region_status(const cluster& node, shard_region& region, host_status& status) {
   entity_stats stats;
   bool is_empty = true;
@@ -53,8 +48,6 @@ void add_region_status(const cluster& node, shard_region& region, host_status& s
 host_status status_with_share(const cluster& node, const entity_services& services,
                               const published_share& share) {
   host_status status{share.weight, share.is_capped, share.is_draining, share.is_draining};
-  if (share.share() != host_share{})
-    status.problem = why_cluster_ignores_shares(node, services);
   for (const auto& type : services.entities().all())
     if (type.region->type().make)
       add_region_status(node, *type.region, status);
@@ -91,20 +84,12 @@ expected<host_status> execute_share_request(caf::actor_system& sys, const share_
 }
 
 std::vector<finding> share_findings(caf::actor_system& sys) {
-  const auto node = cluster::of(sys);
-  const auto* services = entity_services::of(sys);
   std::vector<finding> result;
-  bool is_any_set = false;
-  for (const auto& [host, published] : published_shares(node)) {
-    is_any_set = is_any_set || published.share() != host_share{};
+  for (const auto& [host, published] : published_shares(cluster::of(sys)))
     if (published.is_draining)
       result.push_back(
           {"host " + in_quotes(host) + " is draining or drained",
            "see `gossipctl hosts`; stop the host, or run `gossipctl drain --undo HOST`"});
-  }
-  if (is_any_set && services != nullptr)
-    if (auto reason = why_cluster_ignores_shares(node, *services); !reason.empty())
-      result.push_back({std::move(reason), "upgrade all members and clients"});
   return result;
 }
 

@@ -97,7 +97,7 @@ void entity_span::fail(const error& failure) const {
     text = failure.text;
   else if (const auto exception = failure.text.rfind("thrown: "); exception != std::string::npos)
     text = failure.text.substr(exception);
-  else if (const auto unhandled = failure.text.rfind("unhandled exception of "); // 0.6.0 on 1.x
+  else if (const auto unhandled = failure.text.rfind("unhandled exception of "); // CAF 1.x
            unhandled != std::string::npos)
     text = failure.text.substr(unhandled);
 }

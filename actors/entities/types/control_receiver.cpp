@@ -78,7 +78,7 @@ void control_receiver::respond_as_bystander(bool is_retry) {
   const auto is_known = [&](const std::string& type) { return types.find(type) != nullptr; };
   bool needs_flush = false;
   for (auto& response : bystander_.respond(view.living(), is_known, gate_.clock().now()))
-    if (const auto gate = hosts.member(response.peer.id, capability::none))
+    if (const auto gate = hosts.member(response.peer.id))
       needs_flush |=
           types.control().send(*gate, response.type,
                                {self, response.peer, std::move(response.message)}, gate_.context());

@@ -73,20 +73,10 @@ caf::message_handler operator_handlers(caf::event_based_actor* gate) {
 
 caf::message_handler entity_handlers(caf::event_based_actor* gate) {
   const auto receiver = std::make_shared<detail::control_receiver>(*gate);
-  const auto receive = [receiver](const control_header& header, shard_message message) {
-    detail::control_bundle bundle{header.from, {}};
-    bundle.entries.push_back({header.type, std::move(message)});
-    receiver->receive(std::move(bundle));
-  };
-  const auto receive_bare = [receive](const control_header& header, shard_message message) {
-    add_legacy_lineages(message);
-    receive(header, std::move(message));
-  };
   using header_ref = const control_header&;
   const caf::message_handler control{
       [=](std::uint8_t format, const std::string& bytes) { receiver->receive(format, bytes); },
       [=](caf::tick_atom, bool is_retry) { receiver->respond_as_bystander(is_retry); },
-      [=](header_ref header, extended_shard_message& x) { receive(header, std::move(x.message)); },
       [=](header_ref header, const message_recall& request) {
         if (const auto region = addressed_region(gate, header))
           region->recall(request, gate->current_sender(), gate->context());
@@ -97,10 +87,6 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
             core.recall_acknowledged(ack.number, now);
           });
       },
-      [=](header_ref header, const detail::entity_notice& notice) {
-        if (const auto region = addressed_region(gate, header))
-          region->receive(header.from, notice, gate->context());
-      },
       [=](header_ref header, detail::entity_notice& notice, const std::string& suffix) {
         if (const auto region = addressed_region(gate, header);
             region && decode_notice_suffix(suffix, notice))
@@ -109,13 +95,7 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](header_ref header, caf::flush_atom) {
         if (const auto region = addressed_region(gate, header))
           region->execute(gate->context());
-      },
-      [=](header_ref header, shard_change& x) { receive_bare(header, std::move(x)); },
-      [=](header_ref header, replica_ack& x) { receive_bare(header, std::move(x)); },
-      [=](header_ref header, shard_claim& x) { receive_bare(header, std::move(x)); },
-      [=](header_ref header, shard_grant& x) { receive_bare(header, std::move(x)); },
-      [=](header_ref header, shard_snapshots& x) { receive_bare(header, std::move(x)); },
-      [=](header_ref header, const shard_echo& x) { receive_bare(header, x); }};
+      }};
   return control.or_else(operator_handlers(gate));
 }
 

@@ -60,8 +60,7 @@ public:
   /// Replaces `gossip.host-weight`. Errors: invalid_argument unless it is 1 to 10 000.
   [[nodiscard]] expected<void> set_host_weight(std::uint32_t weight);
   /// Starts to move all shards and replicas to other hosts. This node stays a member, and can still
-  /// call entities. Errors: invalid_state if no other host can take one of its types, or if a
-  /// member or client is older than 0.5.0.
+  /// call entities. Errors: invalid_state if no other host can take one of its types.
   [[nodiscard]] expected<void> drain();
   [[nodiscard]] expected<void> undrain();
   [[nodiscard]] expected<host_status> hosting() const;
@@ -70,7 +69,7 @@ public:
   // They ask the hosts and wait; actors send entity_inspection.hpp to `entity_inspector()`. Any
   // member or client may call them, also without a call of `entities`. Errors of all: disabled,
   // actor_not_found (the type has no host), wrong_interface (another key type), wrong_protocol (a
-  // host of an earlier version), timeout, and the errors of the entity's owner or its store.
+  // refused host), timeout, and the errors of the entity's owner or its store.
 
   /// Returns a page of ids, in memory or in the store, in no useful order. Pass the page's `next`
   /// until it is empty. An id that exists throughout appears, and twice if it is first saved
@@ -106,7 +105,7 @@ public:
   // -- stored messages (operate/dead-letters.md) --------------------------------------------------
 
   /// These work like the calls above, on one page at a time. Further errors: disabled (the store is
-  /// not built in), wrong_protocol (all hosts of the type run 0.5.0 or earlier). After an error a
+  /// not built in). After an error a
   /// change may have happened.
   [[nodiscard]] expected<message_page> list_messages(const message_query& query) const;
   /// Counts all stored messages and reminders, and without `id` the contexts of the type's open

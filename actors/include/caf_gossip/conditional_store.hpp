@@ -74,9 +74,7 @@ public:
   /// Lets the lease expire now if `holder` has it. Otherwise it does nothing.
   virtual expected<void> release_lease(const std::string& name, const std::string& holder) = 0;
 
-  /// Called before these shards migrate to a node that only writes without conditions. A store that
-  /// shares its rows with such nodes must accept their writes to these shards from then on. The
-  /// default does nothing.
+  /// The library never calls it, and the default does nothing.
   virtual expected<void> unfence(const std::string& type, std::span<const std::uint16_t> shards);
 
   // The unconditional calls, for imports and tools. Use them while the entity is not active.

@@ -115,8 +115,8 @@ using durable_result_t = typename detail::response_values_of<Target, Values...>:
 /// A later turn gets exactly one message: the values of the tuple `context`, followed by the
 /// response or by `refused`. There is no timeout.
 ///
-/// An error also rolls the turn back: those of `send_durable`, actor_not_found while the target
-/// has no host, and wrong_protocol while a host of either type runs 0.5.0 or earlier.
+/// An error also rolls the turn back: those of `send_durable`, and actor_not_found while the
+/// target has no host.
 template <class Self, class Target, class Context, class... Values>
 expected<void> request_durable([[maybe_unused]] Self self, [[maybe_unused]] const Target& target,
                                [[maybe_unused]] const Context& context,

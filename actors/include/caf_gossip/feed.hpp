@@ -67,7 +67,7 @@ inline constexpr event_type_list<Event, Others...> event_types{};
 struct event_origin {
   /// The entity type that has added the event.
   std::string source_type;
-  /// As in `feed_event`, or 0 if a host of 0.6.0 has delivered the event.
+  /// As in `feed_event`, or 0 if 0.6.0 has put the event into the inbox.
   std::int64_t position = 0;
   /// An idempotency key for a provider. It equals `feed_event::cursor`, so it differs if a restored
   /// database reuses the position. With position 0 it is unique too, but a rebuild gets another.
@@ -170,7 +170,7 @@ expected<void> add_event(const participant<State, Key>& source, const Values&...
 /// The database keeps the position for this entity and `sources`; `name` is its label. Call it on
 /// each start of each host of `followers`, because on other hosts the events wait. It blocks for
 /// the store. Errors: invalid_argument; state_not_found for a new follower whose history has
-/// expired; wrong_protocol beside a host of 0.5.0; those of the store.
+/// expired; those of the store.
 template <class Key>
 [[nodiscard]] expected<void> follow(const cluster& node, const std::string& name,
                                     const any_actor& sources, const any_actor& followers,

@@ -31,8 +31,7 @@ inline constexpr std::int64_t group_format = 1;
 [[nodiscard]] std::string key_hash(std::string_view key);
 
 [[nodiscard]] inline std::string erasure_disabled_error(const std::string& type) {
-  return "call enable_erasure for '" + type
-         + "' before a purge, once no host runs 0.4.0 or earlier";
+  return "call enable_erasure for '" + type + "' before a purge";
 }
 
 [[nodiscard]] inline bool clears_items(const entity_change& change) {

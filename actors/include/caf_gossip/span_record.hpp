@@ -48,7 +48,7 @@ struct tracing_metrics {
   std::uint64_t traces_rate_limited = 0;
   /// Spans whose incoming headers were invalid or too large.
   std::uint64_t headers_malformed = 0;
-  /// Messages that lost their trace context to a size limit or to a host of 0.5.0. Each attempt
+  /// Messages that lost their trace context to a size limit. Each attempt
   /// counts.
   std::uint64_t contexts_dropped = 0;
 };

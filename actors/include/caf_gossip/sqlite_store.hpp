@@ -96,9 +96,8 @@ public:
   expected<void> release_lease(const std::string& name, const std::string& holder) override;
 
   /// Deletes the tags, plain headers and tombstones of these shards. States and wake times stay.
-  expected<void> unfence(const std::string& type, std::span<const std::uint16_t> shards) override;
 
-  /// A fenced key gets a new tag. Any other key stays unfenced, so older nodes can still write it.
+  /// A fenced key gets a new tag. Any other key stays unfenced: its state determines its tag.
   /// With erasure, each key gets a tag.
   expected<void> save(const std::string& type, const std::string& key,
                       const std::string& state) override;

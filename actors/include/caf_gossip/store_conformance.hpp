@@ -131,7 +131,6 @@ inline std::vector<check> all_checks(const store_opener& open, const conformance
       {"batches", check_batches},
       {"batch conditions", check_batch_conditions},
       {"unconditional calls", check_unconditional_calls},
-      {"unfence", check_unfence},
       {"wake times", check_wake_times},
       {"wakeup selection", check_wakeup_selection},
       {"wakeup pages", check_wakeup_pages},

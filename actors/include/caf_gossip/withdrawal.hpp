@@ -23,8 +23,7 @@ class service_call;
 /// taken effect, or may still do so.
 ///
 /// If `call` is empty or known to have its outcome, the result is `invalid_state`, and the turn
-/// continues. Any other error rolls the turn back: invalid_argument with a store of the program,
-/// and wrong_protocol while a host of the caller or of the service runs 0.6.0 or earlier.
+/// continues. Any other error rolls the turn back: invalid_argument with a store of the program.
 expected<void> withdraw(caf::scheduled_actor* self, service_call& call);
 
 /// Names a call of one entity. Keep it in that entity's state or in a `stored_map`.

@@ -35,17 +35,10 @@ void client_guide::receive(const std::shared_ptr<peer_connection>& from, const b
     return;
   }
   waiting_.insert_or_assign(from, *question);
-  if (question->number < detail::weighted_questions_from) {
-    older_clients_.insert(from);
-    older_clients_until_ = never;
-  }
 }
 
 void client_guide::look() {
   wake_->reset();
-  if (std::erase_if(older_clients_, [](const auto& link) { return !link->is_connected(); }) > 0
-      && older_clients_.empty())
-    older_clients_until_ = state_->now() + older_client_memory;
   std::erase_if(waiting_, [](const auto& one) { return !one.first->is_connected(); });
   *told_ = waiting_.empty() ? 0 : hash_of_store(*state_);
   if (waiting_.empty())

@@ -2,28 +2,22 @@
 #pragma once
 
 #include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
-#include <set>
 
 #include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/cluster/membership/shared_view.hpp"
 #include "actors/remoting/clients/notes.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "actors/remoting/links/remoting.hpp"
-#include "caf_gossip/base/time.hpp"
 
 namespace caf_gossip {
 
 /// For one thread at a time.
 class client_guide {
 public:
-  /// So that short-lived older clients do not move shards back and forth.
-  static constexpr std::chrono::minutes older_client_memory{5};
-
   /// `wake` lets somebody call `look` soon. Any thread may call it.
   client_guide(std::shared_ptr<remoting> wire, std::shared_ptr<const shared_view> view,
                std::shared_ptr<shared_gossiper> state, std::function<void()> wake);
@@ -34,8 +28,6 @@ public:
   void look();
   /// Tells all clients, also those that follow another member.
   void tell_death(const node_id& who) const;
-  /// Until when a client before 0.5.0 counts as present; `never` while it is connected.
-  [[nodiscard]] time_point older_clients_until() const { return older_clients_until_; }
 
 private:
   std::shared_ptr<remoting> wire_;
@@ -46,8 +38,6 @@ private:
   std::shared_ptr<wake_up> wake_;
   /// At most `clients-max`.
   std::map<std::shared_ptr<peer_connection>, client_question> waiting_;
-  std::set<std::shared_ptr<peer_connection>> older_clients_;
-  time_point older_clients_until_{};
 };
 
 } // namespace caf_gossip

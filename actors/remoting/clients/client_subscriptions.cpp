@@ -29,22 +29,15 @@ public:
 
   [[nodiscard]] const topic_channel& channel() const { return *channel_; }
 
-  void drop_unsequenced_until(time_point end) {
-    const std::lock_guard guard{mutex_};
-    unsequenced_from_ = end;
-  }
-
   void receive(caf::mailbox_element& element, compat::execution_unit* ctx) {
     const auto publication = publication_in(element);
     const auto wire = wire_.lock();
     // Local subscribers get this client's own messages directly.
-    if (!wire || publication.origin == own_origin_)
+    if (!wire || !publication || publication->origin == own_origin_)
       return;
-    const auto now = wire->system().clock().now();
     const std::lock_guard guard{mutex_};
-    if (publication.sequence == 0 ? now >= unsequenced_from_
-                                  : watermarks_.advance(publication.origin, publication.sequence))
-      channel_->subscribers().send_counted(publication.sender, publication.content,
+    if (watermarks_.advance(publication->origin, publication->sequence))
+      channel_->subscribers().send_counted(publication->sender, publication->content,
                                            compat::received_bytes(element), *wire, ctx);
   }
 
@@ -54,7 +47,6 @@ private:
   const std::uint64_t own_origin_;
   std::mutex mutex_;
   publisher_watermarks watermarks_;
-  time_point unsequenced_from_{};
 };
 
 client_subscriptions::client_subscriptions(std::shared_ptr<topic_registry> registry,
@@ -81,7 +73,7 @@ time_point client_subscriptions::poll(time_point now) {
   const auto gates = directory_->index().find(gate_name);
   actor_listing gateways;
   std::ranges::copy_if(*gates, std::back_inserter(gateways), [](const auto& gate) {
-    return gate->revision >= 1 && gate->link->is_connected() && !gate->link->is_draining();
+    return gate->link->is_connected() && !gate->link->is_draining();
   });
   auto next = never;
   for (auto& [topic, current] : sessions_) {
@@ -97,8 +89,8 @@ time_point client_subscriptions::poll(time_point now) {
           "topic " + topic,
           "this client receives no messages from other nodes, and keeps retrying: "
               + current.refusal.value_or(
-                  "no connected member forwards topics; this requires a member of "
-                  "version 0.4.0 or later with gossip.actors-enabled=true"));
+                  "no connected member forwards topics; this requires a member with "
+                  "gossip.actors-enabled=true"));
     }
     next = std::min({next, current.warn_at, current.retry_at > now ? current.retry_at : never});
   }
@@ -160,7 +152,6 @@ void client_subscriptions::handle_response(const std::string& topic, caf::actor_
 void client_subscriptions::disconnect(session& current, time_point now) {
   close_topic_relay(current.inbox);
   current.gate = nullptr;
-  current.filter->drop_unsequenced_until(now + unsequenced_gap);
   if (std::exchange(current.is_confirmed, false))
     current.warn_at = now + warning_delay;
 }

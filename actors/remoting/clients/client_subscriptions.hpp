@@ -35,9 +35,6 @@ public:
   static constexpr std::chrono::milliseconds retry_delay{250};
   /// A topic that has no gateway for this long is reported. So is a client without a guide.
   static constexpr std::chrono::seconds warning_delay{3};
-  /// Messages without a sequence number are dropped for this long after a change of the gateway,
-  /// because the earlier gateway may have delivered them.
-  static constexpr std::chrono::milliseconds unsequenced_gap{500};
 
   using response_handler = std::function<void(const expected<void>&)>;
   /// Sends the request to a gate. Later it calls the handler, and then `poll`.

@@ -21,7 +21,6 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/node_id.hpp>
 
-#include "actors/remoting/directory/capability.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/errc.hpp"
@@ -56,10 +55,8 @@ struct listed_actor {
     return std::ranges::includes(interface, messages);
   }
 
-  /// Only for a `caf.gate`.
-  [[nodiscard]] bool supports(capability needed) const {
-    return local || caf_gossip::supports(revision, needed);
-  }
+  /// Its member runs a release that this node cannot work with.
+  [[nodiscard]] bool is_refused() const { return link && link->is_blocked(); }
 
   /// Passes on what `chooser` has got, which gets it back if the member leaves before it was sent.
   void send(caf::mailbox_element_ptr what, compat::execution_unit* ctx,

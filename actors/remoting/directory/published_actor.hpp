@@ -7,12 +7,16 @@
 
 #include <caf/error.hpp>
 
-#include "actors/remoting/directory/capability.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/fields.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {
+
+/// The revision of the messages between actors that this node announces in the entry of its gate.
+inline constexpr std::uint8_t remoting_revision = 5;
+/// That of 0.7.0. A member with a lower revision is refused.
+inline constexpr std::uint8_t remoting_revision_min = 5;
 
 /// What a transaction's entry says about its coordinator; see `coordinator_candidate`.
 struct transaction_marks {
@@ -35,7 +39,7 @@ struct published_actor {
   /// The entry of a running `caf.gate` has no exit reason, and carries its node's revision there.
   /// The node's other entries can reach a peer first.
   [[nodiscard]] std::uint8_t revision() const { return has_ended ? 0 : reason; }
-  /// A running transaction likewise uses `category`, which releases up to 0.6.0 leave at 0.
+  /// A running transaction likewise uses `category`.
   [[nodiscard]] std::uint64_t database_number() const { return has_ended ? 0 : category; }
 
   /// Nothing for an actor that ended normally.

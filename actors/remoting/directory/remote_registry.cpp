@@ -10,6 +10,24 @@
 
 namespace caf_gossip {
 
+namespace {
+
+expected<void> accept_gate(const gossip_update& update, peer_connection& link,
+                           const published_actor& gate) {
+  if (gate.revision() >= remoting_revision_min) {
+    link.enable_relaying({update.member_id, update.incarnation, {}});
+    return {};
+  }
+  const auto refusal =
+      fail(errc::wrong_protocol, "member " + in_quotes(update.member_id)
+                                     + " runs a caf_gossip before 0.7.0, which cannot work with "
+                                       "releases after 0.7.0; upgrade all nodes to 0.7.0 first");
+  link.block(to_caf(refusal.value()));
+  return refusal;
+}
+
+} // namespace
+
 std::shared_ptr<peer_connection> remote_registry::add_peer(const node_id& id,
                                                            std::uint64_t incarnation) {
   assert(wire_);
@@ -30,24 +48,22 @@ std::shared_ptr<peer_connection> remote_registry::link_to(const node_id& id) con
   return found == peers_.end() ? nullptr : found->second.link;
 }
 
-void remote_registry::entry_changed(const gossip_update& update) {
+expected<void> remote_registry::entry_changed(const gossip_update& update) {
   if (!wire_ || (update.removed && !peers_.contains(update.member_id))
-      || !add_peer(update.member_id, update.incarnation))
-    return;
+      || !add_peer(update.member_id, update.incarnation) || !update.map_key)
+    return {};
   auto& owner = peers_.at(update.member_id);
-  if (update.key == endpoint_key && !update.removed) {
-    owner.link->block(
-        to_caf({errc::wrong_protocol, in_quotes(update.member_id)
-                                          + " runs an earlier version of caf_gossip, whose actors "
-                                            "are reachable only from that version"}));
-  } else if (update.key == actors_key && update.map_key) {
-    const auto entry = update.removed ? fail(errc::actor_not_found, "")
-                                      : from_bytes<published_actor>(update.value);
-    if (entry)
-      set_actor(update, owner, *entry);
-    else
-      remove_actor(owner, *update.map_key, actor_down_cause::withdrawn);
+  const auto entry =
+      update.removed ? fail(errc::actor_not_found, "") : from_bytes<published_actor>(update.value);
+  if (!entry) {
+    remove_actor(owner, *update.map_key, actor_down_cause::withdrawn);
+    return {};
   }
+  // First, so that no watcher of the gate finds the connection usable.
+  const bool is_running_gate = entry->name == gate_name && !entry->has_ended;
+  auto accepted = is_running_gate ? accept_gate(update, *owner.link, *entry) : expected<void>{};
+  set_actor(update, owner, *entry);
+  return accepted;
 }
 
 void remote_registry::set_actor(const gossip_update& update, peer& owner,
@@ -61,9 +77,6 @@ void remote_registry::set_actor(const gossip_update& update, peer& owner,
       known != owner.listed.end()
       && (known->second->id != entry.id || known->second->name != entry.name))
     remove_actor(owner, key, actor_down_cause::withdrawn); // The key has been reused.
-  if (entry.name == gate_name && supports(entry.revision(), capability::relaying))
-    owner.link->enable_relaying({update.member_id, update.incarnation, {}},
-                                supports(entry.revision(), capability::compact_messages));
   // A drain request may overtake the names of its sender.
   if (owner.listed.contains(key)
       || (owner.link->is_draining() && !is_kept_while_leaving(entry.name)))

@@ -36,8 +36,9 @@ public:
   /// Returns nullptr for a member that has published nothing.
   [[nodiscard]] std::shared_ptr<peer_connection> link_to(const node_id& id) const;
 
-  /// Another member has changed what it publishes.
-  void entry_changed(const gossip_update& update);
+  /// Another member has changed what it publishes. If that shows a revision below
+  /// `remoting_revision_min`, it blocks the member's connection, and fails with wrong_protocol.
+  [[nodiscard]] expected<void> entry_changed(const gossip_update& update);
   /// Returns false if the change concerns a replaced incarnation.
   bool member_changed(const member_status_changed& change);
 

@@ -229,7 +229,7 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
       stream ? stream->send(envelope, content)
              : tl::unexpected<error>{error{errc::send_failed, "the connection is closed"}};
   if (sent)
-    count_sent(*stream, content_bytes);
+    count_sent(content_bytes);
   if (sent && *sent)
     flush_soon(stream, sys, is_own_unit ? ctx : nullptr);
   // The end of the connection may have failed the request before.
@@ -240,17 +240,10 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
     reject(target, message, to_caf(sent.error()));
 }
 
-/// Members of 0.5.0 do not ping their clients. A client therefore puts pings between its messages,
-/// so that a backlog on a slow network does not look like silence.
-void peer_connection::count_sent(net::letter_stream& stream, std::size_t content_bytes) {
-  constexpr std::uint64_t messages_per_ping = 1024;
-  constexpr std::uint64_t bytes_per_ping = std::uint64_t{64} << 10U;
+void peer_connection::count_sent(std::size_t content_bytes) {
   ++wire_->counters().messages_sent;
-  const auto messages = ++counters_.messages_sent;
-  const auto bytes = counters_.bytes_sent += content_bytes;
-  if ((messages % messages_per_ping == 0 || bytes % bytes_per_ping < content_bytes)
-      && !wire_->relays().is_enabled() && understands_pings())
-    send_frame(stream, {relay_frame_type::ping});
+  ++counters_.messages_sent;
+  counters_.bytes_sent += content_bytes;
 }
 
 /// The response to a delegated request of another member goes there directly, unless a local stage
@@ -522,7 +515,7 @@ void peer_connection::on_connected(const std::shared_ptr<net::letter_stream>& st
     silent_ticks_ = 0;
   guard.unlock();
   if (role == connection_role::refused)
-    stream->close("the member is gone");
+    stream->close("the member is gone or refused");
   if (role == connection_role::first)
     start_sending(stream);
 }
@@ -601,6 +594,8 @@ void peer_connection::block(const caf::error& reason) {
   const auto messages = lifecycle_.block();
   guard.unlock();
   reject(messages, reason);
+  for (const auto& stream : streams())
+    stream->close("the member is refused");
 }
 
 void peer_connection::close() {
@@ -673,10 +668,10 @@ void peer_connection::drop_untrusted() {
       on_connection_lost(stream.get());
 }
 
-void peer_connection::enable_relaying(const member_ref& member, bool may_idle) {
+void peer_connection::enable_relaying(const member_ref& member) {
   std::unique_lock guard{mutex_};
   relay_identity_ = member;
-  may_idle_ = may_idle;
+  may_idle_ = true;
   const bool is_used = lifecycle_.phase() != peer_phase::idle;
   guard.unlock();
   if (is_used)
@@ -716,6 +711,11 @@ bool peer_connection::is_draining() const {
 bool peer_connection::is_blocked() const {
   const std::lock_guard guard{mutex_};
   return lifecycle_.is_blocked();
+}
+
+caf::error peer_connection::block_reason() const {
+  const std::lock_guard guard{mutex_};
+  return block_reason_;
 }
 
 bool peer_connection::is_connected() const {

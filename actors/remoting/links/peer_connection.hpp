@@ -113,7 +113,7 @@ public:
   void on_exit_via_gossip(std::uint64_t number, const caf::error& reason);
   /// An actor is no longer published. Returns its buffered messages to their routers.
   void withdrawn(std::uint64_t target);
-  /// No message can ever reach the peer; all fail with `reason`.
+  /// Closes the connections, and refuses later ones. All messages fail with `reason`.
   void block(const caf::error& reason);
   /// The peer is gone.
   void close();
@@ -139,6 +139,8 @@ public:
   [[nodiscard]] bool is_connecting() const;
   [[nodiscard]] bool is_connected() const;
   [[nodiscard]] bool is_blocked() const;
+  /// Returns no error unless it is blocked.
+  [[nodiscard]] caf::error block_reason() const;
   [[nodiscard]] bool is_draining() const;
   /// Returns the stream that this node writes to, or nothing.
   [[nodiscard]] std::shared_ptr<net::letter_stream> first_stream() const;
@@ -149,9 +151,9 @@ public:
 
   // -- for relaying (relay/) ----------------------------------------------------------------------
 
-  /// Records that the member understands relay frames. That stays true while the member leaves.
-  /// `may_idle`: it also understands pings, and the handshake that closes an idle connection.
-  void enable_relaying(const member_ref& member, bool may_idle);
+  /// The member's gate has arrived, so it understands relay frames, pings, and the handshake that
+  /// closes an idle connection. That stays true while the member leaves.
+  void enable_relaying(const member_ref& member);
   /// Returns the member if it understands relay frames. No other node may be sent any.
   [[nodiscard]] std::optional<member_ref> relay_identity() const;
   /// `silent_ticks` counts the calls of `count_silence` since bytes last arrived on a direct
@@ -202,7 +204,7 @@ private:
   /// `stream` is that of the decision: on a later one, the message would be out of order.
   void transmit(std::uint64_t target, const caf::mailbox_element& message,
                 compat::execution_unit* ctx, const std::shared_ptr<net::letter_stream>& stream);
-  void count_sent(net::letter_stream& stream, std::size_t content_bytes);
+  void count_sent(std::size_t content_bytes);
   /// Returns the id that the message travels with.
   expected<caf::message_id> track_request(std::uint64_t target,
                                           const caf::mailbox_element& message);

@@ -80,13 +80,11 @@ bool peer_connection::needs_first_ping() {
 void peer_connection::send_heartbeats() {
   std::optional<relay_frame> frame;
   std::unique_lock guard{mutex_};
-  if (!may_idle_)
-    frame = {relay_frame_type::heartbeat};
-  else if (usage().awaits_peer() || stuck_.awaits_bytes())
+  if (usage().awaits_peer() || stuck_.awaits_bytes())
     frame = {relay_frame_type::ping, 0, usage_.next_ping()};
   const auto streams = streams_;
   // A pong through the relay would hide the silence of a direct connection.
-  const bool pings_through_relay = may_idle_ && std::ranges::all_of(streams, is_relayed);
+  const bool pings_through_relay = std::ranges::all_of(streams, is_relayed);
   for (const auto& stream : streams)
     if (frame && !is_relayed(stream))
       stuck_.on_ping(stream.get());

@@ -1,4 +1,4 @@
-/// The wire format of what nodes send each other about topics. Nodes of 7245f65 get none of it.
+/// The wire format of what nodes send each other about topics.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +25,7 @@ using watermark_map = std::map<std::uint64_t, std::uint64_t>;
 struct topic_publication {
   /// The publishing process.
   std::uint64_t origin = 0;
-  /// Increases for each origin and topic, with gaps. It is 0 if the publisher runs 7245f65.
+  /// Increases for each origin and topic, with gaps.
   std::uint64_t sequence = 0;
   /// All sequenced relays that the publisher has sent it to.
   std::vector<relay_id> relays;

@@ -65,6 +65,9 @@ expected<void> admit_peer(actor_directory& directory, const net::caller& peer) {
   const auto may_call = [&](auto& runs) { return runs.may_call(peer.who, peer.is_client); };
   if (auto allowed = directory.monitors().ask(may_call); !allowed)
     return allowed;
+  if (const auto link = directory.wire()->find_peer(caf_node_of(peer.who.id));
+      link && link->is_blocked())
+    return tl::unexpected{from_caf(link->block_reason())};
   if (directory.is_leaving())
     return fail(errc::already_stopped, "this node is leaving the cluster");
   return {};
@@ -179,7 +182,6 @@ directory_actor::behavior_type directory_actor::make_behavior() {
   const auto me = caf::actor_cast<caf::strong_actor_ptr>(this);
   compat::tell(context_.events, subscribe_events{me, start_with::live});
   if (context_.directory->wire()) {
-    compat::tell(context_.events, subscribe_state{me, std::string{endpoint_key}});
     compat::tell(context_.events, subscribe_state{me, std::string{actors_key}});
     open();
   }
@@ -268,7 +270,8 @@ void directory_actor::follow(const member_status_changed& what) {
 void directory_actor::follow(const gossip_update& update) {
   auto& directory = *context_.directory;
   const auto gates = subscriptions_ ? directory.index().find(gate_name) : nullptr;
-  directory.remote().entry_changed(update);
+  if (const auto accepted = directory.remote().entry_changed(update); !accepted)
+    directory.report_loss("refused member", accepted.error().text);
   if (gates && gates != directory.index().find(gate_name))
     tick();
 }
@@ -423,23 +426,13 @@ caf::result<caf::strong_actor_ptr> directory_actor::spawn(const spawn_on_member&
   return answer;
 }
 
-time_point directory_actor::serve_clients() {
-  if (!guide_)
-    return never;
-  guide_->look();
-  const auto until = guide_->older_clients_until();
-  const bool has_older = clock().now() < until;
-  if (std::exchange(has_older_clients_, has_older) || has_older)
-    (void)context_.entities->share().update(
-        system(), [=](detail::published_share& share) { share.serves_older_client = has_older; });
-  return has_older ? until : never;
-}
-
 void directory_actor::tick() {
   const auto next_step = shutdown_ ? shutdown_->poll() : never;
   auto& names = context_.directory->index();
   names.expire(clock().now());
-  const auto next_look = follower_ ? follower_->look() : serve_clients();
+  if (guide_)
+    guide_->look();
+  const auto next_look = follower_ ? follower_->look() : never;
   const auto next_dial = start_dials();
   const auto next_poll = routes_ ? routes_->poll(clock().now()) : never;
   const auto next_retry = subscriptions_ ? subscriptions_->poll(clock().now()) : never;

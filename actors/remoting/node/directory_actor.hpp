@@ -43,7 +43,8 @@ struct directory_context {
 
 /// May this node or client connect? Any thread may call it. Errors: already_stopped while this node
 /// drains, authority_conflict for a client with the id of a member, invalid_state on a client,
-/// stale_incarnation while an earlier incarnation of the peer counts as the member.
+/// stale_incarnation while an earlier incarnation of the peer counts as the member,
+/// wrong_protocol for a member whose release is too old.
 [[nodiscard]] expected<void> admit_peer(actor_directory& directory, const net::caller& peer);
 
 class directory_actor : public in_turn<directory_actor_handle::base> {
@@ -84,8 +85,6 @@ private:
   caf::result<caf::strong_actor_ptr> await(const await_actor& what);
   caf::result<caf::strong_actor_ptr> spawn(const spawn_on_member& what);
   void tick();
-  /// Returns when to call it again.
-  time_point serve_clients();
   void report_losses();
 
   directory_context context_;
@@ -95,7 +94,6 @@ private:
   std::optional<shutdown_driver> shutdown_;
   /// A node that reaches the actors of others has one of the two.
   std::optional<client_guide> guide_;
-  bool has_older_clients_ = false;
   std::optional<client_links> follower_;
   /// Only on a client.
   std::optional<client_subscriptions> subscriptions_;

@@ -146,9 +146,10 @@ void topic_channel::remove_actor(const caf::actor_control_block* actor) {
 expected<void> topic_channel::subscribe_client(const caf::strong_actor_ptr& inbox) {
   const auto forward = [inboxes = clients_.subscribers](caf::mailbox_element_ptr element,
                                                         compat::execution_unit* ctx) {
-    auto publication = publication_in(*element);
-    publication.relays.clear();
-    inboxes->send(nullptr, to_message(std::move(publication)), ctx);
+    if (auto publication = publication_in(*element)) {
+      publication->relays.clear();
+      inboxes->send(nullptr, to_message(std::move(*publication)), ctx);
+    }
   };
   {
     const std::lock_guard guard{relay_mutex_};

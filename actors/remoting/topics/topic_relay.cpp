@@ -60,10 +60,10 @@ caf::message to_message(subscription_backlog entry) {
   return compat::concat(caf::make_message(std::move(entry)), content);
 }
 
-topic_publication publication_in(caf::mailbox_element& element) {
+std::optional<topic_publication> publication_in(caf::mailbox_element& element) {
   auto values = compat::take_content(element);
   if (values.empty() || !values.match_element<topic_publication>(0))
-    return {0, 0, {}, element.sender, std::move(values)};
+    return std::nullopt;
   auto result = values.get_as<topic_publication>(0);
   result.content = compat::without_first(values);
   return result;

@@ -3,8 +3,7 @@
 /// All relays of a topic have the same name in the directory, and a publisher sends each message to
 /// each of them. A *plain* relay serves the ordinary actors of its node. A *sequenced* relay serves
 /// clients or the entities of one type, whose subscriptions move between nodes. Its interface names
-/// that role, and makes publishers send a `topic_publication`. Publishers of 7245f65 ignore the
-/// interface, and send the bare content.
+/// that role, and makes publishers send a `topic_publication`.
 #pragma once
 
 #include <cstddef>
@@ -39,9 +38,8 @@ void close_topic_relay(caf::strong_actor_ptr& relay);
 [[nodiscard]] caf::message to_message(topic_publication publication);
 [[nodiscard]] caf::message to_message(subscription_backlog entry);
 
-/// Reads what a sequenced relay has received, from a publisher of any release.
-[[nodiscard]] topic_publication publication_in(caf::mailbox_element& element);
-/// Returns nothing for other messages.
+/// These two read what a sequenced relay has received, and return nothing for other messages.
+[[nodiscard]] std::optional<topic_publication> publication_in(caf::mailbox_element& element);
 [[nodiscard]] std::optional<subscription_backlog> backlog_in(caf::mailbox_element& element);
 
 } // namespace caf_gossip

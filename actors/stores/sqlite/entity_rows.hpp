@@ -22,8 +22,8 @@ namespace caf_gossip::sqlite_impl {
 /// The rows of one entity type. All calls must be inside a transaction.
 ///
 /// Format 1 stores a type as `CAST(type AS TEXT)`. In a UTF-16 file that cast maps different types
-/// to one text. There, the first type that writes a key owns the row with that text, which older
-/// nodes also use. Other types with the same text and key store their name as a BLOB. Until their
+/// to one text. There, the first type that writes a key owns the row with that text.
+/// Other types with the same text and key store their name as a BLOB. Until their
 /// first write they read the state that the owner inherited from format 1, which may be theirs.
 ///
 /// In all statements ?1 is the type, ?2 is the key, and ?3 tells whether the type is a BLOB,
@@ -139,11 +139,6 @@ public:
       keys.push_back(*after);
     }
     return {};
-  }
-
-  result<void> unfence(std::int64_t shard) {
-    return database_.execute("DELETE FROM caf_gossip_tags WHERE type = ?1 AND shard = ?2",
-                             {type_, shard});
   }
 
 private:

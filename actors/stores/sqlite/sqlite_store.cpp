@@ -115,13 +115,6 @@ expected<void> sqlite_store::release_lease(const std::string& name, const std::s
       [&] { return sqlite_impl::leases{session_->database()}.release(name, holder); });
 }
 
-expected<void> sqlite_store::unfence(const std::string& type,
-                                     std::span<const std::uint16_t> shards) {
-  return session_->write_all(shards, [&](std::uint16_t shard) {
-    return session_->rows_of(session_->database(), type).unfence(shard);
-  });
-}
-
 expected<void> sqlite_store::save(const std::string& type, const std::string& key,
                                   const std::string& state) {
   return session_->write([&] { return session_->overwrite(type, key, state); });

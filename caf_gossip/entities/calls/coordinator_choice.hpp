@@ -22,8 +22,7 @@ struct coordinator_candidate {
   bool is_leaving = false;
   /// Of the program's formats.
   int generation = 0;
-  /// A member numbers its databases from 1, in the order of their first transactions. Members of
-  /// releases up to 0.6.0 have 0.
+  /// A member numbers its databases from 1, in the order of their first transactions.
   std::uint64_t database_number = 0;
   /// The position in the caller's own list.
   std::size_t index = 0;
@@ -34,8 +33,6 @@ struct coordinator_candidate {
 /// that cannot read the call is *unable*; the search then continues from the other end.
 ///
 /// The databases go round-robin over equally fit members; a hash could put all on one member.
-/// Callers up to 0.6.0 choose the `first` member for every database, and only a later release
-/// forwards their calls. So the databases spread only once every candidate has such a release.
 class coordinator_choice {
 public:
   /// Returns the fitness and the id; lower is better. The result refers to `member`.
@@ -63,11 +60,8 @@ public:
   take_best(std::vector<coordinator_candidate>& candidates) const {
     // Members may number the databases differently, so the first one decides.
     const auto numbering = first(candidates);
-    const bool spreads =
-        unable_.empty()
-        && std::ranges::count(candidates, 0U, &coordinator_candidate::database_number) == 0;
     std::uint64_t turn = 0;
-    if (spreads && numbering.database_number > 1) {
+    if (unable_.empty() && numbering.database_number > 1) {
       const auto equals = std::ranges::count(candidates, rank_of(numbering).first,
                                              [&](auto& other) { return rank_of(other).first; });
       turn = (numbering.database_number - 1) % static_cast<std::uint64_t>(equals);
@@ -84,18 +78,14 @@ public:
   void choose(const node_id& member) { chosen_ = member; }
   [[nodiscard]] bool is_able() const { return !unable_.contains(chosen_); }
   void note_unreachable() { failures_.insert(chosen_); }
-  /// Returns true if the chosen member has turned out to be unable. A member of 0.5.0 does not name
-  /// that cause.
-  bool note_error(const error& reason, bool names_cause = true) {
+  /// Returns true if the chosen member has turned out to be unable.
+  bool note_error(const error& reason) {
     const auto cause = decode_failure(reason).cause;
     if (cause == failure_cause::store) // Another member may reach the store.
       note_unreachable();
-    const bool may_be_unreadable =
-        names_cause ? cause == failure_cause::unreadable
-                    : reason.code == errc::invalid_argument || reason.code == errc::entity_failed;
-    if (may_be_unreadable)
+    if (cause == failure_cause::unreadable)
       unable_.insert(chosen_);
-    return may_be_unreadable;
+    return cause == failure_cause::unreadable;
   }
 
 private:

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <type_traits>
 #include <unordered_map>
@@ -232,6 +233,14 @@ private:
   std::unordered_map<std::uint64_t, std::uint64_t> indexes_;
   std::string new_numbers_;
 };
+
+/// Makes `message` an empty message of that kind. Returns false if there is no such kind.
+bool select_alternative(shard_message& message, std::uint64_t index) {
+  const auto select = [&]<std::size_t... Indexes>(std::index_sequence<Indexes...>) {
+    return ((index == Indexes && (message.emplace<Indexes>(), true)) || ...);
+  };
+  return select(std::make_index_sequence<std::variant_size_v<shard_message>>{});
+}
 
 class bundle_reader {
 public:

@@ -27,12 +27,8 @@ struct placement_member {
   member_ref member;
   /// It may own shards. A leaving member may not.
   bool is_host = false;
-  /// It runs 7245f65, and so writes to the store without conditions.
-  bool is_legacy = false;
   /// Empty = the unnamed zone.
   std::string zone{};
-  /// It runs 0.5.0 or later, and so understands compact messages and host shares.
-  bool is_compact = false;
   detail::host_share share{};
 
   friend bool operator==(const placement_member&, const placement_member&) = default;

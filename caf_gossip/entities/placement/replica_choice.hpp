@@ -1,7 +1,7 @@
 /// Chooses the hosts that keep the replicas of a shard.
 ///
 /// Only the owner of a shard chooses, and its claims tell the other members. So hosts that choose
-/// differently, as versions before 0.4.0 do, can share an entity type.
+/// differently can share an entity type.
 #pragma once
 
 #include <cstddef>

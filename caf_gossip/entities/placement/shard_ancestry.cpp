@@ -17,7 +17,7 @@ shard_ancestry::shard_ancestry(const claimed_shard& claim) : bases_(claim.histor
   bases_.push_back(claim.base);
 }
 
-/// No copy has the epoch 0, so a node of 0.4.0 ignores the last entry.
+/// No copy has the epoch 0, so that marks the last entry as the gap.
 std::vector<shard_version> shard_ancestry::announced_history(const shard_content& content) {
   auto history = content.history;
   history.push_back({0, content.gap_epoch});
@@ -34,7 +34,7 @@ bool shard_ancestry::includes(shard_version change) const {
   return last && change <= *last;
 }
 
-/// A node of 0.3.0 passes on neither a history nor a gap, so a lone base proves nothing.
+/// A lone base, without a history, proves nothing.
 bool shard_ancestry::is_unbroken_since(const shard_content& copy, std::uint64_t epoch) const {
   return gap_epoch_ == copy.gap_epoch && bases_.size() > 1 && copy.gap_epoch <= epoch
          && epoch < bases_.front().epoch;

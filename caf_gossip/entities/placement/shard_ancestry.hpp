@@ -30,7 +30,7 @@ public:
 private:
   /// The history and then the base, oldest first. Never empty.
   std::vector<shard_version> bases_;
-  /// Nothing from an owner of 0.4.0 or older.
+  /// Nothing if the announcement names no gap.
   std::optional<std::uint64_t> gap_epoch_;
 };
 

@@ -33,7 +33,7 @@ void shard_placement::wake_successors() {
   if (pace_.is_small() || std::ranges::none_of(shards_, is_held))
     return;
   for (auto& [id, other] : peers_)
-    if (other.is_host && other.is_compact && !std::exchange(other.is_woken, true))
+    if (other.is_host && !std::exchange(other.is_woken, true))
       send(other, shard_claim{});
 }
 
@@ -52,7 +52,7 @@ void shard_placement::claim_more() {
       return;
     phases_.claimed.set(shard);
     shards_[shard].granted_use = shard_use::unknown;
-    if (phases_.deputized[shard] && uses_deputies())
+    if (phases_.deputized[shard] && config_.is_write_through())
       claim_as_deputy(shard);
     else
       renew_claim(shard);
@@ -147,7 +147,7 @@ void shard_placement::send_claims(peer& to, const shard_set& shards) {
   if (unsent.empty())
     return;
   shard_claim claim;
-  if (to.is_compact && !to.needs_member_list && !pace_.is_small())
+  if (!to.needs_member_list && !pace_.is_small())
     claim.view_digest = view_.hashes.digest;
   else
     claim.members = view_.hashes.sorted;
@@ -261,7 +261,7 @@ void shard_placement::take_ownership(const shard_set& shards) {
     entry.announced_use = phases_.used[shard] ? shard_use::used : shard_use::unused;
     entry.deputy = 0;
     phases_.deputized.reset(shard);
-    phases_.claimed[shard] = phases_.abandoned[shard] = phases_.unfenced[shard] = false;
+    phases_.claimed[shard] = phases_.abandoned[shard] = false;
     phases_.owned[shard] = phases_.unconfirmed[shard] = phases_.deputy_due[shard] = true;
     if (phases_.as_deputy[shard] && !phases_.used[shard] && !phases_.with_inherited[shard])
       renew_as_deputy(shard);

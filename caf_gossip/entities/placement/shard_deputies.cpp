@@ -10,15 +10,11 @@
 
 namespace caf_gossip {
 
-bool shard_placement::uses_deputies() const {
-  return config_.is_write_through() && view_.are_all_compact;
-}
-
 void shard_placement::review_deputies() {
   phases_.deputy_due = phases_.owned;
   for_each_shard(phases_.as_deputy & phases_.owned, [this](shard_id shard) {
     const auto* target = owner(shard);
-    if (!uses_deputies())
+    if (!config_.is_write_through())
       renew_claim(shard);
     // After a partition the target may own the shard too, and neither may have heard of the other.
     else if (auto* next = target != nullptr ? find_peer(*target) : nullptr;
@@ -28,7 +24,7 @@ void shard_placement::review_deputies() {
 }
 
 void shard_placement::appoint_deputies() {
-  if (!uses_deputies() || peers_.size() <= config_.witnesses || pace_.is_settling()
+  if (!config_.is_write_through() || peers_.size() <= config_.witnesses || pace_.is_settling()
       || (phases_.claimed | phases_.unconfirmed).any())
     return;
   const auto due = phases_.deputy_due & phases_.running & phases_.wanted;

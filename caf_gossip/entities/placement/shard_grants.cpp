@@ -52,9 +52,8 @@ void shard_placement::send_grants(peer& to) {
     const bool is_from_owner = claim.won_by > 0;
     const auto newest = shards_[shard].newest;
     const auto use = shards_[shard].announced_use;
-    if (phases_.unfencing[shard]
-        || (is_from_owner ? !may_confirm || !confirm_owner(to, claim)
-                          : !release_to(to, shard) || is_window_full()))
+    if (is_from_owner ? !may_confirm || !confirm_owner(to, claim)
+                      : !release_to(to, shard) || is_window_full())
       return false;
     // A large shard travels alone, because its message may be refused.
     if (!is_from_owner && byte_size(content(shard).states) >= batch_bytes)
@@ -62,7 +61,6 @@ void shard_placement::send_grants(peer& to) {
     grant.shards.push_back({shard, claim.claim, newest, orphans_.contains(shard),
                             use == shard_use::unused, use == shard_use::unknown,
                             !is_from_owner && phases_.with_inherited[shard]});
-    phases_.unfenced.reset(shard);
     if (config_.is_write_through() && (!is_from_owner || claim.is_deputy))
       to.may_own.insert(shard);
     else if (claim.version.epoch >= newest.epoch)
@@ -88,15 +86,7 @@ bool shard_placement::release_to(const peer& claimant, shard_id shard) {
   if (const auto* wanted = owner(shard);
       phases_.owned[shard] && wanted != nullptr && *wanted == claimant.member)
     drain(shard);
-  if (phases_.claimed[shard] || phases_.owned[shard] || phases_.draining[shard])
-    return false;
-  // A living owner unfences its own shard, after its last write.
-  if (!claimant.is_legacy || config_.store != store_kind::conditional || phases_.unfenced[shard]
-      || is_owned_by_peer(shard))
-    return true;
-  phases_.unfencing.set(shard);
-  unfence_requests_.push_back(shard);
-  return false;
+  return !phases_.claimed[shard] && !phases_.owned[shard] && !phases_.draining[shard];
 }
 
 bool shard_placement::is_owned_by_peer(shard_id shard) const {
@@ -104,14 +94,6 @@ bool shard_placement::is_owned_by_peer(shard_id shard) const {
   return epoch > 0 && std::ranges::any_of(peers_, [&](const auto& item) {
            return item.second.hash % epoch_step == epoch % epoch_step;
          });
-}
-
-void shard_placement::unfenced(const std::vector<shard_id>& shards) {
-  for (const auto shard : shards) {
-    phases_.unfencing.reset(shard);
-    phases_.unfenced[shard] = !phases_.owned[shard];
-  }
-  is_dirty_ = true;
 }
 
 std::size_t shard_placement::add_content(const peer& claimant, const claimed_shard& claim,

@@ -63,10 +63,9 @@ inline std::uint64_t shard_owners::host::score(std::size_t shard) const {
 
 std::vector<shard_owners::host>
 shard_owners::hosts_among(const std::vector<placement_member>& members) {
-  const bool do_shares_count = std::ranges::all_of(members, &placement_member::is_compact)
-                               && std::ranges::any_of(members, [](const placement_member& entry) {
-                                    return entry.is_host && entry.share.weight > 0;
-                                  });
+  const bool do_shares_count = std::ranges::any_of(members, [](const placement_member& entry) {
+    return entry.is_host && entry.share.weight > 0;
+  });
   std::vector<std::pair<std::uint64_t, const placement_member*>> order;
   for (const auto& entry : members)
     if (entry.is_host)

@@ -7,8 +7,7 @@
 /// Invariants:
 /// * The owners depend only on the last view, not on its order or on earlier views. All arithmetic
 ///   is on integers, so every platform computes the same owners.
-/// * Equal weights without caps give the owners of 0.4.0. All shares count as equal while any
-///   member is older than 0.5.0.
+/// * The hashing never changes, because members of two releases must agree on the owners.
 /// * Every shard has an owner if there is a host. Drained hosts own shards only if all are drained.
 #pragma once
 

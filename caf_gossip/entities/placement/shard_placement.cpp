@@ -53,8 +53,6 @@ bool shard_placement::update_peers(const std::vector<placement_member>& members,
     auto& other = is_new ? peers_[entry.member.id]
                          : peers_.insert(peers_.end(), previous.extract(known))->second;
     other.is_host = entry.is_host;
-    other.is_legacy = entry.is_legacy;
-    other.is_compact = entry.is_compact;
     if (is_new) {
       other.member = entry.member;
       other.hash = detail::member_hash(entry.member);
@@ -77,8 +75,7 @@ void shard_placement::set_members(const std::vector<placement_member>& members,
                                   time_point now) {
   const bool was_dead = view_.self && view_.self != self;
   const auto previous =
-      std::exchange(view_, {self, self && may_run, detail::member_hashes::of(members),
-                            std::ranges::all_of(members, &placement_member::is_compact)});
+      std::exchange(view_, {self, self && may_run, detail::member_hashes::of(members)});
   const bool has_lost_peer = update_peers(members, !previous.hashes.equals(view_.hashes));
   const auto abandoned = owners_.set_members(members);
   pace_.set_view(members.size(), members.size() + host_count(),
@@ -132,14 +129,12 @@ const member_ref* shard_placement::owner(shard_id shard) const {
 }
 
 const member_ref* shard_placement::heir(shard_id shard) const {
-  const auto* next = is_revoked(shard) ? nullptr : owner(shard);
-  const auto other = next == nullptr ? peers_.end() : peers_.find(next->id);
-  return other != peers_.end() && other->second.is_legacy ? nullptr : next;
+  return is_revoked(shard) ? nullptr : owner(shard);
 }
 
 bool shard_placement::can_inherit(const member_ref& member) const {
   const auto other = peers_.find(member.id);
-  return other != peers_.end() && other->second.member == member && !other->second.is_legacy;
+  return other != peers_.end() && other->second.member == member;
 }
 
 std::vector<member_ref> shard_placement::living_members() const {
@@ -166,8 +161,7 @@ shard_placement::peer* shard_placement::find_peer(const member_ref& member) {
 
 void shard_placement::send(const peer& to, shard_message message) {
   assert(view_.self);
-  if (!to.is_legacy)
-    detail::pack_tombstones(message);
+  detail::pack_tombstones(message);
   actions_.emplace_back(entity_action::send_control{*view_.self, to.member, std::move(message),
                                                     pace_.bundle_delay()});
 }

@@ -103,8 +103,6 @@ public:
   void drained(shard_id shard);
   /// A draining shard has unread messages, at this owner or at its heir.
   void note_inherited(shard_id shard) { phases_.with_inherited.set(shard); }
-  /// The store accepts unconditional writes to these shards now.
-  void unfenced(const std::vector<shard_id>& shards);
   void tick(time_point now);
   void expect_growth(time_point now) { pace_.expect_growth(now); }
   /// Returns a number for the view once, after `tick` has found that view settled.
@@ -117,17 +115,13 @@ public:
 
   /// Sends what follows from the inputs. Returns the shards whose phase or replicas have advanced.
   [[nodiscard]] std::vector<shard_id> proceed(time_point now);
-  /// Returns the shards that wait for `unfenced`, each once.
-  [[nodiscard]] std::vector<shard_id> take_unfence_requests() {
-    return std::exchange(unfence_requests_, {});
-  }
   [[nodiscard]] time_point next_deadline() const;
 
   // -- queries ------------------------------------------------------------------------------------
 
   /// Returns the member that should own the shard; nullptr without hosts.
   [[nodiscard]] const member_ref* owner(shard_id shard) const;
-  /// Returns that owner if it can take inherited messages; otherwise nullptr.
+  /// Returns that owner, which takes the inherited messages; nullptr for a revoked shard.
   [[nodiscard]] const member_ref* heir(shard_id shard) const;
   [[nodiscard]] bool can_inherit(const member_ref& member) const;
   /// Returns a member that has not granted this member's claim yet; otherwise nullptr.
@@ -223,8 +217,6 @@ private:
     member_ref member;
     std::uint64_t hash = 0;
     bool is_host = false;
-    bool is_legacy = false;
-    bool is_compact = false;
     /// It learns of the first use of each own shard, and gets the claims of a deputy.
     bool is_witness = false;
     /// It has sent a message, so its own claims go to this member too.
@@ -260,7 +252,6 @@ private:
     std::optional<member_ref> self;
     bool may_run = false;
     detail::member_hashes hashes;
-    bool are_all_compact = false;
     std::string own_zone{};
   };
 
@@ -291,9 +282,6 @@ private:
     /// Owned shards that were announced as used, and those whose announcement is not confirmed.
     shard_set used;
     shard_set announcing;
-    /// Shards that a legacy member claims: the store is being unfenced, or has been.
-    shard_set unfencing;
-    shard_set unfenced;
   };
 
   [[nodiscard]] bool holds_invariants() const;
@@ -349,7 +337,6 @@ private:
   }
 
   // shard_deputies.cpp: claims that skip most members
-  [[nodiscard]] bool uses_deputies() const;
   void appoint_deputies();
   void claim_as_deputy(shard_id shard);
   /// Starts the claim or the announcement of a deputy.
@@ -422,7 +409,6 @@ private:
   };
   /// Ordered by deadline.
   std::deque<use_announcement> announcements_;
-  std::vector<shard_id> unfence_requests_;
   /// What `proceed` returns next.
   std::vector<shard_id> advanced_;
   /// Any peer may need claims or snapshots. That is the slowest path of `proceed`.

@@ -145,7 +145,7 @@ void shard_placement::replicate(shard_change change) {
     to.lagging.insert(shard);
     expects_response_ = true;
     if (!to.needs_snapshot.contains(shard))
-      send(to, delta && to.is_compact ? *delta : change);
+      send(to, delta ? *delta : change);
   }
   apply_change(std::move(change));
   update_replication(shard);

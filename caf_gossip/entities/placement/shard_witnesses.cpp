@@ -16,7 +16,7 @@ void shard_placement::take_over(const shard_placement& sender) {
   shards_ = sender.shards_;
 }
 
-/// The next hosts on the ring of member hashes. A member of 0.4.0 takes every member for a witness.
+/// The next hosts on the ring of member hashes.
 void shard_placement::choose_witnesses() {
   const auto own_hash = view_.self ? detail::member_hash(*view_.self) : 0;
   const auto rank = [own_hash](const peer& other) {
@@ -28,8 +28,7 @@ void shard_placement::choose_witnesses() {
     ranks.push_back(rank(other));
   std::ranges::sort(ranks);
   const auto qualifies = [&](const peer& other) {
-    return !view_.are_all_compact || ranks.size() <= config_.witnesses
-           || rank(other) < ranks[config_.witnesses];
+    return ranks.size() <= config_.witnesses || rank(other) < ranks[config_.witnesses];
   };
   const auto changes = [&](const peer& other) { return other.is_witness != qualifies(other); };
   if (!config_.is_write_through()

@@ -29,7 +29,7 @@ std::size_t trim_tombstones(entity_states& tombstones);
 /// stays, and its tombstone goes. Returns whether that may have dropped an acknowledged change.
 [[nodiscard]] bool apply_tombstones(entity_states& tombstones, entity_states& states);
 
-/// Tombstones travel as the states of this shard, which does not exist and which older nodes skip.
+/// Tombstones travel as the states of this shard, which does not exist.
 [[nodiscard]] constexpr shard_id tombstone_shard(shard_id shard) {
   return static_cast<shard_id>(shard + shard_count);
 }

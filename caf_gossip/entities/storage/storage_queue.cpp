@@ -12,7 +12,6 @@ namespace caf_gossip {
 
 namespace {
 
-constexpr std::chrono::milliseconds unfence_retry{100};
 /// An unconditional store is never on the path of a response.
 constexpr std::chrono::seconds unconditional_store_retry{1};
 constexpr std::chrono::seconds refused_row_retry{5};
@@ -260,10 +259,6 @@ time_point storage_queue::expire_responses(shard_id shard, time_point limit, tim
   return next;
 }
 
-void storage_queue::unfence(const std::vector<shard_id>& shards) {
-  unfence_requests_.insert(unfence_requests_.end(), shards.begin(), shards.end());
-}
-
 void storage_queue::write_finally(const std::vector<const entity_states*>& unsaved) {
   entity_action::write_finally action;
   for (const auto* states : unsaved)
@@ -296,11 +291,6 @@ void storage_queue::dispatch(time_point now) {
     return;
   if (now >= next_sweep_)
     sweep(now);
-  if (!unfence_requests_.empty() && unfencing_.empty()
-      && now >= queue_of(operation::write).paused_until) {
-    unfencing_ = std::exchange(unfence_requests_, {});
-    actions_.emplace_back(entity_action::unfence{unfencing_});
-  }
   for (std::size_t lane = 0; lane < lanes_.size(); ++lane)
     if (now >= due(lane)) {
       lanes_[lane].is_offered = true;
@@ -680,16 +670,6 @@ void storage_queue::discard(row_entry& entry, const error& failure, storage_prog
     progress.fenced.push_back(key);
 }
 
-void storage_queue::unfenced(const expected<void>& result, time_point now) {
-  assert(!unfencing_.empty());
-  const auto shards = std::exchange(unfencing_, {});
-  record_error(operation::write, result ? "" : error_text(result.error()), now);
-  if (result)
-    return placement_.unfenced(shards);
-  queue_of(operation::write).paused_until = now + unfence_retry;
-  unfence(shards);
-}
-
 // -- queries --------------------------------------------------------------------------------------
 
 time_point storage_queue::next_deadline() const {
@@ -698,8 +678,6 @@ time_point storage_queue::next_deadline() const {
   auto next = next_sweep_;
   for (std::size_t lane = 0; lane < lanes_.size(); ++lane)
     next = std::min(next, due(lane));
-  if (!unfence_requests_.empty() && unfencing_.empty())
-    next = std::min(next, queues_[static_cast<std::size_t>(operation::write)].paused_until);
   return next;
 }
 

@@ -139,7 +139,6 @@ public:
   void release(shard_id shard);
   /// Fails the shard's responses whose deadline is not after `limit`. Returns the next deadline.
   time_point expire_responses(shard_id shard, time_point limit, time_point now);
-  void unfence(const std::vector<shard_id>& shards);
   /// The node stops. Submits these states for a last attempt, whose results nobody reads.
   void write_finally(const std::vector<const entity_states*>& unsaved);
 
@@ -152,7 +151,6 @@ public:
                                                    time_point now);
   [[nodiscard]] storage_progress on_reply(detail::store_lane lane, detail::store_reply reply,
                                           time_point now);
-  void unfenced(const expected<void>& result, time_point now);
 
   // -- queries ------------------------------------------------------------------------------------
 
@@ -313,9 +311,6 @@ private:
   /// At most `batch_keys_max`, the latest last. They may name rows that have left the lane `load`.
   std::deque<std::pair<shard_id, std::string>> preferred_loads_;
   bool was_load_preferred_ = false;
-  std::vector<shard_id> unfence_requests_;
-  /// The shards of the `unfence` action in flight.
-  std::vector<shard_id> unfencing_;
   /// The shards in which the finishing batch has found rows that went back.
   std::vector<shard_id> rolled_back_;
   time_point next_sweep_ = never;

@@ -356,8 +356,6 @@ expected<void> activation_machine::send(expected<outbox_message> message) {
   // The retry counts if another limit is the cause.
   if (handled_message() != nullptr && checks_backlog() && sent.error().code == errc::limit_reached)
     work_->excuse(delay_reason::inbox_full);
-  if (handled_message() != nullptr && sent.error().code == errc::wrong_protocol)
-    work_->excuse(delay_reason::unknown_message); // The upgrade of a host ends it.
   if (handled_message() != nullptr && sent.error().code == errc::actor_not_found)
     work_->excuse(delay_reason::no_response); // The start of a host ends it.
   turn_.fail(sent.error());

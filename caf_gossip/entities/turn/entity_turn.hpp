@@ -128,8 +128,6 @@ public:
   [[nodiscard]] detail::token_map all_tokens() const;
   [[nodiscard]] bool has_all_tokens() const;
   detail::waiting_caller close_token(detail::call_number token);
-  /// All hosts can read tokens in items. A turn without this call commits all tokens in the record.
-  void allow_token_items() { draft_.may_use_token_items = true; }
 
   /// Also after `prepare`. It needs a store with effects.
   [[nodiscard]] detail::unfinished_work& work();
@@ -240,7 +238,6 @@ private:
     bool has_new_topics = false;
     /// `record` lacks them.
     bool has_new_calls = false;
-    bool may_use_token_items = false;
     bool has_state = false;
     bool is_read_only = false;
     bool has_durable_message = false;

@@ -119,13 +119,9 @@ void entity_turn::place_tokens() {
   const bool may_write = config_.has_effects() && (!keeps_state() || draft_.has_new_calls);
   if (!may_write || !detail::may_move_tokens(header_.calls) || items() == nullptr)
     return;
-  // A host that terminates may no longer know the other hosts.
-  const bool may_use_items =
-      draft_.may_use_token_items
-      && (draft_.end != turn_end::stopped || header_.calls.in_items.count > 0);
   const auto record = decode_record(prepared_record());
-  change_token_items(detail::place_tokens(header_.calls, items_->all(), record ? record->state : "",
-                                          may_use_items));
+  change_token_items(
+      detail::place_tokens(header_.calls, items_->all(), record ? record->state : ""));
 }
 
 void entity_turn::change_token_items(detail::item_changes changes) {
@@ -185,7 +181,7 @@ bool entity_turn::change_item(const std::string& name, std::optional<std::string
   if (const auto* present = items_->find(name); present != nullptr ? value == *present : !value)
     return false;
   auto& change = effects().change;
-  // A host of 0.4.0 deletes an entity without its items.
+  // 0.4.0 has deleted entities without their items.
   change.clears_items |= header_.items_version == 0;
   const auto history = std::to_string(header_.items_version) + ' ' + std::to_string(name.size())
                        + ' ' + name + (value ? '=' + *value : "");

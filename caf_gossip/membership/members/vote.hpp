@@ -68,7 +68,7 @@ namespace detail {
 
 /// Returns the value of `vote_attribute`. Its last field tells whether the member publishes actors.
 [[nodiscard]] std::string vote_text(const vote& cast, bool has_actors);
-/// Returns that field; nothing if the member has no vote or runs 0.4.0.
+/// Returns that field; nothing if the member has no vote.
 [[nodiscard]] std::optional<bool> announced_actors(const record& member);
 
 /// May these members hold no more than half of the seats of `set`? A member counts only if its vote

@@ -322,7 +322,7 @@ void voter_set::propose(const view& members, time_point now) {
     proposals_.push_back(std::move(next));
 }
 
-/// A member without a vote runs an older release, or has only just joined.
+/// A member without a vote has only just joined.
 void voter_set::commit_if_agreed(const view& members) {
   if (!has_agreed_to_view())
     return;

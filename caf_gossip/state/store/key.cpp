@@ -29,14 +29,10 @@ bool is_reserved_key(std::string_view key) {
   return key == heartbeat_key || key == gracefully_left_key;
 }
 
-bool is_directory_key(std::string_view key) {
-  return key == endpoint_key || key == actors_key;
-}
-
 expected<void> check_key(std::string_view key) {
   if (!is_name(key) || key.size() > key_bytes_max)
     return refuse(key, " is not a valid key; expected 1 to 255 bytes without control characters");
-  if (is_reserved_key(key) || is_directory_key(key))
+  if (is_reserved_key(key) || key == actors_key)
     return refuse_reserved(key);
   return {};
 }

@@ -22,9 +22,7 @@ inline constexpr std::string_view heartbeat_key = "heartbeat";
 /// A member publishes this key when it leaves on purpose.
 inline constexpr std::string_view gracefully_left_key = "gracefully_left";
 
-/// A member publishes here which actors it has published (map), and one of an earlier version also
-/// how others reach them (key). Only the directory of actors writes them.
-inline constexpr std::string_view endpoint_key = "caf.endpoint";
+/// A member publishes its actors in this map. Only the directory of actors writes it.
 inline constexpr std::string_view actors_key = "caf.actors";
 
 /// Users cannot write the keys with this prefix.
@@ -35,10 +33,9 @@ inline constexpr char map_separator = '\x1f';
 
 /// Tells whether only the gossiper itself writes a key: its heartbeat or its leave.
 [[nodiscard]] bool is_reserved_key(std::string_view key);
-[[nodiscard]] bool is_directory_key(std::string_view key);
 
 /// Errors: invalid_argument unless `key` has 1 to `key_bytes_max` bytes, no control characters,
-/// and is neither reserved nor one of the directory.
+/// and is neither reserved nor `actors_key`.
 [[nodiscard]] expected<void> check_key(std::string_view key);
 
 /// The same for a map's key and a key within it, which together have one byte less. A key within a

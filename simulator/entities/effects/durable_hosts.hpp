@@ -162,7 +162,6 @@ private:
   void execute(region& self, entity_action::poll& action);
   void execute(region& self, entity_action::write_finally& action);
   void execute(region& self, entity_action::abandon& action);
-  void execute(region&, entity_action::unfence&) { report("no member needs unfenced rows"); }
   void execute(region&, entity_action::report_loss&) { report("a loss is reported"); }
   static void execute(region&, entity_action::warn&) {}
   static void execute(region&, entity_action::release_shard&) {}

@@ -14,7 +14,7 @@ namespace caf_gossip::test {
 namespace {
 
 /// Returns the members that are asked at once, if each responds with this error.
-std::string asked_members(const error& response, bool names_cause) {
+std::string asked_members(const error& response) {
   const std::vector<node_id> members{"a", "b", "c", "d"};
   detail::coordinator_choice choice;
   std::string asked;
@@ -24,7 +24,7 @@ std::string asked_members(const error& response, bool names_cause) {
     });
     choice.choose(*best);
     asked += choice.is_able() ? *best : "";
-  } while (choice.is_able() && choice.note_error(response, names_cause));
+  } while (choice.is_able() && choice.note_error(response));
   return asked;
 }
 
@@ -55,11 +55,10 @@ BOOST_AUTO_TEST_SUITE(coordinator_choice)
 
 BOOST_AUTO_TEST_CASE(an_unreadable_call_visits_each_member_once_and_a_leaving_member_last) {
   for (const auto code : {errc::invalid_argument, errc::entity_failed}) {
-    BOOST_TEST(asked_members({code, "too new [unreadable]"}, true) == "adbc");
-    BOOST_TEST(asked_members({code, "thrown"}, true) == "a");
-    BOOST_TEST(asked_members({code, "too new"}, false) == "adbc");
+    BOOST_TEST(asked_members({code, "too new [unreadable]"}) == "adbc");
+    BOOST_TEST(asked_members({code, "thrown"}) == "a");
   }
-  BOOST_TEST(asked_members({errc::limit_reached, "overloaded"}, false) == "a");
+  BOOST_TEST(asked_members({errc::limit_reached, "overloaded"}) == "a");
 }
 
 BOOST_AUTO_TEST_CASE(the_oldest_release_is_asked_first_and_then_the_newest) {
@@ -90,17 +89,6 @@ BOOST_AUTO_TEST_CASE(a_retry_goes_where_all_calls_go_once_the_failed_member_is_r
   choice.choose("b");
   choice.note_unreachable();
   BOOST_TEST(coordinators("abcd", 5, {}, choice) == coordinators("acd", 5));
-}
-
-BOOST_AUTO_TEST_CASE(no_database_spreads_beside_a_member_without_database_numbers) {
-  const auto as_old = [](const std::string& old_members) {
-    return [=](auto& listed) {
-      if (old_members.find(*listed.member) != std::string::npos)
-        listed.database_number = 0;
-    };
-  };
-  for (const auto* old_members : {"a", "b", "c", "ab", "abc"})
-    BOOST_TEST(coordinators("abc", 3, as_old(old_members)) == "aaa", old_members);
 }
 
 BOOST_AUTO_TEST_CASE(the_lowest_member_decides_between_different_numberings) {

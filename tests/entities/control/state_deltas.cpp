@@ -96,11 +96,6 @@ BOOST_AUTO_TEST_CASE(a_delta_that_does_not_fit_is_followed_by_a_snapshot) {
   BOOST_TEST(append_and_fail_over(true) < 200U);
 }
 
-BOOST_AUTO_TEST_CASE(an_older_replica_gets_the_whole_state) {
-  unbundled = {'a', 'b'};
-  BOOST_TEST(append_and_fail_over() > 100'000U);
-}
-
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -210,12 +210,6 @@ BOOST_AUTO_TEST_CASE(a_loss_is_reported_although_the_witnesses_have_missed_the_f
   BOOST_TEST(std::ranges::count(lost_shards(), shard) == 1);
 }
 
-BOOST_AUTO_TEST_CASE(with_an_older_member_all_members_are_witnesses) {
-  unbundled = {'l'};
-  start();
-  BOOST_TEST(witnesses().size() == 11U);
-}
-
 BOOST_AUTO_TEST_CASE(a_deputy_takes_over_after_asking_its_witnesses) {
   start_write_through();
   BOOST_TEST(members_asked_in_failover() == 3U);
@@ -250,12 +244,6 @@ BOOST_AUTO_TEST_CASE(a_deputy_gets_the_unread_messages_that_went_to_another_memb
   show({former}, members, without_deputy);
   pass(1s);
   BOOST_TEST(response == "xy");
-}
-
-BOOST_AUTO_TEST_CASE(with_an_older_member_a_successor_asks_all_members) {
-  unbundled = {'k', 'l'};
-  start_write_through();
-  BOOST_TEST(members_asked_in_failover() == 10U);
 }
 
 BOOST_FIXTURE_TEST_CASE(a_bystander_grants_when_its_view_has_caught_up, lagging_bystander) {

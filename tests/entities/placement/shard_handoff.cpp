@@ -114,17 +114,6 @@ BOOST_AUTO_TEST_CASE(does_not_wait_for_a_busy_entity_beyond_half_of_a_leave) {
   BOOST_TEST(response == "01");
 }
 
-BOOST_AUTO_TEST_CASE(lets_an_entity_read_all_if_the_next_owner_is_a_legacy_node) {
-  slowest_passivation = passivation_mode::finish;
-  legacy = {'b'};
-  send('c', "anna", "1");
-  show("abc", "abc", "b");
-  pass(cfg.handoff_timeout);
-  BOOST_TEST(running['a'].contains("anna"));
-  pass(cfg.wait);
-  BOOST_TEST((rejected == std::vector{errc::already_stopped}));
-}
-
 BOOST_AUTO_TEST_CASE(rejects_an_inherited_message_that_could_overtake_nothing_any_more) {
   const auto inherit = [&](std::uint64_t epoch) {
     core('b').receive({{"anna", 0, epoch}, std::make_unique<text_payload>("x")}, now);

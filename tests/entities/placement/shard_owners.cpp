@@ -21,7 +21,7 @@ using owner_list = std::vector<node_id>;
 member_list equal_hosts(std::size_t count, detail::host_share share = {}) {
   member_list result;
   for (std::size_t host = 0; host < count; ++host)
-    result.push_back({{"host-" + std::to_string(host), 1, {}}, true, false, "", true, share});
+    result.push_back({{"host-" + std::to_string(host), 1, {}}, true, "", share});
   return result;
 }
 
@@ -60,7 +60,7 @@ std::size_t other_moves(const owner_list& before, const owner_list& after, const
 
 BOOST_AUTO_TEST_SUITE(shard_owners)
 
-BOOST_AUTO_TEST_CASE(equal_weights_give_the_owners_of_0_4_0) {
+BOOST_AUTO_TEST_CASE(equal_weights_give_the_owners_of_plain_rendezvous_hashing) {
   const auto members = equal_hosts(7, {30});
   owner_list released;
   for (std::size_t shard = 0; shard < shard_count; ++shard)
@@ -69,14 +69,6 @@ BOOST_AUTO_TEST_CASE(equal_weights_give_the_owners_of_0_4_0) {
                                     shard);
                        })->member.id);
   BOOST_TEST((owners_for(members) == released));
-}
-
-BOOST_AUTO_TEST_CASE(an_older_member_suspends_all_shares_even_if_it_hosts_nothing) {
-  auto members = equal_hosts(50, {100, true});
-  members[0].share.weight = 0;
-  members[1].share.weight = 500;
-  members.push_back({{"older", 1, {}}});
-  BOOST_TEST((owners_for(members) == owners_for(equal_hosts(50))));
 }
 
 BOOST_AUTO_TEST_CASE(shards_follow_the_weights) {
@@ -154,7 +146,6 @@ BOOST_AUTO_TEST_CASE(owners_depend_on_neither_the_order_nor_earlier_views) {
     auto& changed = members.front();
     changed.member.incarnation += draw() % 2;
     changed.is_host = draw() % 3 > 0;
-    changed.is_compact = draw() % 30 > 0;
     changed.share = {static_cast<std::uint32_t>(draw() % 3 * 50), draw() % 2 > 0};
     table.set_members(members);
     std::ranges::shuffle(members, draw);

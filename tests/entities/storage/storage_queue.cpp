@@ -501,45 +501,19 @@ BOOST_AUTO_TEST_CASE(repairs_an_unconditional_write_that_lands_after_a_leave) {
   BOOST_TEST(core('b').stats().states == 0U);
 }
 
-BOOST_AUTO_TEST_CASE(unfences_a_shard_before_a_legacy_host_gets_it) {
-  legacy = {'c'};
-  show("abc", "abc", "a");
-  slow_stores = {'a'};
-  show("abc", "abc", "c");
-  pass(1s);
-  BOOST_TEST(core('c').stats().slots == 0U);
-  slow_stores.clear();
-  release_call('a');
-  BOOST_TEST(core('c').stats().slots == cfg.shards);
-  BOOST_TEST(unfenced['a'].size() == cfg.shards);
-  BOOST_TEST(unfenced['b'].empty(), "the owner may still have been writing");
-}
-
-BOOST_AUTO_TEST_CASE(unfences_the_shards_of_a_dead_owner) {
-  legacy = {'c'};
-  show("abc", "abc", "a");
-  show("bc", "bc", "c");
-  BOOST_TEST(unfenced['b'].size() == cfg.shards);
-}
-
-BOOST_AUTO_TEST_CASE(saves_the_states_of_a_host_without_a_store_but_replaces_no_fenced_row) {
-  for (const bool is_legacy : {false, true}) {
-    cores.clear();
-    losses.clear();
-    legacy = is_legacy ? std::set{'a'} : std::set<char>{};
-    store = {{"unfenced", {"old", unfenced_tag("old")}}, {"fenced", {"old", first_write_tag}}};
-    cfg.store = store_kind::none;
-    core('a');
-    cfg.store = store_kind::conditional;
-    show("ab", "ab", "a");
-    for (const auto* key : {"absent", "unfenced", "fenced"})
-      send('a', key, "new");
-    show("ab", "ab", "b");
-    BOOST_TEST(store["absent"].state == "new");
-    BOOST_TEST(store["unfenced"].state == (is_legacy ? "new" : "old"));
-    BOOST_TEST(store["fenced"].state == "old");
-    BOOST_TEST(losses.size() == (is_legacy ? 1U : 2U));
-  }
+BOOST_AUTO_TEST_CASE(saves_the_states_of_a_host_without_a_store_but_replaces_no_row) {
+  store = {{"unfenced", {"old", unfenced_tag("old")}}, {"fenced", {"old", first_write_tag}}};
+  cfg.store = store_kind::none;
+  core('a');
+  cfg.store = store_kind::conditional;
+  show("ab", "ab", "a");
+  for (const auto* key : {"absent", "unfenced", "fenced"})
+    send('a', key, "new");
+  show("ab", "ab", "b");
+  BOOST_TEST(store["absent"].state == "new");
+  BOOST_TEST(store["unfenced"].state == "old");
+  BOOST_TEST(store["fenced"].state == "old");
+  BOOST_TEST(losses.size() == 2U);
 }
 
 // -- preferred loads ------------------------------------------------------------------------------

@@ -270,7 +270,7 @@ BOOST_AUTO_TEST_CASE(keep_reserved_and_malformed_keys_from_users, *description("
 
 BOOST_AUTO_TEST_CASE(keep_users_from_writing_the_keys_of_the_library) {
   BOOST_REQUIRE(sut.set_entry(to_stored_key("caf.hosts", "type"), bytes("v"), now));
-  for (const std::string key : {"caf.", "caf.hosts", "caf.actors", "caf.endpoint", "caf.future"}) {
+  for (const std::string key : {"caf.", "caf.hosts", "caf.actors", "caf.future"}) {
     const auto reason = "'" + key + "' is a reserved key";
     check(sut.set_state(key, {}, now), errc::invalid_argument, reason);
     check(sut.remove_state(key, now), errc::invalid_argument, reason);

@@ -86,8 +86,7 @@ struct core_cluster : row_database {
         if (blocked_members.find(member) != std::string::npos)
           view.blocked.push_back(member_named(member));
         else
-          view.reachable.push_back({member_named(member), hosts.find(member) != std::string::npos,
-                                    legacy.contains(member), "", is_compact(member)});
+          view.reachable.push_back({member_named(member), hosts.find(member) != std::string::npos});
       }
       view.wall_offset = wall_offset;
       core(name).set_view(view, now);
@@ -172,10 +171,6 @@ struct core_cluster : row_database {
   std::map<char, hosted_core> cores;
   /// If set, the cores are entity types of one process.
   std::shared_ptr<detail::host_wakeups> shared_wakeups;
-  /// Their control messages have no extensions.
-  std::set<char> legacy;
-  /// They run 0.4.0, which has no control bundles.
-  std::set<char> unbundled;
   std::function<bool(const shard_message&)> is_lost;
   /// Sees each control message first, and may change it. Returns whether it arrives.
   std::function<bool(char from, char to, shard_message&)> intercept;
@@ -220,7 +215,6 @@ struct core_cluster : row_database {
   std::size_t loads = 0;
   std::size_t checks = 0;
   std::size_t polled_rows = 0;
-  std::map<char, std::set<shard_id>> unfenced;
 
   /// The last one; "?" for a failure.
   std::string response;
@@ -234,22 +228,12 @@ struct core_cluster : row_database {
 private:
   write_tag rows_written_ = 0;
 
-  [[nodiscard]] bool is_compact(char name) const {
-    return !legacy.contains(name) && !unbundled.contains(name);
-  }
-
   void execute(char at, entity_action::send_control& action) {
     const char to = action.to.id[0];
     if (intercept && !intercept(at, to, action.message))
       return;
-    if (is_compact(at) && is_compact(to)) {
-      const auto bytes = detail::encode_bundle({action.from, {{cfg.type, action.message}}});
-      action.message = detail::decode_bundle(bytes).value().entries.at(0).message;
-    }
-    if (legacy.contains(at) || legacy.contains(to)) {
-      for_each_extension(action.message, [](auto& field) { field = {}; });
-      add_legacy_lineages(action.message);
-    }
+    const auto bytes = detail::encode_bundle({action.from, {{cfg.type, action.message}}});
+    action.message = detail::decode_bundle(bytes).value().entries.at(0).message;
     if (!is_lost || !is_lost(action.message))
       core(to).receive(action.from, std::move(action.message), now);
   }
@@ -413,12 +397,6 @@ private:
   /// It is never held back, so that tests can count the other calls.
   void execute(char at, entity_action::poll& action) {
     core(at).on_reply(detail::store_lane::poll, detail::poll_reply{poll(*action.query)}, now);
-  }
-  void execute(char at, entity_action::unfence& action) {
-    call_store(at, [=, this] {
-      unfenced[at].insert(action.shards.begin(), action.shards.end());
-      core(at).unfenced({}, now);
-    });
   }
   void execute(char, entity_action::report_loss& action) { losses.push_back(action); }
   void execute(char, entity_action::warn& action) { warnings.push_back(action); }

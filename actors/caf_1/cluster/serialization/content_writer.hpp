@@ -64,8 +64,7 @@ enum class next_part : std::uint8_t {
   system_code,
 };
 
-/// Precedes the name of an item type. A node of 0.4.0 refuses a stream with it, which that node
-/// would otherwise observe forever.
+/// Precedes the name of an item type.
 inline constexpr std::uint16_t stream_mark = caf::invalid_type_id - 1;
 
 /// Are `types` the alternatives of a `caf::config_value`?

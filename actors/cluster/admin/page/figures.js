@@ -63,16 +63,12 @@ export const type_after = (prefix, text) => (backlogs.value || []).map(({ type }
 export const trend_length = 30;
 let trends = new Map(); // the last rates of each type
 
-// Hosts of 0.5.0 also rank the library's own signals and the commands of operators.
-const is_internal = ({ message = "", seconds }) => seconds < slow_seconds && /caf_gossip::(\w+_signal|entity_command|json_request)\b/.test(message);
-
 // Adds the `rate` of requests and durable messages to each type. Each load asks all hosts.
 export const load_source = (parameters) => new source(async (signal) => {
   const top = await get_json(`/v1/top?${query_of(parameters)}`, signal);
   const previous = trends;
   if (!parameters.type) trends = new Map();
   for (const load of top.types) {
-    load.slowest = load.slowest.filter((turn) => !is_internal(turn));
     load.rate = load.requests_per_second + sum(top.durable_messages.filter(({ type }) => type === load.type), "delivered_per_second");
     load.trend = [...(previous.get(load.type) || []), load.rate].slice(-trend_length);
     trends.set(load.type, load.trend);

@@ -280,7 +280,7 @@ void event_stream_actor::send_update(const gossip_update& what, const caf::actor
 
 void event_stream_actor::pass_on(const gossip_update& what) const {
   // Programs of an earlier version see updates as events like all others.
-  const bool are_events = are_updates_events && !is_directory_key(what.key);
+  const bool are_events = are_updates_events && what.key != actors_key;
   const auto concerned = state_subscriptions_.concerned(what);
   if (concerned.empty() && !are_events)
     return;

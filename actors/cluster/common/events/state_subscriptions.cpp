@@ -10,7 +10,7 @@ namespace caf_gossip {
 namespace {
 
 expected<void> check(const std::string& key, bool is_prefix) {
-  if ((is_prefix && key.empty()) || is_reserved_key(key) || is_directory_key(key))
+  if ((is_prefix && key.empty()) || is_reserved_key(key) || key == actors_key)
     return {};
   return check_key(key);
 }

@@ -19,7 +19,7 @@ public:
   /// Stored states may still carry it. It differs only in how it counts bytes.
   static constexpr std::uint64_t first_algorithm = 0x66700001;
 
-  /// False for 0, which 7245f65 stores and sends, and for fingerprints of other algorithms.
+  /// False for 0, which bare states have, and for fingerprints of other algorithms.
   [[nodiscard]] static constexpr bool is_known(std::uint64_t fingerprint) {
     return fingerprint >> 32U == algorithm;
   }

@@ -57,7 +57,7 @@ public:
     /// 0 for a message without a registered type.
     [[nodiscard]] std::uint64_t fingerprint() const { return name_count_ > 0 ? fingerprint_ : 0; }
 
-    /// `sent` is the sender's fingerprint; nodes of 7245f65 send 0.
+    /// `sent` is the sender's fingerprint, or 0 if the sender knows none.
     [[nodiscard]] bool contradicts(std::uint64_t sent) const {
       return fingerprint_builder::is_known(sent) && fingerprint() != 0 && sent != fingerprint_;
     }

@@ -51,9 +51,6 @@ inline void check_wake_times(const store_probe& first, const store_probe& second
   }
   const store_write write{"deleted", "state", no_row, fresh_tag(), 1, 5};
   (void)first.write({write});
-  const std::vector<std::uint16_t> shards{1};
-  first.complete("unfence", [&] { return first.store->unfence(first.type, shards); });
-  require(wakeups_of(second, any_wakeup()).size() == 1, "unfence must keep wake times");
   first.put("deleted", "", first.row("deleted").tag);
   require(wakeups_of(second, any_wakeup()).empty(), "a deletion must remove the wake time");
 }

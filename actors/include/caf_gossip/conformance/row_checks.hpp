@@ -219,23 +219,6 @@ inline void check_unconditional_calls(const store_probe& first, const store_prob
   require(first.row("b").state.empty(), "remove must delete the state");
 }
 
-inline void check_unfence(const store_probe& first, const store_probe& second) {
-  const std::vector<store_write> writes{{"in", "1", no_row, fresh_tag(), 7},
-                                        {"out", "2", no_row, fresh_tag(), 8}};
-  auto other_type = first;
-  other_type.type += "/other";
-  (void)first.write(writes);
-  (void)other_type.write(writes);
-  const std::vector<std::uint16_t> shards{7, 9};
-  first.complete("unfence", [&] { return first.store->unfence(first.type, shards); });
-  const auto row = second.row("in");
-  require(row.state == "1" && (row.tag == writes[0].tag || row.tag == unfenced_tag("1")),
-          "unfence must keep the states");
-  require(second.row("out").tag == writes[1].tag && other_type.row("in").tag == writes[0].tag,
-          "unfence must not affect other shards or types");
-  second.put("in", "fenced again", row.tag);
-}
-
 /// Four threads race for the same rows, two on each instance, and half of them in reverse order.
 inline void check_concurrent_writers(const store_probe& first, const store_probe& second) {
   const std::vector<std::string> batch{"a", "b", "c", "d", "e", "f", "g", "h"};

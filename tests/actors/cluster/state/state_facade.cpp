@@ -253,8 +253,8 @@ BOOST_FIXTURE_TEST_CASE(refuses_each_write_of_a_reserved_key, two_nodes) {
                     node.ask<void>(sut.gossiper(), remove_state{key}).code()};
   };
   BOOST_REQUIRE(detail::library_state{sut}.set_state("caf.share", bytes_of("kept")));
-  for (const auto* key : {"heartbeat", "gracefully_left", "caf.actors", "caf.endpoint", "caf.share",
-                          "caf.census", "caf.down/b", "caf.unused", "caf."})
+  for (const auto* key : {"heartbeat", "gracefully_left", "caf.actors", "caf.share", "caf.census",
+                          "caf.down/b", "caf.unused", "caf."})
     BOOST_TEST(writes(key) == std::set{errc::invalid_argument}, key);
   for (const auto* key : {"caf", "cafe.open", "my.caf.key", "CAF.key"})
     BOOST_TEST(writes(key) == std::set{errc::none}, key);

@@ -26,7 +26,6 @@
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
-#include "tests/actors/entities/older_host.hpp"
 #include "tests/actors/test_kit/failure_text.hpp"
 #include "tests/support/conditional_stores.hpp"
 
@@ -630,18 +629,10 @@ BOOST_FIXTURE_TEST_CASE(wrong_uses_get_a_sentence, market) {
   expect_text(nodes.request<int>(plain, 1).error_text(), "only an entity");
 }
 
-BOOST_FIXTURE_TEST_CASE(an_older_host_blocks_requests_and_its_parked_rows_resume, market) {
+BOOST_FIXTURE_TEST_CASE(requests_that_0_5_has_parked_resume, market) {
   has_currency = false;
   ask(2, "throw");
   nodes.advance(5s);
-  for (const auto& host : nodes.hosts())
-    pose_as_older(nodes, host);
-  expect_text(run_in(buyers, 1,
-                     [](clerk_actor* self) {
-                       request_durable(self, sellers_of(self), std::tuple{0.5F}, 1, 1);
-                     }),
-              "of the entity type 'buyer' runs 0.5.0");
-  expect_text(nodes.request<int>(sellers, 1, "defer").error_text(), "the host 'host-");
   is_paused = true;
   restart();
   run_in(buyers, 1, [](clerk_actor* self) {

@@ -11,10 +11,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/remoting/directory/capability.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/token_items.hpp"
-#include "tests/actors/entities/older_host.hpp"
 #include "tests/actors/test_kit/failure_text.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/token_desk.hpp"
@@ -36,27 +34,12 @@ struct crowded_desk : token_desk {
     return database->load_entities(std::vector{desk_id}).value().at(0);
   }
 
-  /// "IN RECORD+IN ITEMS". 0.6.0 can read the record if the second number is 0.
+  /// "IN RECORD+IN ITEMS".
   [[nodiscard]] std::string placement() const {
     const auto entity = stored();
     const auto calls = decode_record(entity.row.state).value().calls;
     BOOST_TEST(detail::has_all_tokens(calls, entity.items));
     return std::to_string(calls.tokens.size()) + "+" + std::to_string(calls.in_items.count);
-  }
-
-  /// The host "host-2" announces the revision of 0.6.0, and has no entity type yet. A node that has
-  /// seen its gate change cannot reach it, so "host-1" starts afterwards.
-  void add_member_of_0_6() {
-    nodes.crash("host-1");
-    nodes.restart("host-2", [](cluster&) {});
-    republish_gate(nodes, "host-2", static_cast<std::uint8_t>(capability::durable_requests), [] {});
-    nodes.restart("host-1");
-  }
-
-  void host_on_0_6() {
-    auto node = nodes.node("host-2");
-    host(node, nodes.store());
-    nodes.advance(10s);
   }
 
   std::vector<listed_message> reports() {
@@ -88,33 +71,6 @@ BOOST_AUTO_TEST_CASE(leave_the_record_above_the_limit_and_return_at_half_of_it) 
   nodes.restart_all();
   reply(61, many);
   BOOST_TEST((placement() == "0+0" && received() == sum_of_many && reports().empty()));
-}
-
-BOOST_AUTO_TEST_CASE(stay_in_the_record_until_the_last_host_is_upgraded) {
-  const bool is_owner = nodes.owner(nodes.entities<int>("desk"), 1) == "host-1";
-  const node_id older = is_owner ? "host-2" : "host-1";
-  republish_gate(nodes, older, static_cast<std::uint8_t>(capability::durable_requests), [] {});
-  open(many);
-  change_note();
-  BOOST_TEST(placement() == "110+0");
-  nodes.restart(older);
-  change_note();
-  BOOST_TEST(placement() == "0+110");
-  reply(1, many);
-  BOOST_TEST(received() == sum_of_many);
-}
-
-BOOST_AUTO_TEST_CASE(return_to_the_record_before_their_entity_migrates_to_an_older_host) {
-  add_member_of_0_6();
-  open(many);
-  BOOST_TEST(placement() == "0+110");
-  host_on_0_6();
-  nodes.stop("host-1");
-  BOOST_TEST(placement() == "110+0");
-  nodes.restart("host-1");
-  nodes.crash("host-2");
-  reply(1, many);
-  BOOST_TEST(received() == sum_of_many);
 }
 
 BOOST_AUTO_TEST_CASE(reply_once_and_stay_open_after_a_rollback) {

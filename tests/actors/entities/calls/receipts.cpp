@@ -11,8 +11,9 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/calls/call_identity.hpp"
+#include "actors/entities/messages/call_messages.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
+#include "actors/entities/serialization/request_hashes.hpp"
 #include "caf_gossip/added_field.hpp"
 #include "caf_gossip/transactional_store.hpp"
 #include "test_seam/types.hpp"
@@ -87,7 +88,8 @@ struct keyed_payers : scripted_payers {
   }
   template <class T>
   detail::keyed_call call_of(const T& value) {
-    return identify_call(nodes.system(), request_of(value));
+    const auto request = request_of(value);
+    return with_equivalent_hashes(nodes.system(), request.call(), request.message);
   }
   int credited(int id) { return nodes.call<int>(payees, id, 0); }
   /// Hosts delete no receipts while the kit skips time.
@@ -184,7 +186,7 @@ BOOST_AUTO_TEST_CASE(of_another_release_match_a_reloaded_table_but_no_different_
   const auto first = basket_of({1, 2, 14, 27});
   const auto reloaded = decode_reminder_message(nodes.system(), request_of(first).message).value();
   auto legacy = call_of(first);
-  legacy.legacy_hash = request_of(first).call().request_hash;
+  legacy.request_hash = request_of(first).call().request_hash; // As 0.5.0 has stored it.
   BOOST_CHECK(read_receipt(request_of(first).call(), encode_receipt(legacy, "done")));
   BOOST_TEST(encode_receipt(legacy, "done").substr(8) == "=done");
   auto other_caf = call_of(first);

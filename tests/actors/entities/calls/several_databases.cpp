@@ -68,38 +68,6 @@ struct celled_bank : bank_nodes {
     return hosts;
   }
 
-  /// The same for the messages that callers up to 0.6.0 send to `member`.
-  std::string coordinators_of_plain_calls(const std::string& cells, std::size_t caller,
-                                          const node_id& member) {
-    std::string hosts;
-    for (const char cell : cells) {
-      BOOST_TEST(await(plain_call(cell, caller, member)).value().match_elements<keyed_response>());
-      hosts += last_coordinator;
-    }
-    return hosts;
-  }
-
-  answer<caf::message> plain_call(char cell, std::size_t caller, const node_id& member) {
-    constexpr std::int64_t far_future = 10'000'000'000'000; // milliseconds since 1970
-    auto& system = nodes[caller]->sys();
-    const keyed_request request{
-        "key " + std::to_string(++last_key), far_future, false,
-        encode_reminder_message(system, caf::make_message(1, 2, 3)).value()};
-    const auto listing = nodes[caller]->services().directory()->index().find(
-        transaction_name(std::string{"pay-"} + cell));
-    const auto entry =
-        std::ranges::find(*listing, member, [](auto& listed) { return listed->member.id; });
-    BOOST_REQUIRE(entry != listing->end());
-    answer<caf::message> response;
-    const auto requester = function_actor::make(system, [response](caf::mailbox_element& element) {
-      response.set(compat::take_content(element));
-    });
-    compat::enqueue((*entry)->handle(), requester, caf::make_message_id(1),
-                    caf::make_message(request), nullptr);
-    return response;
-  }
-
-  int last_key = 0;
   std::map<std::string, std::shared_ptr<entity_store>> stores;
   caf::actor hosted;
   char last_coordinator = '-';
@@ -112,8 +80,9 @@ struct failing_coordinator : celled_bank {
     auto& node = add_node();
     entry = function_actor::make(node.sys(), [this](caf::mailbox_element& element) {
       calls.push_back(std::make_unique<open_request>(element));
-      if (failure)
-        calls.back()->fail(to_caf(*failure), was_delivered);
+      calls.back()->fail(to_caf(detail::encode_failure(errc::invalid_state,
+                                                       detail::failure_cause::store, "outage")),
+                         false);
     });
     const auto& directory = node.services().directory();
     const auto generation = directory->index().find(name)->at(0)->revision;
@@ -122,18 +91,8 @@ struct failing_coordinator : celled_bank {
   }
   ~failing_coordinator() { (void)nodes[2]->services().directory()->withdraw(name, entry); }
 
-  caf::error error_of(const answer<caf::message>& call) {
-    const auto response = await(call).value();
-    BOOST_REQUIRE(response.match_elements<caf::error>());
-    return response.get_as<caf::error>(0);
-  }
-
   const std::string name = transaction_name("pay-y");
   caf::strong_actor_ptr entry;
-  /// Without it, the calls get no response.
-  std::optional<error> failure =
-      detail::encode_failure(errc::invalid_state, detail::failure_cause::store, "outage");
-  bool was_delivered = false;
   std::vector<std::unique_ptr<open_request>> calls;
 };
 
@@ -169,59 +128,10 @@ BOOST_AUTO_TEST_CASE(the_coordinators_follow_the_hosts) {
   BOOST_TEST(coordinators("xyz", 2) == coordinators("xyz"));
 }
 
-BOOST_AUTO_TEST_CASE(the_first_member_forwards_the_calls_of_earlier_releases) {
-  for (int count = 0; count < 3; ++count)
-    add_host_of("xyz");
-  for (std::size_t caller = 0; caller < nodes.size(); ++caller)
-    BOOST_TEST(coordinators_of_plain_calls("xyz", caller, "b") == "bcd");
-  // A caller turns to another member only after a failure.
-  BOOST_TEST(coordinators_of_plain_calls("xyz", 0, "c") == "ccc");
-}
-
-BOOST_AUTO_TEST_CASE(the_first_member_retains_no_forwarded_call) {
-  add_host_of("xy");
-  add_host_of("xy");
-  const auto& exposed = nodes[1]->services().directory()->wire()->exposed();
-  BOOST_TEST(coordinators_of_plain_calls("y", 0, "b") == "c");
-  const auto retained = exposed.size();
-  BOOST_TEST(coordinators_of_plain_calls("yyyy", 0, "b") == "cccc");
-  BOOST_TEST(exposed.size() == retained);
-}
-
-BOOST_FIXTURE_TEST_CASE(the_first_member_keeps_a_call_that_the_coordinator_has_failed,
+BOOST_FIXTURE_TEST_CASE(another_member_runs_a_call_that_the_coordinator_has_failed,
                         failing_coordinator) {
   BOOST_TEST(coordinators("y") == "b");
   BOOST_TEST(calls.size() == 1U);
-}
-
-BOOST_FIXTURE_TEST_CASE(the_first_member_runs_a_forwarded_call_that_the_coordinator_cannot_run,
-                        failing_coordinator) {
-  BOOST_TEST(coordinators_of_plain_calls("y", 0, "b") == "b");
-  failure = detail::encode_failure(errc::entity_failed, detail::failure_cause::unreadable, "state");
-  was_delivered = true;
-  BOOST_TEST(coordinators_of_plain_calls("y", 0, "b") == "b");
-  BOOST_TEST(calls.size() == 2U);
-}
-
-BOOST_FIXTURE_TEST_CASE(the_error_of_a_forwarded_call_tells_whether_it_may_have_run,
-                        failing_coordinator) {
-  failure = error{errc::limit_reached, "overloaded"};
-  const auto rejection = error_of(plain_call('y', 0, "b"));
-  BOOST_TEST((from_caf(rejection).code == errc::limit_reached && not_delivered(rejection)));
-  failure = detail::encode_failure(errc::timeout, detail::failure_cause::store, "commit");
-  was_delivered = true;
-  const auto doubt = error_of(plain_call('y', 0, "b"));
-  BOOST_TEST((from_caf(doubt).code == errc::timeout && !not_delivered(doubt)));
-  BOOST_TEST(last_coordinator == '-');
-}
-
-BOOST_FIXTURE_TEST_CASE(the_loss_of_the_coordinator_fails_a_forwarded_call, failing_coordinator) {
-  failure.reset();
-  const auto call = plain_call('y', 0, "b");
-  BOOST_REQUIRE(world.advance_until([&] { return !calls.empty(); }));
-  cut_off(2);
-  const auto loss = error_of(call);
-  BOOST_TEST((loss == caf::sec::request_receiver_down && !not_delivered(loss)));
 }
 
 // As when callers see different members.

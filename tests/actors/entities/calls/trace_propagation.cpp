@@ -23,7 +23,7 @@
 #include "caf_gossip/tracing.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/inspection.hpp"
-#include "tests/actors/entities/older_host.hpp"
+#include "tests/actors/entities/republish_gate.hpp"
 
 using namespace caf_gossip;
 using namespace std::chrono_literals;
@@ -453,24 +453,6 @@ BOOST_AUTO_TEST_CASE(a_follower_handles_each_event_in_the_trace_of_its_turn) {
                         "sell"s, order);
   BOOST_TEST(nodes.advance_until([&] { return runs["follow"] == 4; }));
   BOOST_TEST(strays == "");
-}
-
-BOOST_AUTO_TEST_CASE(an_older_host_gets_the_messages_of_its_release) {
-  // `pose_as_older` needs a host that has published no transaction before its start.
-  has_payment = false;
-  test_cluster nodes{setup(), {.hosts = 1}};
-  test::pose_as_older(nodes, "host-1");
-  const auto refund = [this](const step_entity&, int order) { check("refund", order); };
-  auto older = nodes.node("host-1");
-  BOOST_REQUIRE(transaction(older, "refund", refund, older.entities<int>("item").value()));
-  const auto root = begin(nodes, 1);
-  const int untraced = 2;
-  nodes.call(traced(items(nodes), root), 1, "step"s, untraced);
-  nodes.call(traced(once(items(nodes)), root), 1, "step"s, untraced);
-  nodes.call(traced(nodes.transaction("refund"), root), 1, untraced);
-  BOOST_TEST(strays == "");
-  BOOST_TEST(tree_of(nodes.spans(), root) == "(call call)");
-  BOOST_TEST(tracing_metrics_of(nodes.node()).contexts_dropped == 3U);
 }
 
 // Gossip delivers the names of a starting host one by one.

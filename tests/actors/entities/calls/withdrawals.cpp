@@ -20,7 +20,6 @@
 #include "caf_gossip/test_kit.hpp"
 #include "caf_gossip/transactional_store.hpp"
 #include "seam/sending.hpp"
-#include "tests/actors/entities/older_host.hpp"
 #include "tests/actors/test_kit/failure_text.hpp"
 
 using namespace caf_gossip;
@@ -258,31 +257,6 @@ BOOST_AUTO_TEST_CASE(a_failed_turn_withdraws_nothing) {
   check_throws("call request_durable first", [&] { command(nodes, "ask nobody", 3); });
   nodes.advance(1min);
   BOOST_TEST(outcomes(nodes) == "1=ok;2=ok;");
-}
-
-BOOST_AUTO_TEST_CASE(an_older_host_of_the_service_fails_the_turn) {
-  test_cluster nodes{[](cluster& node, const host_setup::store_ptr& store) {
-                       return node.entities<int>("order", make_purchase, {.store = store});
-                     },
-                     {.hosts = 2}};
-  nodes.restart("host-2", [this](cluster& node, const host_setup::store_ptr& store) {
-    return service(node, "card",
-                   [this](const std::string&, int cents) -> service_result<int> {
-                     ++attempts[cents];
-                     return fail(errc::unreachable, "down");
-                   },
-                   {store});
-  });
-  const auto announce = [&](capability newest) {
-    test::republish_gate(nodes, "host-2", static_cast<std::uint8_t>(newest), [] {});
-  };
-  announce(capability::durable_requests);
-  command(nodes, "charge", 1);
-  check_throws("'service:card' runs 0.6.0 or earlier", [&] { command(nodes, "withdraw", 1); });
-  announce(capability::withdrawals);
-  BOOST_TEST(command(nodes, "withdraw", 1) == "none");
-  nodes.advance(10s); // The service's host has no handle of the orders, so it sends no hint.
-  BOOST_TEST(outcomes(nodes) == "1=outcome_unknown;");
 }
 
 BOOST_AUTO_TEST_CASE(the_outcome_is_true_after_a_fault_after_each_step) {

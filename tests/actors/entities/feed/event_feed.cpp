@@ -19,7 +19,6 @@
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
-#include "tests/actors/entities/older_host.hpp"
 #include "tests/support/captured_stderr.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -489,22 +488,6 @@ BOOST_AUTO_TEST_CASE(old_events_expire_and_their_cursors_fail) {
   check_text(foreign.failures.at(0).text, "another history");
 }
 
-BOOST_AUTO_TEST_CASE(followers_wait_for_the_upgrade_of_all_hosts) {
-  nodes.restart("host-2", [this](caf::actor_system& sys, const store_ptr& store) {
-    follows = false;
-    setup()(sys, store);
-  });
-  pose_as_older(nodes, "host-2");
-  check_text(follow_on("host-1", "v2", "account", "new"), "runs 0.5.0 or earlier; upgrade it");
-  book(1, 5);
-  nodes.advance(5s);
-  BOOST_TEST((nodes.events().size() == 1U && journal().empty()));
-  follows = true;
-  nodes.restart("host-2", setup());
-  nodes.advance(10s);
-  BOOST_TEST(journal() == "1:5 ");
-}
-
 BOOST_AUTO_TEST_CASE(one_host_reports_the_feed_also_if_the_elected_host_does_not) {
   const auto reporters = [this] {
     nodes.advance(25s);
@@ -519,7 +502,7 @@ BOOST_AUTO_TEST_CASE(one_host_reports_the_feed_also_if_the_elected_host_does_not
   const auto owner =
       entity_services::of(nodes.system("host-1"))->entities().find("account")->owner("");
   BOOST_REQUIRE(owner != "host-1");
-  // Like a host of 0.6.0 that does not own the empty key, it never polls the feed.
+  // Its program has no events, so it never polls the feed.
   nodes.restart("host-1", [this](cluster& node, const store_ptr& store) {
     const auto make = [this](account_actor* self, int id) { return make_account(self, id); };
     return node.entities<int>("account", make, {.store = store});

@@ -14,7 +14,6 @@
 #include "actors/stores/follower_table.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/test_kit.hpp"
-#include "tests/actors/entities/older_host.hpp"
 #include "tests/support/captured_stderr.hpp"
 
 namespace caf_gossip::test {
@@ -241,17 +240,6 @@ BOOST_AUTO_TEST_CASE(a_held_source_delays_no_other_source) {
   BOOST_REQUIRE(nodes.node().retry_messages({"total"}));
   BOOST_TEST(nodes.advance_until([&] { return total() == 60'000 + 3 * 213; }, 5min));
   BOOST_TEST(total() == 60'000 + 3 * 213);
-}
-
-BOOST_AUTO_TEST_CASE(no_source_is_set_aside_beside_a_host_of_0_6) {
-  is_broken = true;
-  const auto owner = nodes.owner(nodes.entities<std::string>("total"), "all");
-  republish_gate(nodes, owner == "host-1" ? "host-2" : "host-1",
-                 static_cast<std::uint8_t>(capability::durable_requests), [] {});
-  pay(1, 1, 13);
-  pay(1, 40);
-  nodes.advance(20s);
-  BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_inbox").size() == 41U);
 }
 
 BOOST_AUTO_TEST_CASE(a_failing_expiry_is_a_finding) {

@@ -28,7 +28,6 @@
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"
-#include "tests/actors/entities/older_host.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
@@ -335,27 +334,6 @@ BOOST_AUTO_TEST_CASE(a_deletion_outlasts_the_crash_of_the_owner) {
   BOOST_TEST((balance(9) == 0 && !exists(id) && list().empty()));
 }
 
-BOOST_AUTO_TEST_CASE(a_deletion_on_an_earlier_release_leaves_the_inbox) {
-  const int id = wallet_on("host-2");
-  pay(9, id);
-  nodes.call<void>(wallets, id, 0.5);
-  pose_as_older(nodes, "host-2");
-  const auto refusal = error_text(
-      console.delete_with_inbox({select_entity<int>("wallet", id)}, inbox_disposal::discard));
-  BOOST_TEST((mentions(refusal, "0.5.0 or earlier") && balance(id) == 1), refusal);
-  BOOST_TEST(error_text(console.delete_entity<int>("wallet", id)) == "");
-  BOOST_TEST((balance(id) == 0 && list().size() == 1U));
-}
-
-BOOST_AUTO_TEST_CASE(an_owner_of_an_earlier_release_keeps_its_waiting_messages) {
-  for (int id = 1; id <= 8; ++id)
-    pay(9, id);
-  pose_as_older(nodes, "host-1");
-  const auto refusal = error_text(console.discard_messages({"wallet", {}, {}, true, true}));
-  BOOST_TEST(mentions(refusal, "0.5.0 or earlier"), refusal);
-  BOOST_TEST(mentions(refusal, "kept " + std::to_string(list().size())), refusal);
-}
-
 BOOST_AUTO_TEST_CASE(a_discard_ends_the_backoff_of_later_messages) {
   pay(9, 1, 3);
   nodes.advance(40s);
@@ -567,15 +545,6 @@ BOOST_AUTO_TEST_CASE(one_host_reports_the_messages_of_a_type_without_a_host) {
   } while (!all.cursor.empty());
   nodes.advance(15s);
   BOOST_TEST(detail::published_unhosted_types(console).empty());
-}
-
-BOOST_AUTO_TEST_CASE(one_upgraded_host_suffices) {
-  pay(9, 1);
-  pose_as_older(nodes, "host-1");
-  BOOST_TEST(list().size() == 1U);
-  pose_as_older(nodes, "host-2");
-  BOOST_TEST(mentions(error_text(console.list_messages({"wallet"})), "0.5.0 or earlier"));
-  BOOST_TEST(error_text(console.delete_entity<int>("wallet", 9)) == "");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -132,25 +132,6 @@ struct inspected_nodes : reaching_nodes {
     return total;
   }
 
-  /// Publishes the gate of a node again, with the revision of 7245f65.
-  void make_legacy(std::size_t node) {
-    const auto change = [&](const auto& write) {
-      nodes[node]->owner().state()->with(write);
-      world.advance(1s);
-    };
-    for (const auto all = facade(node).get_merged_map_state(actors_key);
-         const auto& [name, members] : all.value())
-      if (const auto own = members.find(nodes[node]->id()); own != members.end())
-        if (auto gate = from_bytes<published_actor>(own->second).value(); gate.name == gate_name) {
-          const auto key = map_entry_key(actors_key, name);
-          gate.reason = 0;
-          change([&](gossiper& core, time_point now) { (void)core.remove_entry(key, now); });
-          change([&](gossiper& core, time_point now) {
-            (void)core.set_entry(key, to_bytes(gate).value(), now);
-          });
-        }
-  }
-
   static std::string key_of(const std::string& id) {
     return select_entity<std::string>("", id).id.value();
   }
@@ -283,16 +264,6 @@ BOOST_AUTO_TEST_CASE(does_not_list_with_a_store_that_cannot) {
   host_on_two({.store = std::make_shared<unlistable_store>()});
   BOOST_TEST(mentions(list().text(), "cannot list keys"));
   BOOST_TEST(erase("anna").code() == errc::none);
-}
-
-BOOST_AUTO_TEST_CASE(names_a_host_of_the_previous_release) {
-  make_legacy(1);
-  host(1);
-  world.advance(1s);
-  BOOST_TEST(erase("anna").code() == errc::wrong_protocol);
-  host(0);
-  world.advance(1s);
-  BOOST_TEST(mentions(list().text(), "host 'b' runs an earlier version"));
 }
 
 BOOST_AUTO_TEST_CASE(describes_an_entity_without_activating_it) {

@@ -1,7 +1,6 @@
 // The choice of hosts and reporters, from a registry that no node fills.
 #include "actors/entities/host_directory.hpp"
 
-#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,21 +19,17 @@ namespace {
 
 using directory_type = caf_gossip::host_directory;
 
-constexpr std::uint8_t revision_of_0_3 = 0;
-constexpr std::uint8_t revision_of_0_5 = 3;
-
 /// This node is "m".
 struct registry_fixture {
-  listed_actor_ptr add(const std::string& name, const node_id& member, std::uint8_t revision = 0) {
+  listed_actor_ptr add(const std::string& name, const node_id& member) {
     const caf::strong_actor_ptr local = member == "m" ? local_actor->ctrl() : nullptr;
-    auto listed = make_listed(name, {member, 1, {}}, 1, {}, local, nullptr, local ? 0 : revision);
+    auto listed = make_listed(name, {member, 1, {}}, 1, {}, local, nullptr);
     index.add(listed);
     return listed;
   }
 
-  void add_host(const node_id& member, const std::string& type,
-                std::uint8_t revision = remoting_revision) {
-    add(gate_name, member, revision);
+  void add_host(const node_id& member, const std::string& type) {
+    add(gate_name, member);
     add(region_name(type), member);
   }
 
@@ -73,57 +68,30 @@ BOOST_AUTO_TEST_CASE(hosts_have_a_gate_and_a_region_and_this_node_comes_first) {
   BOOST_TEST((hosts().hosts_of("cart").empty() && !hosts().has_regions("cart")));
 }
 
-BOOST_AUTO_TEST_CASE(a_member_has_no_revision_until_its_gate_arrives) {
+BOOST_AUTO_TEST_CASE(a_member_is_not_accepted_until_its_gate_arrives) {
   const auto region = add(region_name("order"), "a");
   const auto before = hosts();
-  add(gate_name, "a", revision_of_0_5);
+  add(gate_name, "a");
   BOOST_TEST((before.has_regions("order") && before.hosts_of("order").empty()));
-  BOOST_TEST(!before.revision_of(*region).has_value());
-  BOOST_TEST((before.member("a", capability::none).error().code == errc::unreachable));
-  BOOST_TEST((hosts().revision_of(*region) == revision_of_0_5));
-  BOOST_TEST((hosts().revision_of(*add(region_name("order"), "m")) == remoting_revision));
+  BOOST_TEST(!before.is_accepted(*region));
+  BOOST_TEST((before.member("a").error().code == errc::unreachable));
+  BOOST_TEST((hosts().is_accepted(*region) && hosts().member("a").has_value()));
+  BOOST_TEST(hosts().is_accepted(*add(region_name("order"), "m")));
 }
 
-BOOST_AUTO_TEST_CASE(a_host_is_chosen_by_its_capability) {
-  add_host("a", "order", revision_of_0_3);
-  add_host("b", "order", revision_of_0_5);
-  add_host("m", "user");
-  const auto orders = hosts().hosts_of("order");
-  BOOST_TEST(ids({first_with(orders, capability::none), first_with(orders, capability::effects),
-                  first_with(orders, capability::inbox_commands)})
-             == "ab-");
-  BOOST_TEST(ids({hosts().host_without("order", capability::entity_commands),
-                  hosts().host_without("user", capability::inbox_commands)})
-             == "a-");
-  BOOST_TEST((hosts().all_support(capability::none) && !hosts().all_support(capability::effects)));
-  BOOST_TEST(hosts().member("m", capability::inbox_commands).has_value());
-  BOOST_TEST(hosts().member("b", capability::compact_messages).has_value());
-  const auto older = hosts().member("b", capability::inbox_commands);
-  BOOST_TEST((!older && older.error().code == errc::wrong_protocol));
-}
-
-BOOST_AUTO_TEST_CASE(each_revision_names_the_release_before_it) {
-  BOOST_TEST(last_release_without(capability::entity_commands) == "0.3.0");
-  BOOST_TEST(last_release_without(capability::effects) == "0.4.0");
-  BOOST_TEST(last_release_without(capability::compact_messages) == "0.4.0");
-  BOOST_TEST(last_release_without(capability::inbox_commands) == "0.5.0");
-}
-
-BOOST_AUTO_TEST_CASE(the_lowest_id_that_can_report_is_elected) {
+BOOST_AUTO_TEST_CASE(the_lowest_id_is_elected) {
   add_host("z", "order");
   BOOST_TEST(!reports("order", {}));
   add_host("m", "order");
-  add_host("a", "order", revision_of_0_5);
   add(region_name("order"), "b");
   BOOST_TEST(reports("order", {}));
-  add(gate_name, "b", remoting_revision);
+  add(gate_name, "b");
   BOOST_TEST(!reports("order", {}));
 }
 
-BOOST_AUTO_TEST_CASE(the_first_type_with_a_host_that_can_report_is_elected) {
+BOOST_AUTO_TEST_CASE(the_first_type_with_a_host_is_elected) {
   add_host("m", "order");
   add_host("a", "user");
-  add_host("b", "cart", revision_of_0_5);
   BOOST_TEST(reports("order", {"account", "cart", "order", "user"}));
   add_host("z", "cart");
   BOOST_TEST(!reports("order", {"cart", "order"}));

@@ -127,15 +127,6 @@ BOOST_AUTO_TEST_CASE(gossips_for_a_member_without_actors) {
   BOOST_TEST(running_in(read(7)) == 20U);
 }
 
-BOOST_AUTO_TEST_CASE(gossips_each_change_for_an_older_member) {
-  const auto gate = nodes[6]->services().directory()->index().find(gate_name)->back();
-  nodes[0]->services().directory()->index().add(
-      make_listed(gate_name, {"old", 1, {}}, gate->id, {}, nullptr,
-                  nodes[0]->services().directory()->wire()->peer_of(nodes[6]->sys().node()), 1));
-  world.advance(1s);
-  BOOST_TEST(published_entity_stats(facade(6), "user").value().at(0).running > 0U);
-}
-
 BOOST_AUTO_TEST_CASE(samples_the_hosts_and_then_asks_only_one_that_matches) {
   for (std::size_t node = 3; node < 7; ++node)
     BOOST_REQUIRE(facade(node).entities<std::string>("user", count_for).has_value());

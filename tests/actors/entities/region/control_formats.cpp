@@ -1,6 +1,5 @@
-// Each member gets control messages in the format of its revision.
+// Control messages travel in bundles.
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <utility>
 
@@ -58,18 +57,6 @@ BOOST_AUTO_TEST_CASE(the_claims_of_all_types_share_one_message) {
   channel.flush(nullptr);
   BOOST_TEST(received() == 1U);
   BOOST_TEST(facade(1).actor_metrics().messages_refused == 0U);
-}
-
-BOOST_AUTO_TEST_CASE(an_older_member_gets_single_messages_and_no_delta) {
-  const auto older = std::make_shared<listed_actor>(*gate);
-  older->revision = 1;
-  gate = older;
-  received();
-  send("cart", shard_claim{});
-  send("stock", shard_claim{});
-  BOOST_TEST(received() == 2U);
-  send("cart", shard_change{1, {1, 1}, "k", "delta", {}, true});
-  BOOST_TEST(received() == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(unreadable_bundles_are_counted_and_harm_no_entity) {

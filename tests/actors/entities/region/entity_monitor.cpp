@@ -263,16 +263,6 @@ BOOST_AUTO_TEST_CASE(ends_shares_and_queueing_soon_after_their_last_occurrence) 
   BOOST_TEST((findings().empty() && !wants_ticks));
 }
 
-BOOST_AUTO_TEST_CASE(ignores_the_refusals_that_an_earlier_release_reports) {
-  auto node = facade(0);
-  publish_entity_findings(
-      node, name,
-      {{"sold out", "the handlers respond with these errors; check the services that they call"},
-       {"stuck", "restart"}});
-  world.advance(1s);
-  BOOST_TEST(findings() == texts{"stuck -> restart"});
-}
-
 BOOST_AUTO_TEST_CASE(reports_shares_that_add_up_to_at_most_all_requests) {
   fail(request_failure::unavailable, 20, "migrating");
   run(2s);

@@ -168,7 +168,7 @@ BOOST_AUTO_TEST_CASE(activate_passivated_subscribers) {
   publish(0);
   publish(1);
   world.advance(3s);
-  publish_unsequenced(*nodes[0], "news", ++published);
+  publish(0);
   expect_everything();
 }
 

@@ -287,17 +287,6 @@ BOOST_AUTO_TEST_CASE(count_what_exceeds_the_log_or_is_never_claimed) {
   BOOST_TEST(at(1).empty());
 }
 
-BOOST_AUTO_TEST_CASE(deliver_unsequenced_messages_only_to_active_entities) {
-  at(1).subscribe("x");
-  publish(0);
-  migrate(1, 2);
-  publish(0);
-  settle();
-  publish(0);
-  BOOST_TEST(got["x"].size() == 2U);
-  BOOST_TEST(lost == 2U, "both owners count it");
-}
-
 BOOST_AUTO_TEST_CASE(forget_the_publisher_that_was_silent_for_longest) {
   publisher_watermarks known;
   for (std::uint64_t origin = 1; origin <= publisher_watermarks::publishers_max; ++origin)

@@ -116,27 +116,6 @@ BOOST_AUTO_TEST_CASE(a_weight_that_cannot_be_published_is_refused) {
   BOOST_TEST(status(3).weight == 100U);
 }
 
-BOOST_AUTO_TEST_CASE(an_older_member_suspends_a_drain_until_it_leaves) {
-  run_on(0);
-  run_on(1);
-  serve(0);
-  BOOST_REQUIRE(facade(0).drain());
-  const auto key = map_entry_key(actors_key, "1");
-  const auto gate = to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, 1});
-  auto& state = *nodes[2]->owner().state();
-  state.with([&](gossiper& core, time_point now) { BOOST_REQUIRE(core.remove_entry(key, now)); });
-  serve(0);
-  state.with(
-      [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.set_entry(key, *gate, now)); });
-  serve(0);
-  BOOST_TEST(status(0).shards > 1900U);
-  BOOST_TEST(facade(1).drain().error().text.ends_with("'c' runs a version older than 0.5.0"));
-  BOOST_TEST(detail::share_findings(nodes[1]->sys()).size() == 2U);
-  (void)nodes[2]->stop();
-  serve(0);
-  BOOST_TEST(status(0).is_drained);
-}
-
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

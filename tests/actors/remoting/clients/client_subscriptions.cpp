@@ -98,16 +98,15 @@ struct subscribing_client : reaching_nodes {
 
 BOOST_FIXTURE_TEST_SUITE(client_subscriptions, subscribing_client)
 
-BOOST_AUTO_TEST_CASE(get_messages_of_members_clients_and_earlier_releases_once) {
+BOOST_AUTO_TEST_CASE(get_messages_of_members_and_clients_once) {
   auto& other = add_client("other");
   subscribe();
   for (int number = 1; number <= 3; ++number)
     publish(*nodes[static_cast<std::size_t>(number - 1)], number);
   publish(other, 4);
   publish(client, 5);
-  publish_unsequenced(*nodes[(gateway() + 1) % 3], "prices", 6);
   world.advance(5s);
-  BOOST_TEST(got == numbers_up_to(6));
+  BOOST_TEST(got == numbers_up_to(5));
   BOOST_TEST(subscriptions_at(0) + subscriptions_at(1) + subscriptions_at(2) == 1U);
   BOOST_TEST(warnings().empty());
 }
@@ -175,30 +174,6 @@ BOOST_AUTO_TEST_CASE(drop_what_an_earlier_gateway_has_delivered) {
   world.advance(1s);
   arrive(caf::make_message(3));
   BOOST_TEST(got == numbers_up_to(3));
-}
-
-BOOST_AUTO_TEST_CASE(warn_while_all_members_run_an_earlier_release) {
-  const auto set_revision = [&](virtual_node& member, std::uint8_t revision) {
-    const auto key = map_entry_key(actors_key, "1");
-    const auto gate =
-        to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, revision});
-    member.owner().state()->with(
-        [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.remove_entry(key, now)); });
-    world.advance(1s);
-    member.owner().state()->with(
-        [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.set_entry(key, *gate, now)); });
-    world.advance(1s);
-  };
-  for (auto* member : nodes)
-    set_revision(*member, 0);
-  subscribe();
-  world.advance(10s);
-  BOOST_TEST(gateway() == 3U);
-  BOOST_REQUIRE(warnings().size() == 1U);
-  BOOST_TEST(warnings()[0].find("version 0.4.0 or later") != std::string::npos);
-  set_revision(*nodes[2], remoting_revision);
-  publish(*nodes[0], 1);
-  BOOST_TEST(got == std::vector{1});
 }
 
 BOOST_AUTO_TEST_CASE(are_limited_at_each_member_and_say_so) {

@@ -235,7 +235,7 @@ BOOST_AUTO_TEST_CASE(pass_their_trace_context_to_entities) {
   }
 }
 
-BOOST_AUTO_TEST_CASE(follow_a_drain_unless_an_older_client_suspends_it) {
+BOOST_AUTO_TEST_CASE(follow_a_drain) {
   for (std::size_t i = 0; i < 3; ++i)
     BOOST_REQUIRE(facade(i).entities<std::string>("user", count_visits));
   const auto users = front().entities<std::string>("user").value();
@@ -251,17 +251,6 @@ BOOST_AUTO_TEST_CASE(follow_a_drain_unless_an_older_client_suspends_it) {
   BOOST_TEST(front().drain().error().code == errc::invalid_state);
   BOOST_REQUIRE(facade(1).drain());
   BOOST_TEST(is_drained_after(2s));
-  auto& older = add_client("older");
-  older.services()
-      .directory()
-      ->wire()
-      ->peer_of(caf_node_of("a"))
-      ->write_note(to_bytes(client_question{1, 0, {}, 0}).value());
-  BOOST_TEST(!is_drained_after(2s));
-  BOOST_TEST(facade(1).hosting().value().problem.ends_with("a client older than 0.5.0"));
-  (void)older.stop();
-  BOOST_TEST(!is_drained_after(10s));
-  BOOST_TEST(is_drained_after(client_guide::older_client_memory));
 }
 
 BOOST_AUTO_TEST_CASE(get_the_answer_of_a_member_that_they_have_not_asked) {

@@ -174,18 +174,6 @@ BOOST_AUTO_TEST_CASE(fails_messages_to_a_member_that_is_up_but_cannot_be_reached
   BOOST_TEST(nodes[1]->ask<int>(found(1), 1).value() == 2);
 }
 
-// A node of an earlier version publishes an address of CAF's middleman.
-BOOST_AUTO_TEST_CASE(says_at_once_that_an_earlier_version_cannot_be_reached) {
-  const auto old = role.in(*nodes[2]);
-  BOOST_REQUIRE(facade(2).publish("old", old).has_value());
-  nodes[2]->owner().state()->with([&](gossiper& core, time_point now) {
-    BOOST_REQUIRE(core.set_entry(std::string{endpoint_key}, byte_buffer(50), now));
-  });
-  world.advance(1s);
-  const auto answer = nodes[1]->ask<int>(caf::actor{*facade(1).find("old")}, 1);
-  BOOST_TEST(answer.text().find("'c' runs an earlier version") != std::string::npos, answer.text());
-}
-
 BOOST_AUTO_TEST_CASE(counts_what_could_not_be_delivered) {
   const auto handle = found(1);
   const auto open = nodes[1]->ask<int>(handle, std::string{"never answered"});

@@ -337,22 +337,6 @@ BOOST_AUTO_TEST_CASE(registered_types) {
 }
 
 BOOST_AUTO_TEST_CASE(library_messages) {
-  const state_lineage lineage{{5, 6}, {{2, 3}}, 4, 9, true, true};
-  const entity_states states{{"anna", {{1, 2}, "state", lineage}}};
-  const shard_content shard{7, {1, 2}, {3, 4}, states, 9, {{5, 6}}};
-  const std::vector<shard_message> controls{
-      shard_claim{{{7, 1, {1, 2}, 3, {4, 5}, true, true, {{6, 7}}}}, {8}},
-      shard_grant{{{7, 1, {1, 2}, true, true}}, {shard}, {{7, states}}},
-      shard_snapshots{1, {shard}},
-      shard_change{7, {1, 2}, "anna", "state", lineage},
-      replica_ack{1, {{7, {1, 2}}}},
-      shard_echo{1, true}};
-  for (const auto& control : controls) {
-    const auto name = "shard message " + std::to_string(control.index());
-    std::visit([&](const auto& alternative) { message(name, alternative); }, control);
-    message("extended " + name, extended_shard_message{control});
-  }
-  message("deletion", shard_change{7, {1, 2}, "anna", std::nullopt});
   message("entities", control_header{"user", {"a", 1, {"host", 2}}},
           entity_header{"anna", 1, 2, -3, true}, message_recall{1, 2, {3}}, recall_ack{2},
           entity_command{true});

@@ -142,15 +142,6 @@ BOOST_AUTO_TEST_CASE(stay_open_for_many_proxies) {
   BOOST_TEST(is_open());
 }
 
-BOOST_AUTO_TEST_CASE(keep_their_heartbeats_for_an_older_node) {
-  for (const std::size_t node : {0U, 1U})
-    connection(*this, node, 1 - node)->enable_relaying(facade(1 - node).self(), false);
-  const auto frames = world.wires->letters;
-  world.advance(30s);
-  BOOST_TEST(world.wires->letters - frames == 60U);
-  BOOST_TEST(is_open());
-}
-
 BOOST_FIXTURE_TEST_CASE(last_longer_between_hosts, entity_fixture) {
   run_on(0);
   run_on(1);

@@ -187,17 +187,6 @@ BOOST_FIXTURE_TEST_CASE(get_a_limited_number_of_spares, calling_pair) {
   world.wires->go_on();
 }
 
-BOOST_FIXTURE_TEST_CASE(are_replaced_with_the_heartbeats_of_an_older_node, calling_pair) {
-  connection(caller, callee)->enable_relaying(callee.facade().self(), false);
-  connection(callee, caller)->enable_relaying(caller.facade().self(), false);
-  world.advance(20s);
-  BOOST_TEST(connection(caller, callee)->streams().size() == 1U);
-  jam_both_directions();
-  world.advance(12s);
-  BOOST_TEST(responds());
-  BOOST_TEST(losses() == 1U);
-}
-
 BOOST_FIXTURE_TEST_CASE(are_replaced_between_all_entity_hosts, entity_fixture) {
   const captured_stderr output;
   run_on_all();
@@ -250,22 +239,6 @@ BOOST_AUTO_TEST_CASE(do_not_include_one_whose_pings_wait_behind_a_backlog) {
     BOOST_TEST(pair.received.numbers.size() == 120U);
     BOOST_TEST(pair.losses() == 0U);
   });
-}
-
-BOOST_FIXTURE_TEST_CASE(are_ruled_out_by_pings_between_the_messages_of_a_client, calling_client) {
-  hold_up_readers();
-  for (int i = 0; i < 8; ++i)
-    compat::tell(proxy, std::string(std::size_t{32} << 10U, 'x'));
-  BOOST_TEST(world.wires->held.size() == 8U + 4U);
-  world.wires->go_on();
-  world.settle();
-}
-
-BOOST_FIXTURE_TEST_CASE(do_not_include_that_of_a_member_without_pongs, calling_client) {
-  connection(caller, callee)->enable_relaying(callee.facade().self(), false);
-  jam(callee, caller);
-  repeat_for(20s, [&] { compat::tell(proxy, 1); });
-  BOOST_TEST(losses() == 0U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -314,20 +314,13 @@ BOOST_AUTO_TEST_CASE(closes_an_unused_connection_and_then_its_hops) {
   expect_no_loss();
 }
 
-BOOST_AUTO_TEST_CASE(keeps_a_connection_for_messages_requests_monitors_and_older_nodes) {
+BOOST_AUTO_TEST_CASE(keeps_a_connection_for_messages_requests_and_monitors) {
   start_relayed();
   for (int round = 0; round < 4; ++round, world.advance(15s))
     compat::tell(proxy, next_number++);
   const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
   world.advance(30s);
   BOOST_TEST(complete(in_flight) == 42);
-  const auto set_may_idle = [this](bool may_idle) {
-    link(0, 1)->enable_relaying(member(1), may_idle);
-    link(1, 0)->enable_relaying(member(0), may_idle);
-  };
-  set_may_idle(false);
-  world.advance(30s);
-  set_may_idle(true);
   proxy->attach_functor([](const caf::error&) {});
   world.advance(30s);
   BOOST_TEST(metrics(0).relayed_connections == 1U);

@@ -1,4 +1,4 @@
-/// Lets a host of the test kit announce no revision, or that of 0.5.0, until its restart.
+/// Lets a host of the test kit announce no gate for a while, and then a gate with any revision.
 #pragma once
 
 #include <chrono>
@@ -30,10 +30,6 @@ inline void republish_gate(test_cluster& nodes, const node_id& host, std::uint8_
   state->with(
       [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.set_entry(key, *gate, now)); });
   nodes.advance(5s);
-}
-
-inline void pose_as_older(test_cluster& nodes, const node_id& host) {
-  republish_gate(nodes, host, static_cast<std::uint8_t>(capability::compact_messages), [] {});
 }
 
 } // namespace caf_gossip::test
