@@ -76,8 +76,6 @@ if(TARGET caf_gossip_postgres)
   caf_gossip_benchmark(sagas_node SOURCES sagas/node.cpp LIBRARIES caf_gossip_postgres)
   foreach(name backlog feed overload growth)
     caf_gossip_benchmark(${name}_node SOURCES ${name}/node.cpp LIBRARIES caf_gossip_postgres)
-    target_include_directories(bench_${name}_node
-                               PRIVATE "${PROJECT_SOURCE_DIR}/benchmarks/${CAF_GOSSIP_SEAM}")
   endforeach()
 endif()
 if(CAF_GOSSIP_EXAMPLES)

@@ -1,7 +1,5 @@
 /// A host or the requester of the growth benchmark. It responds to each line of its standard input
 /// with a JSON line, and leaves the cluster when that input ends.
-///
-/// It uses only installed headers and `benchmark_seam/`, so it also compiles against 0.4.0.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -16,15 +14,17 @@
 
 #include <caf/all.hpp>
 
-#include "benchmark_seam/portable.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/portable.hpp"
 #include "caf_gossip/postgres_store.hpp"
+#include "seam/module/options.hpp"
+#include "seam/runtime.hpp"
 
 namespace {
 
-namespace portable = caf_gossip::portable;
+namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
@@ -37,8 +37,8 @@ struct settings : caf::actor_system_config {
         .add(role, "role", "host or requester")
         .add(types, "types", "number of entity types")
         .add(postgres, "postgres", "PostgreSQL connection string; empty for one replica");
-    portable::use_work_sharing(*this);
-    portable::set_worker_count(*this, 2);
+    compat::use_work_sharing(*this);
+    set(compat::option_name("scheduler.max-threads"), 2);
   }
 
   std::string role = "requester";
@@ -60,7 +60,7 @@ void check(const caf_gossip::expected<void>& result) {
 caf::behavior make_counters(caf::stateful_actor<std::vector<std::int64_t>>* self,
                             std::int32_t /*id*/) {
   return {[self](std::int32_t state_bytes) {
-    auto& counters = caf_gossip::compat::state_of(self);
+    auto& counters = compat::state_of(self);
     counters.resize(1 + static_cast<std::size_t>(state_bytes) / sizeof(std::int64_t));
     return ++counters[counters.size() / 2];
   }};
@@ -105,7 +105,7 @@ caf::behavior observer(caf::event_based_actor* self, const std::vector<caf::acto
                   std::max(seen->longest_ms.load(), (steady_clock::now() - begun) / 1ms);
               ++seen->completed;
             };
-            portable::mail(self, id, state_bytes)
+            compat::mail(self, id, state_bytes)
                 .request(types.at(static_cast<std::size_t>(id) % types.size()), request_timeout)
                 .then([complete](std::int64_t) { complete(); },
                       [complete, seen](const caf::error& reason) {
@@ -149,7 +149,7 @@ void serve(caf::actor_system& sys, const settings& cfg, observations& seen) {
     else if (command == "reset")
       seen.longest_ms = 0;
     else if (command == "write")
-      portable::mail(self, number, state_bytes)
+      compat::mail(self, number, state_bytes)
           .request(sender, request_timeout)
           .receive([] {}, [](const caf::error&) { throw std::runtime_error{"cannot send"}; });
     else if (command != "status")
@@ -168,7 +168,7 @@ int main(int argc, char** argv) try {
   caf_gossip::load(cfg);
   if (const auto parsed = caf_gossip::parse(cfg, argc, argv); !parsed)
     throw std::runtime_error{parsed.error().text};
-  if (portable::helptext_printed(cfg))
+  if (compat::has_printed_help(cfg))
     return 0;
   observations seen;
   caf::actor_system sys{cfg};

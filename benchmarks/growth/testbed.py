@@ -23,7 +23,7 @@ from cluster import Node  # type: ignore[import]  # noqa: E402
 from postgres_server import PostgresServer, connection_string, pgbouncer  # type: ignore[import]  # noqa: E402
 from usage import cpu_seconds, megabytes, sent_on_lo  # type: ignore[import]  # noqa: E402
 
-PATIENCE = 300  # seconds; 0.4.0 needs minutes to start 30 hosts on a busy machine
+PATIENCE = 300  # seconds
 PORTS = itertools.count(10000, 2)  # the second one is for HTTP
 
 

@@ -7,9 +7,9 @@ import sys
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from cluster import CLIENTS, HOSTS
-from compatibility_test import replace_hosts
 from runner import compare_programs
 from scenario import Plan
+from upgrade_test import replace_hosts
 
 
 def replace_hosts_offline(run, programs):
@@ -33,5 +33,4 @@ def make_plans(old, new, rate):
 
 
 if __name__ == "__main__":
-    sys.exit(compare_programs(__doc__, "durability_node on CAF 0.17.6", "durability_node on CAF 1.x", make_plans,
-                              lambda result: result.is_clean()))
+    sys.exit(compare_programs(__doc__, "durability_node on CAF 0.17.6", "durability_node on CAF 1.x", make_plans))

@@ -86,7 +86,7 @@ def check_wal(cluster, randomness):
         print(f"ok: {result} ({shared / alone:.0%})", flush=True)
 
 
-def check_coordinators(cluster, randomness, has_old_host=False):
+def check_coordinators(cluster, randomness):
     calls = Accounts(randomness).local_calls(["transfer"], CELLS, 30)
     before = cluster.handled_requests()
     Load(cluster, HOSTS).add(calls).finish()
@@ -96,9 +96,7 @@ def check_coordinators(cluster, randomness, has_old_host=False):
         return sum(counts) >= len(calls) and counts
 
     runs = cluster.wait("the metrics count the transactions", counted_runs)
-    # An old host sends the transactions of all cells to the first host, so the other hosts must too.
-    is_expected = runs[0] == sum(runs) if has_old_host else max(runs) <= TRANSACTION_SHARE_MAX * sum(runs)
-    require(is_expected, f"the hosts have run {runs} transactions")
+    require(max(runs) <= TRANSACTION_SHARE_MAX * sum(runs), f"the hosts have run {runs} transactions")
     check_accounts(cluster, calls)
     print(f"ok: the hosts have run {runs} transactions", flush=True)
 
@@ -173,10 +171,7 @@ def run_checks(directory, arguments):
         cluster = stack.enter_context(CellCluster(directory, programs, servers))
         for host in HOSTS:
             cluster.start(host)
-        if arguments.old:
-            checks = [functools.partial(check_coordinators, has_old_host=True), check_contending_callers]
-        else:
-            checks = [check_coordinators, check_wal]
+        checks = [check_coordinators, check_contending_callers if arguments.old else check_wal]
         checks += [functools.partial(check_transfers_after_kill, victim=host) for host in HOSTS]
         pairs = itertools.cycle(randomness.sample([*itertools.product(CELLS, HOSTS)], len(CELLS) * len(HOSTS)))
         for run, (cell, host) in enumerate(itertools.islice(pairs, arguments.runs)):
@@ -189,7 +184,7 @@ def run_checks(directory, arguments):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="the path of the example cells")
-    parser.add_argument("--old", help="the example as built with 0.6.0, for the host with the lowest id")
+    parser.add_argument("--old", help="the example of the previous release, for the host with the lowest id")
     parser.add_argument("--runs", type=int, default=1, help="how often a server and a host are killed")
     parser.add_argument("--long-outage", action="store_true", help=f"the first outage lasts {LONG_OUTAGE} s")
     parser.add_argument("--seed", type=int, default=1)

@@ -106,7 +106,7 @@ class Cluster(contextlib.ExitStack):
         self.security = security
         self.bootstrap = Bootstrap()
         self.options = {}  # further options for the nodes that start from now on
-        self.program_options = {}  # the same by program, because an older one may not know them
+        self.program_options = {}  # the same by program
         self.timed_types = []  # see alarms.py
         self.on_ledger_result = None  # see ledgers.py
         self.on_feed_result = None  # see feeds.py

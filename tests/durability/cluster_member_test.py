@@ -22,7 +22,7 @@ from timing import patient_options  # noqa: E402
 HOSTS = CALLER, LEAVING, KILLED = 0, 1, 2
 MEMBER = 3
 MEMBER_ID = f"n{MEMBER}"
-# A finding about another node can name the member as its source. The wording depends on the host's release.
+# A finding about another node can name the member as its source.
 MEMBER_AS_SOURCE = rf"(reported|recently|the last time) by {MEMBER_ID}\b|\b{MEMBER_ID} says so"
 STRATEGIES = ("everybody", "majority")
 TYPE = "replicas"  # It has no store and needs a majority, so its states depend on the member's vote.
@@ -103,7 +103,7 @@ def run(cluster):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("host", type=os.path.abspath, help="durability_node, of today or built against a release")
+    parser.add_argument("host", type=os.path.abspath, help="durability_node, of today or of the previous release")
     parser.add_argument("member", type=os.path.abspath, help="the program of examples/members")
     parser.add_argument("--in-partition", choices=STRATEGIES, help="run only this strategy")
     arguments = parser.parse_args()

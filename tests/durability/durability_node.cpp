@@ -11,7 +11,8 @@
 /// A line "trip ID STORE NUMBER FATE" books a trip of saga.hpp.
 /// A line "feed watch|follow|read STORE" goes to the readers of journal.hpp.
 ///
-/// scripts/check_released compiles this file against the releases 7245f65 and adfde30 too.
+/// scripts/check_released runs the previous release's build of this file with today's scripts, so
+/// its options, commands and output must stay compatible.
 #include <unistd.h>
 
 #include <chrono>
@@ -39,6 +40,7 @@
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/reminders.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "seam/errors.hpp"
 #include "seam/module/options.hpp"
@@ -51,9 +53,6 @@
 
 #ifdef CAF_GOSSIP_WITH_POSTGRES
 #  include "caf_gossip/postgres_store.hpp"
-#endif
-#if __has_include("caf_gossip/reminders.hpp")
-#  include "caf_gossip/reminders.hpp"
 #endif
 
 namespace {
@@ -188,8 +187,6 @@ void request_ledger(caf::event_based_actor* self, const ledgers_by_store& ledger
     print("ok", fields + R"(,"views":[)" + views + ']');
   };
   const auto send = [&](const caf::actor& receiver, const auto&... values) {
-    if (!receiver)
-      return print("not_delivered", fields);
     compat::request(self, receiver, keyed_timeout(ledgers.at(store).retry_for), values...)
         .then(print_views, failure_printer(self, fields));
   };
@@ -239,8 +236,6 @@ caf::behavior make_requester(caf::event_based_actor* self, const regions& types,
 
 // -- reminders and remembered entities ------------------------------------------------------------
 
-#if __has_include("caf_gossip/reminders.hpp")
-
 std::string entity_fields(const std::string& type, std::int32_t key) {
   return R"("type":)" + json_string(type) + R"(,"key":)" + std::to_string(key);
 }
@@ -288,18 +283,7 @@ caf::actor add_timed_type(caf_gossip::cluster& node, const std::string& type,
   return checked(node.entities<std::int32_t>(type, make, options));
 }
 
-#else
-
-caf::actor add_timed_type(caf_gossip::cluster&, const std::string&,
-                          const caf_gossip::entity_options&) {
-  throw std::runtime_error{"this release has no reminders"};
-}
-
-#endif
-
 // -- leased singletons ----------------------------------------------------------------------------
-
-#if __has_include("caf_gossip/conditional_store.hpp")
 
 /// Reports every 50 ms that it runs.
 caf::behavior make_lease_holder(caf::event_based_actor* self, const std::string& fields) {
@@ -322,12 +306,6 @@ void offer_singleton(caf_gossip::cluster& node, const std::string& name, const s
   };
   checked(node.singleton(name, spawn, options));
 }
-
-#else
-
-void offer_singleton(caf_gossip::cluster&, const std::string&, const store_ptr&, bool) {}
-
-#endif
 
 // -- the node -------------------------------------------------------------------------------------
 

@@ -38,13 +38,10 @@ def by_ledger(events):
 
 
 class FeedChecker(Checker):
-    def __init__(self, operations, feed, upgraded):
+    def __init__(self, operations, feed):
         super().__init__(operations)
-        self.feed, self.upgraded = feed, upgraded
+        self.feed = feed
         self.events = [event for _, event in feed.rows if event.key != FOREIGN_KEY]
-
-    def is_upgraded(self, value):
-        return self.upgraded is None or number_of(value) in self.upgraded
 
     def check_events(self):
         for expected, (position, _) in enumerate(self.feed.rows, 1):
@@ -59,8 +56,8 @@ class FeedChecker(Checker):
                 self.require(place > last_places.get(generation, -1), "disorder", event)
                 last_places[generation] = place
             seen.add(effect)
-        for effect in self.places.keys() - seen:
-            self.require(not self.is_upgraded(effect[1]), "lost event", effect)
+        for effect in self.places:
+            self.require(effect in seen, "lost event", effect)
 
     def check_replay(self):
         """The events between two deletions add up to one generation of a ledger."""
@@ -90,17 +87,14 @@ class FeedChecker(Checker):
 
     def check_traces(self):
         for event in self.events:
-            if event.trace or self.is_upgraded(event.value):
-                self.require(event.trace == trace_of(event.value), "wrong trace", event)
+            self.require(event.trace == trace_of(event.value), "wrong trace", event)
 
 
-def check_feed(operations, feed, upgraded=None):
-    """Returns examples for each kind of violation. Hosts of 0.5.0 add no events and drop trace contexts, so beside
-    them `upgraded` has the numbers of the operations that met no such host."""
-    checker = FeedChecker(operations, feed, upgraded)
+def check_feed(operations, feed):
+    """Returns examples for each kind of violation."""
+    checker = FeedChecker(operations, feed)
     checker.check_events()
-    if upgraded is None:
-        checker.check_replay()
+    checker.check_replay()
     checker.check_readers()
     checker.check_traces()
     return dict(checker.violations)

@@ -19,10 +19,10 @@ ROWS = list(enumerate(EVENTS, 1))
 
 
 class Anomalies(unittest.TestCase):
-    def expect(self, violations, events=EVENTS, upgraded=None, **parts):
+    def expect(self, violations, events=EVENTS, **parts):
         rows = parts.get("rows", list(enumerate(events, 1)))
         feed = Feed(rows, [rows], events)._replace(**parts)
-        self.assertCountEqual(check_feed(OPERATIONS, feed, upgraded), violations)
+        self.assertCountEqual(check_feed(OPERATIONS, feed), violations)
 
     def test_correct_feeds(self):
         self.expect([], pages=[ROWS[:2], ROWS[2:]], journal=[DEBIT, FIRST, DELETED, CREDIT, LAST])
@@ -56,12 +56,6 @@ class Anomalies(unittest.TestCase):
     def test_traces(self):
         for last in [DEBIT, Event(X, 30)], [DEBIT, Event(X, 30, 0, 10)], [Event(Y, 20, -5, 10), LAST]:
             self.expect(["wrong trace"], EVENTS[:3] + last)
-
-    def test_beside_old_hosts(self):
-        self.expect([], [CREDIT, DEBIT, Event(X, 30)], upgraded={20})
-        self.expect(["lost event"], [CREDIT], upgraded={20})
-        self.expect(["wrong trace"], [Event(X, 30)], upgraded={30})
-        self.expect(["wrong trace"], [Event(X, 30, 0, 10)], upgraded=set())
 
 
 if __name__ == "__main__":

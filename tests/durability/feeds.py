@@ -22,15 +22,14 @@ def to_row(position, entity_id, values):
 
 
 class Feeds:
-    """Gives events, traces and followers to the nodes that run the watcher's program."""
+    """Gives events, traces and followers to all nodes."""
 
     def __init__(self, run):
         self.run, self.cluster = run, run.cluster
         self.pages = collections.defaultdict(list)  # by store
-        self.upgraded = None  # see check_feed
         self.final = {}
         self._responses = []
-        self.cluster.program_options.setdefault(run.plan.programs[WATCHER], {})["feed"] = True
+        self.cluster.options["feed"] = True
         self.cluster.on_feed_result = self._on_result
 
     def _on_result(self, event):
@@ -82,7 +81,7 @@ class Feeds:
 
     def check(self, store, operations):
         feed = self.final[store]
-        for violation, examples in check_feed(operations, feed, self.upgraded).items():
+        for violation, examples in check_feed(operations, feed).items():
             self.run.problems.append(f"{store} feed: {len(examples)} {violation}, first: {examples[0]}")
         self.run.notes.append(f"{len(feed.rows)} events, {sum(event.trace > 0 for _, event in feed.rows)} traced")
 

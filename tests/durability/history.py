@@ -61,18 +61,18 @@ class Findings:
         return {name: getattr(self, name) for name in VIOLATIONS if getattr(self, name)}
 
 
-def check_lists(requests, durable_since=-math.inf):
-    """Checks the requests to one entity type. Appends that began before `durable_since` may be lost."""
+def check_lists(requests):
+    """Checks the requests to one entity type."""
     findings = Findings()
     by_key = collections.defaultdict(list)
     for request in requests:
         by_key[request.key].append(request)
     for history in by_key.values():
-        _check_list(history, durable_since, findings)
+        _check_list(history, findings)
     return findings
 
 
-def _check_list(history, durable_since, findings):
+def _check_list(history, findings):
     deletions = [request for request in history if request.value == DELETE and request.outcome != NOT_DELIVERED]
     history = [request for request in history if request.value != DELETE]
     findings.deletions += sum(request.outcome == OK for request in deletions)
@@ -105,8 +105,6 @@ def _check_list(history, durable_since, findings):
             continue
         if append.outcome != OK:
             (findings.failed_present if append.outcome == FAILED else findings.not_delivered_present).append(value)
-        if append.begin < durable_since:
-            continue
         # A deletion with an unknown outcome may take effect at any later time.
         if later := [deletion for deletion in deletions if deletion.outcome != OK or deletion.end > append.begin]:
             _check_deleted(append, time, later, responses, findings)

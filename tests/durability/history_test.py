@@ -90,9 +90,6 @@ class Lists(unittest.TestCase):
     def test_an_undelivered_append_must_not_apply(self):
         self.expect([append(1, 0, outcome=NOT_DELIVERED), final([1])], not_delivered_present=[1])
 
-    def test_excuses_only_appends_before_the_given_time(self):
-        self.assertEqual(check_lists([append(1, 0, [1]), append(2, 4, [1, 2]), final([])], 3).lost, [2])
-
     def test_refuses_a_history_without_a_final_read(self):
         self.assertRaises(ValueError, check_lists, [append(1, 0, [1])])
 

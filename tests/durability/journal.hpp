@@ -16,8 +16,6 @@ namespace journal {
 /// Takes the members of a JSON object.
 using printer = std::function<void(const std::string&)>;
 
-#if __has_include("caf_gossip/feed.hpp")
-
 /// The follower of both types of ledgers. It lists [key, value, amount, trace] for each event.
 inline caf::behavior make(caf::stateful_actor<std::string>* self, std::int32_t /*key*/) {
   auto& entries = caf_gossip::compat::state_of(self);
@@ -80,21 +78,5 @@ inline void watch(caf::actor_system& sys, const std::shared_ptr<caf_gossip::enti
       !added)
     throw std::runtime_error{added.error().text};
 }
-
-#else
-
-inline std::string follow(const auto&...) {
-  throw std::runtime_error{"this release has no feed"};
-}
-
-inline void add_type(const auto&...) {
-  follow();
-}
-
-inline void watch(const auto&...) {
-  follow();
-}
-
-#endif
 
 } // namespace journal

@@ -1,7 +1,5 @@
 /// The entities and the transaction of transaction_test.py. A ledger has a balance and a list of
 /// the operations that have changed it. ledger_history.py describes the actions.
-///
-/// Compiled against a release without transactions, a ledger takes only ordinary requests.
 #pragma once
 
 #include <array>
@@ -26,18 +24,13 @@
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/feed.hpp"
+#include "caf_gossip/read_only.hpp"
+#include "caf_gossip/stored_map.hpp"
+#include "caf_gossip/tracing.hpp"
+#include "caf_gossip/transaction.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
-
-#if __has_include("caf_gossip/transaction.hpp")
-#  include "caf_gossip/read_only.hpp"
-#  include "caf_gossip/stored_map.hpp"
-#  include "caf_gossip/transaction.hpp"
-#endif
-#if __has_include("caf_gossip/feed.hpp")
-#  include "caf_gossip/feed.hpp"
-#  include "caf_gossip/tracing.hpp"
-#endif
 
 namespace ledger {
 
@@ -104,8 +97,6 @@ struct handles {
 
 using actor = caf::stateful_actor<state>;
 
-#if __has_include("caf_gossip/feed.hpp")
-
 /// The trace id has the decimal digits of the operation's number.
 inline caf::actor with_trace(const caf::actor& target, const handles& all, std::int32_t number) {
   if (!all.has_feed || number / 10 % 2 == 0)
@@ -122,25 +113,13 @@ inline std::int32_t traced_operation() {
   return trace.empty() ? 0 : trace.starts_with(std::string(23, '0')) ? std::stoi(trace) : -1;
 }
 
-#else
-
-inline caf::actor with_trace(const caf::actor& target, const handles&, std::int32_t) {
-  return target;
-}
-
-#endif
-
 template <class Source>
-void append([[maybe_unused]] const Source& source, state& current,
-            [[maybe_unused]] const handles& all, std::int32_t value, std::int32_t amount) {
+void append(const Source& source, state& current, const handles& all, std::int32_t value,
+            std::int32_t amount) {
   current.append(value, amount);
-#if __has_include("caf_gossip/feed.hpp")
   if (all.has_feed)
     caf_gossip::add_event(source, value, amount, traced_operation());
-#endif
 }
-
-#if __has_include("caf_gossip/transaction.hpp")
 
 template <class Sender>
 void run_step(const Sender& sender, state& current, const handles& all, std::int32_t number,
@@ -236,36 +215,10 @@ inline caf::actor with_key(const caf::actor& target, const std::string& key,
                             : caf_gossip::once(target, key, options);
 }
 
-#else
-
-inline caf::behavior make(actor* self, const handles&) {
-  auto& current = caf_gossip::compat::state_of(self);
-  return {[&current](const std::string& text) {
-            const operation request{text};
-            if (request.steps.at(0).action != "append")
-              throw std::runtime_error{"this release can only append"};
-            current.append(request.number, 0);
-            return current.json();
-          },
-          [&current](bool /*read*/) { return current.json(); }};
-}
-
-inline caf::actor add_transaction(caf_gossip::cluster&, const std::string&, const handles&, bool) {
-  return {};
-}
-
-inline caf::actor with_key(const caf::actor&, const std::string&, std::chrono::seconds) {
-  return {};
-}
-
-#endif
-
 /// Hosts the ledgers if `options` has a store. `all` must live until the node has stopped.
 inline void add_types(caf_gossip::cluster& node, const std::string& name,
                       caf_gossip::entity_options options, handles& all) {
-#if __has_include("caf_gossip/feed.hpp")
   options.events = all.has_feed;
-#endif
   const auto factory = [&all](actor* self, id) { return make(self, all); };
   for (std::size_t i = 0; i < all.types.size(); ++i) {
     const auto type = name + "-ledger-" + std::to_string(i);
@@ -276,7 +229,7 @@ inline void add_types(caf_gossip::cluster& node, const std::string& name,
 }
 
 /// Calls `send(receiver, values...)`. Several steps make a transaction. `key` is "none",
-/// "generated" or an idempotency key. The receiver is null if this release lacks the call.
+/// "generated" or an idempotency key.
 template <class Send>
 void call(const handles& all, const std::string& key, const std::string& text, const Send& send) {
   const operation request{text};

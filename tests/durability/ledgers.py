@@ -22,7 +22,6 @@ AUDIT_LOAD = 40  # acknowledgments on each store, for which the load continues d
 AUDIT_MAX = 45  # seconds; less than PATIENCE
 REPEATED_SHARE = 0.3  # of the operations with a chosen key; a second node sends them at the same time
 ORDINARY_SHARE = 0.2  # requests to the lists of workload.py, for each operation
-NEEDS_UPGRADE = "runs a release that cannot handle keyed requests"
 
 
 def bank_steps():
@@ -32,11 +31,11 @@ def bank_steps():
                            [Step(payer, random.choice(("read", "append")))]], (4, 1, 2))[0]
 
 
-def list_steps(with_maps):
+def list_steps():
     *others, key = random.sample((*LISTS, *DELETED_LISTS), random.choice((1, 1, 1, 2, 3, 4)))
     actions = ["read", "append", "send", "send"] * 2 + ["bounce", "throw"]
     if not others:
-        actions += ["index"] * (2 * with_maps) + ["delete"] * (4 * (key in DELETED_LISTS))
+        actions += ["index"] * 2 + ["delete"] * (4 * (key in DELETED_LISTS))
     last = Step(key, random.choice(actions))
     if last.action in ("send", "bounce", "throw"):
         # Few receivers, so that the messages of one pair queue up.
@@ -49,8 +48,6 @@ class LedgerWorkload(Workload):
 
     def __init__(self, cluster, rate):
         super().__init__(cluster, rate)
-        self.with_maps = True
-        self.awaits_upgrade = False  # the rejection by a host of 0.4.0 then counts as progress
         self.operations = []
         self._attempts = {}
         self._ids = itertools.count(1)
@@ -63,11 +60,7 @@ class LedgerWorkload(Workload):
 
     def acknowledged(self, entity_type):
         """Counts only generated keys, because the test itself repeats chosen keys until they succeed."""
-        def counts(operation):
-            return bool(operation.responses()) or (self.awaits_upgrade and any(
-                NEEDS_UPGRADE in attempt.reason for attempt in operation.attempts))
-
-        return sum(operation.store == entity_type and operation.keying == GENERATED and counts(operation)
+        return sum(operation.store == entity_type and operation.keying == GENERATED and bool(operation.responses())
                    for operation in self.operations)
 
     def burst(self):
@@ -76,7 +69,7 @@ class LedgerWorkload(Workload):
             self._send_random()
 
     def _send_random(self):
-        steps = bank_steps() if random.random() < 0.35 else list_steps(self.with_maps)
+        steps = bank_steps() if random.random() < 0.35 else list_steps()
         keying = random.choice((GENERATED, CHOSEN) if len(steps) > 1 else (GENERATED, CHOSEN, NO_KEY))
         # The checker needs the response to each deletion.
         operation = self.add(random.choice(self.cluster.types), CHOSEN if steps[0].action == "delete" else keying,
@@ -137,24 +130,21 @@ class LedgerScenario(Scenario):
     def __init__(self, plan, cluster):
         super().__init__(plan, cluster)
         self.workload = LedgerWorkload(cluster, plan.rate)
-        self.workload.with_maps = len(set(plan.programs)) == 1  # a host of 0.4.0 cannot run an entity with a map
         self.parked = collections.Counter()  # by store: the poison that the fault has sent
         self.restarts_at_end = True
         self.keys = ALL_KEYS  # of the final reads
-        self.with_feed = len(set(plan.programs)) == 1
         self.feeds = None
 
     def launch(self):
         self.cluster.launch(self.plan.with_standby, self.plan.with_pooler)
 
     def execute(self):
-        self.feeds = Feeds(self) if self.with_feed else None
+        self.feeds = Feeds(self)
         self.launch()
         self.cluster.callback(self.workload.stop)
         self.cluster.await_members()
         self.expect_service(CLIENTS[0])
-        if self.feeds:
-            self.feeds.start_watchers()
+        self.feeds.start_watchers()
         self.load_and_inject_fault()
         self.cluster.await_members()
         self.workload.perform([Step(LISTS[0], "bounce", -1, LISTS[1])], [Step(DELETED_LISTS[0], "delete")])
@@ -173,8 +163,7 @@ class LedgerScenario(Scenario):
                      + self.workload.sweep(CLIENTS[:1], is_append=False)
                      + self.workload.sweep_deleted(CLIENTS[1], READ)):
             read.is_final = True
-        if self.feeds:
-            self.feeds.read_all()
+        self.feeds.read_all()
 
     def audit_under_load(self):
         """On a slow machine any load can starve the audit, so the load ends if the audit takes too long."""
@@ -216,6 +205,5 @@ class LedgerScenario(Scenario):
                               f"{sum(len(operation.steps) > 1 for operation in done)} transactions, "
                               f"{sum(operation.steps[-1].receiver >= 0 for operation in done)} messages, "
                               f"{sum(operation.has('delete') for operation in done)} deletions")
-            if self.feeds:
-                self.feeds.check(store, operations)
+            self.feeds.check(store, operations)
         return super().check()

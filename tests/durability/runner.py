@@ -52,7 +52,7 @@ def run_in_processes(plans, jobs):
         pool.shutdown(cancel_futures=True)
 
 
-def compare_programs(description, old_help, new_help, make_plans, is_expected):
+def compare_programs(description, old_help, new_help, make_plans):
     """The main function of a test with two builds of durability_node. Returns the exit code."""
     parser = argument_parser(description)
     parser.add_argument("old", type=os.path.abspath, help=old_help)
@@ -64,8 +64,8 @@ def compare_programs(description, old_help, new_help, make_plans, is_expected):
              if plan.name.startswith(arguments.only)]
     passed = 0
     for result in run_all(plans, arguments.jobs):
-        report(result, is_expected(result))
-        passed += is_expected(result)
+        report(result, result.is_clean())
+        passed += result.is_clean()
     print(f"{passed} of {len(plans)} runs passed")
     return 0 if plans and passed == len(plans) else 1
 

@@ -1,5 +1,5 @@
 /// The trip booking of saga_test.py; saga_history.py describes its steps. Seats and bonus points
-/// are unchanged ledgers, so a release without durable requests can host them.
+/// are ledgers.
 #pragma once
 
 #include <sys/socket.h>
@@ -15,12 +15,10 @@
 #include <tuple>
 #include <vector>
 
+#include "caf_gossip/durable_requests.hpp"
+#include "caf_gossip/reminders.hpp"
+#include "caf_gossip/service.hpp"
 #include "tests/durability/ledger.hpp"
-
-#if __has_include("caf_gossip/service.hpp")
-#  include "caf_gossip/durable_requests.hpp"
-#  include "caf_gossip/reminders.hpp"
-#  include "caf_gossip/service.hpp"
 
 namespace saga {
 
@@ -146,17 +144,3 @@ inline caf::actor add_trips(caf_gossip::cluster& node, const std::string& name,
 }
 
 } // namespace saga
-
-#else
-
-namespace saga {
-
-inline caf::actor add_trips(caf_gossip::cluster&, const std::string&,
-                            const caf_gossip::entity_options&, const ledger::handles&,
-                            const std::string&) {
-  throw std::runtime_error{"this release has no durable requests"};
-}
-
-} // namespace saga
-
-#endif

@@ -82,7 +82,7 @@ class SagaScenario(LedgerScenario):
         cluster, path = self.cluster, self.cluster.directory / "provider"
         self.provider = Provider(path)
         cluster.callback(self.provider.close)
-        cluster.program_options[self.plan.programs[CLIENTS[0]]] = {"provider": path, "retry-seconds": RETRY_SECONDS}
+        cluster.options |= {"provider": path, "retry-seconds": RETRY_SECONDS}
         super().launch()
         self.clients = {cluster.nodes[index].name for index in CLIENTS}
 

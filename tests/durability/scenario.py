@@ -31,7 +31,6 @@ class Plan:
     with_standby: bool = False
     security: str = "keyring"
     reminders: tuple = ()  # those of `types` that are also tested with reminders and remembered entities
-    with_old_nodes: bool = False  # of 7245f65, which have no leases or rollbacks, and report false losses
     bootstrap: Bootstrap = Bootstrap()
     scenario: type | None = None  # a subclass of Scenario
     with_pooler: bool = False  # only for ledgers
@@ -66,13 +65,12 @@ class Scenario:
         self.plan, self.cluster = plan, cluster
         self.in_partition = plan.in_partition
         self.workload = Workload(cluster, plan.rate)
-        self.workload.throws = self.workload.deletes = not plan.with_old_nodes
+        self.workload.throws = self.workload.deletes = True
         cluster.bootstrap = plan.bootstrap
         self.alarms = Alarms(cluster, self.workload)
         self.timed_types = cluster.timed_types = timed_types(plan.reminders)
         self.workload.send_alarm = self.alarms.send_next if self.timed_types else None
         self.stored_types = [name for name in plan.types if name != "replicas"]
-        self.durable_since = -math.inf
         self.is_quiet = False
         self.reported_losses = set()
         self.problems, self.misses, self.notes = [], [], []
@@ -121,8 +119,7 @@ class Scenario:
         self.cluster.callback(self.workload.stop)
         self._await_recovery()
         self.alarms.activate_remembered()
-        if not self.plan.with_old_nodes:
-            self._throw_and_delete()
+        self._throw_and_delete()
         self.alarms.set_many(1, 0.5, 4)
         self.load_and_inject_fault()
         self._await_recovery()
@@ -162,7 +159,7 @@ class Scenario:
             self.cluster.wait(f"the singleton '{name}' runs", lambda: ticks and ticks[-1].time > since)
 
     def _singletons(self):
-        return [] if self.plan.with_old_nodes else [name for name in self.plan.types if not name.endswith("replicas")]
+        return [name for name in self.plan.types if not name.endswith("replicas")]
 
     def _read_all(self, types):
         reads = self.workload.sweep(CLIENTS, is_append=False, types=types)
@@ -176,14 +173,14 @@ class Scenario:
 
     def check(self):
         requests = self.cluster.requests.values()
-        findings = {name: check_lists([request for request in requests if request.type == name], self.durable_since)
+        findings = {name: check_lists([request for request in requests if request.type == name])
                     for name in self.plan.types}
         for name, found in findings.items():
             sent = sum(request.type == name and request.value > 0 for request in requests)
             self.check_share(found.acknowledged, sent, f"appends to {name} were acknowledged")
             if self.workload.throws and not found.thrown:
                 self.problems.append(f"{name}: no request has failed with the exception of its handler")
-            if name in self.reported_losses and not found.lost and not self.plan.with_old_nodes:
+            if name in self.reported_losses and not found.lost:
                 self.problems.append(f"{name}: entity_states_lost was emitted, although nothing was lost")
         for name in self._singletons():
             ticks = self.cluster.lease_ticks[name]

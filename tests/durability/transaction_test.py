@@ -4,7 +4,6 @@ Docs: internals/fault-test.md.
 
 Without SCENARIO and --all it runs a selection."""
 
-import functools
 import math
 import os
 import pathlib
@@ -125,26 +124,6 @@ def poison(run):
         run.notes.append(f"{store}: parked after {count_poison_crashes(run, store)} crashes")
         run.parked[store] += 1
         run.cluster.await_members()
-
-
-class UpgradeScenario(LedgerScenario):
-    def __init__(self, plan, cluster):
-        super().__init__(plan, cluster)
-        self.workload.awaits_upgrade = True
-
-
-def upgrade(run, new):
-    for host in HOSTS:
-        run.restart(host, new)
-    run.workload.awaits_upgrade = False
-    run.workload.with_maps = True
-    time.sleep(3)
-
-
-def upgrade_plan(old, new, rate):
-    """The clients use the new calls from the start."""
-    return Plan("ledgers-upgrade", functools.partial(upgrade, new=new), "majority", ["sqlite", "postgres"],
-                [old] * len(HOSTS) + [new] * len(CLIENTS), rate, scenario=UpgradeScenario)
 
 
 SCENARIOS = {"short": short, "kill-coordinator": kill_coordinator, "poison": poison, "wide": wide,

@@ -60,8 +60,7 @@ class ZonedCluster(Cluster):
 
     def __init__(self, directory, layout, arguments, types, names_zones):
         self.hosts = range(layout.zones * NODES_PER_ZONE)
-        self.old_hosts = self.hosts[::layout.zones] if arguments.old else ()
-        programs = [arguments.old if host in self.old_hosts else arguments.program for host in self.hosts]
+        programs = [arguments.program] * len(self.hosts)
         super().__init__(pathlib.Path(tempfile.mkdtemp(dir=directory)), programs, types, "everybody", "keyring")
         self.layout, self.names_zones = layout, names_zones
         self.profile = arguments.profile or layout.profile
@@ -81,16 +80,15 @@ class ZonedCluster(Cluster):
             "gossip.bind-address": self.network.address(index),
             "gossip.port": PORT,
             "gossip.seeds": json.dumps([f"{self.network.address(0)}:{PORT}"]),
+            "gossip.profile": self.profile,
             "gossip.log-file": "stderr",
             "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
             **security_options(self.security, self.directory, f"n{index}", self.network.address(index)),
         }
         if self.types:
             options["types"] = json.dumps(self.types)
-        if index not in self.old_hosts:
-            options["gossip.profile"] = self.profile
-            if self.names_zones:
-                options["gossip.zone"] = f"zone-{index % self.layout.zones}"
+        if self.names_zones:
+            options["gossip.zone"] = f"zone-{index % self.layout.zones}"
         return [*self.network.inside(index), "setpriv", "--pdeathsig=KILL", self.programs[index],
                 *(f"--{name}={value}" for name, value in options.items())]
 
@@ -254,8 +252,6 @@ def parse_arguments():
     parser.add_argument("--profile", choices=("local", "lan", "wan"), help="instead of the layout's profile")
     parser.add_argument("--without-zones", action="store_true",
                         help="the control: no node gets gossip.zone, so 'traffic' and 'kill' fail")
-    parser.add_argument("--old", type=os.path.abspath, metavar="PROGRAM",
-                        help="the first zone runs this durability_node of version 0.3.0, without gossip.zone")
     return parser.parse_args()
 
 

@@ -3,7 +3,6 @@
 
 import argparse
 import itertools
-import runpy
 import sys
 import unittest
 
@@ -20,13 +19,6 @@ class Rotations(unittest.TestCase):
             self.assertEqual([fault for fault, _ in run], list(FAULTS))
             self.assertEqual({strategy for _, strategy in run}, set(STRATEGIES))
         self.assertCountEqual(itertools.chain(*runs), itertools.product(FAULTS, STRATEGIES))
-
-    def test_each_version_is_the_seed_of_all_versions_once(self):
-        versions = list("abcdefg")
-        orders = runpy.run_path(str(ROOT / "scripts/check_released"))["rotations"](versions)
-        self.assertCountEqual([order[0] for order in orders], versions)
-        for order in orders:
-            self.assertCountEqual(order, versions)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 /// A member or client of topics_test.py. It responds to each line of its input with one line.
 ///
-/// scripts/check_released compiles this file against the release 7245f65 too, which has only
-/// groups.
+/// scripts/check_released runs the previous release's build of this file with today's script, so
+/// its commands and output must stay compatible.
 #include <chrono>
 #include <iostream>
 #include <map>
@@ -74,9 +74,7 @@ caf::behavior make_actor(caf::stateful_actor<tallies>* self, const native_topic&
 }
 
 caf::behavior make_entity(caf::stateful_actor<tallies>* self, int /*id*/) {
-#if __has_include("caf_gossip/topic.hpp")
   checked(checked(caf_gossip::cluster::of(self->system()).topic("numbers")).subscribe(self));
-#endif
   return count_messages(self);
 }
 

@@ -180,7 +180,7 @@ def check_releases(cleanup, program, old_program, entities, rate):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", help="topic_node")
-    parser.add_argument("--old", help="topic_node, built against 7245f65 or another version of CAF")
+    parser.add_argument("--old", help="topic_node of the previous release, or on another version of CAF")
     parser.add_argument("--entities", type=int, default=20)
     parser.add_argument("--rate", type=int, default=10, help="most messages a second of each publisher")
     arguments = parser.parse_args()

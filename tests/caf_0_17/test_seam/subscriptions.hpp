@@ -20,7 +20,6 @@ void subscribe_to_events(Self* self, const cluster& node) {
   self->join(node.events());
 }
 
-/// Needs nothing that the release 7245f65 lacks.
 class native_topic {
 public:
   native_topic(caf::actor_system& sys, const std::string& name)
