@@ -32,8 +32,7 @@ constexpr std::string_view file_option = "--config-file=";
 
 /// Reads a map entry by entry if CAF rejects it, because CAF 0.17 has no quoted keys.
 caf::expected<caf::config_value> untyped_value(const std::string& source) {
-  auto value =
-      caf::config_value::parse(detail::literals_for_caf(detail::without_leading_zeros(source)));
+  auto value = caf::config_value::parse(detail::literals_for_caf(source));
   if (value || !source.starts_with('{'))
     return value;
   const auto entries = read_settings(source);
@@ -69,9 +68,9 @@ std::string name_for_caf(const caf::actor_system_config& cfg, const std::string&
 
 /// Returns what a line says, of a setting of ours, of CAF or of the program.
 expected<caf::config_value> value_of_line(const caf::actor_system_config& cfg,
-                                          const file_setting& entry, bool is_native) {
+                                          const file_setting& entry) {
   if (is_gossip_setting(entry.name))
-    return gossip_value(entry.name.substr(settings_group.size() + 1), entry.value, is_native);
+    return gossip_value(entry.name.substr(settings_group.size() + 1), entry.value);
   const auto full_name = name_for_caf(cfg, entry.name);
   const auto* option = find_option(cfg, full_name);
   if (option == nullptr && find_setting(option_leaf(full_name)) != nullptr
@@ -87,22 +86,6 @@ expected<caf::config_value> value_of_line(const caf::actor_system_config& cfg,
                     + (option == nullptr ? "a string in double quotes, a number or a duration"
                                          : expected_value(*option)));
   return std::move(*value);
-}
-
-/// In a file of CAF 1.x, the settings of CAF and of the program mean what CAF's parser makes of
-/// them. Returns nothing for our settings, for durations, and for what that parser rejects or
-/// drops.
-std::optional<caf::settings> parse_with_caf(const caf::actor_system_config& cfg,
-                                            const file_setting& entry) {
-  const auto* option = find_option(cfg, entry.name);
-  const bool is_duration = option != nullptr && compat::takes<caf::timespan>(*option);
-  if (entry.key.empty() || is_gossip_setting(entry.name) || is_duration)
-    return std::nullopt;
-  std::istringstream line{detail::literals_for_caf(entry.key + "=" + entry.value.source) + "\n\n"};
-  auto parsed = caf::actor_system_config::parse_config(line, options_of(cfg));
-  if (!parsed || (option != nullptr && caf::get_if(&*parsed, entry.name) == nullptr))
-    return std::nullopt;
-  return std::move(*parsed);
 }
 
 void merge_settings(const caf::settings& from, caf::settings& to) {
@@ -121,21 +104,25 @@ bool is_gossip_list(const std::string& name) {
          && std::holds_alternative<std::vector<std::string> config::*>(known->field);
 }
 
-expected<void> apply_file_setting(caf::actor_system_config& cfg, const file_setting& entry,
-                                  bool is_native) {
-  // CAF 1.x lets a later line override an earlier one, but a second list is meant as an addition.
-  if (entry.previous_line != 0 && (!is_native || is_gossip_list(entry.name)))
+/// A later line overrides an earlier one, of which `audit_settings` warns.
+expected<void> apply_file_setting(caf::actor_system_config& cfg, const file_setting& entry) {
+  if (entry.previous_line != 0 && is_gossip_list(entry.name)) // It is meant as an addition.
     return fail(errc::invalid_config, detail::repetition_text(entry));
-  if (const auto parsed = is_native ? parse_with_caf(cfg, entry) : std::nullopt) {
-    merge_settings(*parsed, cfg.content);
-    return {};
-  }
-  auto value = value_of_line(cfg, entry, is_native);
+  auto value = value_of_line(cfg, entry);
   if (!value)
     return tl::unexpected{value.error()};
   const auto name = name_for_caf(cfg, entry.name);
-  if (const auto* option = find_option(cfg, name))
+  const auto* option = find_option(cfg, name);
+  if (option != nullptr)
     compat::store(*option, *value);
+  // The block of an undeclared group adds to that group, like the block of a declared group.
+  if (const auto* earlier = caf::get_if(&cfg.content, name);
+      option == nullptr && earlier != nullptr && caf::holds_alternative<caf::settings>(*earlier)
+      && caf::holds_alternative<caf::settings>(*value)) {
+    auto merged = *earlier;
+    merge_settings(value->as_dictionary(), merged.as_dictionary());
+    *value = std::move(merged);
+  }
   caf::put(cfg.content, name, std::move(*value));
   return {};
 }
@@ -166,27 +153,15 @@ bool is_overridden(const caf::actor_system_config& cfg, const std::string& name,
          });
 }
 
-expected<void> read_config_file(caf::actor_system_config& cfg, const std::string& path,
-                                const std::vector<std::string>& arguments) {
+expected<void> read_config_file(caf::actor_system_config& cfg, const std::string& path) {
   const auto text = net::read_text_file(path);
   if (!text)
     return fail(errc::invalid_config, describe_config_file(path) + " " + text.error().text);
   const auto read = settings_in(cfg, *text);
   if (read.failure)
     return fail(errc::invalid_config, describe_config_file(path) + ", " + read.failure->text);
-  const bool is_native = compat::is_native_file(path);
-  // As with CAF 1.x, a value that never takes effect may be a placeholder.
-  const auto is_unused = [&](const file_setting& entry) {
-    const auto replaces = [&](const file_setting& other) {
-      return &other > &entry && other.name == entry.name;
-    };
-    return is_native && is_gossip_setting(entry.name)
-           && (is_overridden(cfg, entry.name, arguments)
-               || std::ranges::any_of(read.all, replaces));
-  };
   for (const auto& entry : read.all)
-    if (const auto applied = apply_file_setting(cfg, entry, is_native);
-        !applied && !is_unused(entry))
+    if (const auto applied = apply_file_setting(cfg, entry); !applied)
       return fail(errc::invalid_config, at_config_line(path, entry, applied.error().text));
   return {};
 }
@@ -199,7 +174,7 @@ std::string reread_config_file(const std::string& path) {
 
 file_settings settings_in(const caf::actor_system_config& cfg, std::string_view text) {
   // A block such as `gossip { ... }` is read setting by setting, so it merges with the defaults.
-  return detail::read_repeatable_settings(text, [&cfg](const std::string& name) {
+  return read_settings(text, [&cfg](const std::string& name) {
     auto group = compat::name_of_ini_setting(name + '.');
     group.pop_back();
     return has_options_below(cfg, group) || (is_meant_for_us(cfg, name) && name != "cluster");
@@ -228,7 +203,7 @@ error with_line(const caf::actor_system_config& cfg, error why) {
     const auto* in_effect = line == lines.end() ? nullptr : caf::get_if(&cfg.content, name);
     if (in_effect == nullptr)
       continue;
-    const auto written = value_of_line(cfg, *line, compat::is_native_file(path));
+    const auto written = value_of_line(cfg, *line);
     const auto by_caf = caf::config_value::parse(line->value.source);
     if ((written && *written == *in_effect) || (by_caf && *by_caf == *in_effect))
       return {why.code, at_config_line(path, *line, why.text)};

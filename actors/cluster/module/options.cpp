@@ -320,15 +320,13 @@ expected<config> with_live_setting(config cfg, std::string_view name, std::strin
   return with_setting(std::move(cfg), name, value);
 }
 
-expected<caf::config_value> gossip_value(std::string_view name, const file_value& value,
-                                         bool is_native) {
+expected<caf::config_value> gossip_value(std::string_view name, const file_value& value) {
   const auto* what = find_setting(name);
   if (what == nullptr)
     return refuse(unknown_setting(name));
   config read;
   return with_field(*what, read, [&]<class Field>(Field& field) -> expected<caf::config_value> {
-    const bool is_like_argument = is_native && value.is == file_value::kind::text;
-    if (!(is_like_argument ? take(parse_anything<Field>(value.text), field) : take(value, field)))
+    if (!take(value, field))
       return wrong_type(*what, field, value.source);
     if (!accepts(*what, field))
       return refuse(refusal_text(name, value.source, allowed(*what, field)));
@@ -540,7 +538,7 @@ expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
   const auto file =
       compat::select_file(cfg, named.empty() ? std::nullopt : std::optional{named[0]});
   if (file) {
-    if (auto read = read_config_file(cfg, *file, arguments); !read)
+    if (auto read = read_config_file(cfg, *file); !read)
       return read;
   }
   auto declared = options_of(cfg);

@@ -56,10 +56,9 @@ struct ignored_option {
 /// Returns a warning for each setting that is given under an earlier name.
 [[nodiscard]] std::vector<std::string> earlier_names(const caf::actor_system_config& cfg);
 
-/// Validates a file's value of the setting `name`, given without its group. If the file `is_native`
-/// to CAF 1.x, a string means what it does on the command line. Errors: invalid_config.
+/// Validates a file's value of the setting `name`, given without its group. Errors: invalid_config.
 [[nodiscard]] expected<caf::config_value> gossip_value(std::string_view name,
-                                                       const file_value& value, bool is_native);
+                                                       const file_value& value);
 
 /// Returns the full name of a setting that no option belongs to, so nobody reads it; empty = there
 /// is none.

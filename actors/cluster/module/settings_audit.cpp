@@ -140,7 +140,7 @@ private:
     if (current == nullptr || !is_gossip_setting(entry.name)
         || is_overridden(cfg_, entry.name, command_line_))
       return current != nullptr;
-    const auto written = gossip_value(option_leaf(entry.name), entry.value, true);
+    const auto written = gossip_value(option_leaf(entry.name), entry.value);
     return written && *written == *current;
   }
 
@@ -174,10 +174,14 @@ private:
       reject(describe_config_file(path)
              + " ends inside a value or a group: " + describe_truncation(read));
     for (auto entry = read.all.begin(); entry != read.all.end(); ++entry) {
-      if (option_group(entry->name) != settings_group || in_effect(entry->name) == nullptr)
+      if (caf::get_if(&cfg_.content, compat::name_of_ini_setting(entry->name)) == nullptr
+          || std::ranges::find(entry + 1, read.all.end(), entry->name, &file_setting::name)
+                 != read.all.end())
         continue;
-      if (std::ranges::find(entry + 1, read.all.end(), entry->name, &file_setting::name)
-          == read.all.end())
+      if (entry->previous_line != 0 && !entry->value.source.starts_with('{')) // Blocks merge.
+        warnings_.push_back(at_config_line(
+            path, *entry, detail::repetition_text(*entry) + "; remove one of the two"));
+      if (option_group(entry->name) == settings_group)
         check_last_value(path, *entry);
     }
   }
@@ -202,9 +206,6 @@ private:
   }
 
   void check_last_value(const std::string& path, const file_setting& entry) {
-    if (entry.previous_line != 0)
-      warnings_.push_back(at_config_line(
-          path, entry, detail::repetition_text(entry) + "; only the last value is used"));
     if (environment_value(cfg_, entry.name) == "" && is_protective_setting(option_leaf(entry.name))
         && !entry.value.text.empty())
       warnings_.push_back(at_config_line(
@@ -216,7 +217,7 @@ private:
     if (!by_caf || *by_caf != *in_effect(entry.name)
         || caf::holds_alternative<std::string>(*by_caf))
       return;
-    if (auto value = gossip_value(option_leaf(entry.name), entry.value, false))
+    if (auto value = gossip_value(option_leaf(entry.name), entry.value))
       caf::put(cfg_.content, entry.name, std::move(*value));
     else
       reject(at_config_line(path, entry, value.error().text));

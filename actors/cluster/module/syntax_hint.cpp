@@ -37,7 +37,7 @@ std::string describe_rejected_value(const file_setting& entry) {
     return cause + "; write " + show(time);
   if (!is_gossip_setting(entry.name))
     return cause + "; expected a string in double quotes, a number, a duration or a list";
-  const auto value = gossip_value(option_leaf(entry.name), entry.value, false);
+  const auto value = gossip_value(option_leaf(entry.name), entry.value);
   if (!value)
     return value.error().text;
   const auto* text = caf::get_if<std::string>(&*value);
@@ -71,7 +71,7 @@ std::optional<std::string> caf_syntax_hint(const std::string& path) {
     return file + " starts with a byte order mark, which CAF's parser rejects; save it without one";
   if (raw->find('\r') != std::string::npos && is_accepted_by_caf(*text))
     return file + " has carriage returns, which CAF's parser rejects; save it with LF line endings";
-  const auto read = detail::read_repeatable_settings(*text, [](const auto&) { return true; });
+  const auto read = read_settings(*text, [](const auto&) { return true; });
   for (const auto& entry : read.all)
     if (!is_accepted_by_caf("value = " + entry.value.source + "\n\n"))
       return at_config_line(path, entry, describe_rejected_value(entry));

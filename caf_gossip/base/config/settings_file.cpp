@@ -190,7 +190,7 @@ private:
   /// Reads a setting, or the braces around a JSON file.
   expected<void> read_line() {
     const bool is_json = peek() == '{' && group_.empty();
-    return (is_json ? read_block({}, 1) : read_setting({group_, group_}, 0)).and_then([this] {
+    return (is_json ? read_block({}, 1) : read_setting(group_, 0)).and_then([this] {
       return end_setting(0);
     });
   }
@@ -227,34 +227,32 @@ private:
   }
 
   /// `depth` is the number of enclosing blocks.
-  expected<void> read_setting(const setting_key& group, std::size_t depth) {
+  expected<void> read_setting(const std::string& group, std::size_t depth) {
     const auto first_line = line_;
     auto key = read_key(depth == 0 ? "" : ",}");
     if (!key)
       return tl::unexpected{key.error()};
     name_ = printable(key->name);
-    if (!group.name.empty() && group.name != global_group)
-      *key = {group.name + "." + key->name, group.source + "." + key->source};
-    if (peek() == '{' && depth < depth_max && is_group_ && is_group_(key->name))
-      return read_block(*key, depth + 1);
+    const auto name = group.empty() || group == global_group ? key->name : group + "." + key->name;
+    if (peek() == '{' && depth < depth_max && is_group_ && is_group_(name))
+      return read_block(name, depth + 1);
     file_value value;
     if (auto done = read_value(value, {}, depth); !done)
       return done;
-    result_.all.push_back({key->name, std::move(value), first_line,
-                           group_.empty() ? key->source : "",
-                           std::exchange(lines_[key->name], first_line)});
+    result_.all.push_back(
+        {name, std::move(value), first_line, std::exchange(lines_[name], first_line)});
     return {};
   }
 
   /// Reads `{ ... }`.
-  expected<void> read_block(const setting_key& group, std::size_t depth) {
+  expected<void> read_block(const std::string& group, std::size_t depth) {
     const auto first_line = line_;
     ++at_;
     while (skip_lines() && peek() != '}')
       if (auto done = read_setting(group, depth).and_then([&] { return end_setting(depth); });
           !done)
         return done;
-    name_ = printable(group.name);
+    name_ = printable(group);
     if (at_ >= text_.size())
       return fail(errc::invalid_config, "line " + std::to_string(first_line) + ": the "
                                             + (name_.empty() ? "file" : "group " + name_)
@@ -370,19 +368,6 @@ private:
 
 file_settings read_settings(std::string_view text,
                             const std::function<bool(const std::string&)>& is_group) {
-  auto result = detail::read_repeatable_settings(text, is_group);
-  const auto repeated = std::ranges::find_if(
-      result.all, [](const file_setting& entry) { return entry.previous_line != 0; });
-  if (repeated != result.all.end())
-    result.failure = error{errc::invalid_config, "line " + std::to_string(repeated->line) + ": "
-                                                     + detail::repetition_text(*repeated)};
-  result.all.erase(repeated, result.all.end());
-  return result;
-}
-
-file_settings
-detail::read_repeatable_settings(std::string_view text,
-                                 const std::function<bool(const std::string&)>& is_group) {
   return reader{text, is_group}.read();
 }
 

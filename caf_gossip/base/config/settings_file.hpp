@@ -39,29 +39,23 @@ struct file_setting {
   std::string name;
   file_value value;
   std::size_t line = 0;
-  /// `name` with the quotes that it needs in the syntax of CAF 1.x. Empty below a `[group]`.
-  std::string key = {};
   /// The line of the value that this one overrides, or 0.
   std::size_t previous_line = 0;
 };
 
 struct file_settings {
   std::vector<file_setting> all;
-  /// invalid_config that begins with the line where reading ended. A setting must not stand twice.
+  /// invalid_config that begins with the line where reading ended.
   std::optional<error> failure;
 };
 
 /// Parses normalized text (`text_of_file`). If `is_group` accepts the full name before a `{`, each
-/// entry of the block becomes a setting of its own. Other blocks are map values.
+/// entry of the block becomes a setting of its own. Other blocks are map values. A setting may be
+/// repeated.
 [[nodiscard]] file_settings
 read_settings(std::string_view text, const std::function<bool(const std::string&)>& is_group = {});
 
 namespace detail {
-
-/// Like `read_settings`, but a setting may be repeated.
-[[nodiscard]] file_settings
-read_repeatable_settings(std::string_view text,
-                         const std::function<bool(const std::string&)>& is_group);
 
 /// Returns "NAME is already set in line N".
 [[nodiscard]] std::string repetition_text(const file_setting& entry);

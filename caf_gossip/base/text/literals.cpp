@@ -64,9 +64,8 @@ std::string take_string_for_caf(std::string_view& source) {
 std::string take_word_for_caf(std::string_view& source) {
   const auto size = std::max<std::size_t>(source.find_first_of("\"'[]{},= "), 1);
   const auto word = take_front(source, size);
-  const bool is_duration = (word.ends_with('s') || word.ends_with('h') || word.ends_with("min"))
-                           && !source.starts_with('=');
-  return is_duration ? without_leading_zeros(std::string{word}) : std::string{word};
+  const bool is_key = source.starts_with('=');
+  return is_key ? std::string{word} : without_leading_zeros(std::string{word});
 }
 
 } // namespace

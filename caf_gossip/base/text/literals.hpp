@@ -14,8 +14,8 @@ namespace caf_gossip::detail {
 /// Turns "010" into "10" and "08h" into "8h", for parsers that would read an octal number.
 [[nodiscard]] std::string without_leading_zeros(std::string number);
 
-/// Rewrites the source of a setting's key or value for CAF's parser, which knows few escape
-/// sequences and reads the duration 010s as 8s.
+/// Rewrites the source of a setting's value for CAF's parser, which knows few escape
+/// sequences and reads 010 as 8.
 [[nodiscard]] std::string literals_for_caf(std::string_view source);
 
 } // namespace caf_gossip::detail

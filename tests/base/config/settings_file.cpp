@@ -78,13 +78,10 @@ BOOST_AUTO_TEST_CASE(says_what_is_wrong_in_which_line) {
       {"block {\nport=1\n", "line 2: the group gossip.block has no closing '}'"},
       {"block { a=\"1\" b=2 }", "line 2: unexpected 'b=2 }' after the value of a"},
       {"block { a=1 } b", "line 2: unexpected 'b' after the value of gossip.block"},
-      {"block { a=1 }\nblock.a=2", "line 3: gossip.block.a is already set in line 2"},
       {"port=1\xc2\xa0", "line 2: invalid value of port; found a no-break space (U+00A0)"},
       {"id=\"a\"\xc2\xa0", "after the value of id; found a no-break space (U+00A0)"},
       {"port\xc2\xa0=1", "found a no-break space (U+00A0)"},
       {"id=\xe2\x80\x9cx\xe2\x80\x9d", "found a curly quote"},
-      {"port=1\nx=2\nport=1", "line 4: gossip.port is already set in line 2"},
-      {"x=1\n[b]\n[gossip]\nx=1", "line 5: gossip.x is already set in line 2"},
       {"[gossipd", "line 2: the group name 'gossipd' has no closing ']'"},
       {"[a b]", "line 2: 'a b' is not a valid group name"},
       {"[b] x=1", "line 2: unexpected 'x=1' after the group 'b'"},
@@ -98,6 +95,13 @@ BOOST_AUTO_TEST_CASE(says_what_is_wrong_in_which_line) {
                text << ": " << refusal_of("[gossip]\n" + text));
   }
   BOOST_TEST(read_settings("[gossip]\nport=1\nseeds=[").all.size() == 1U, "what was read stays");
+}
+
+BOOST_AUTO_TEST_CASE(knows_the_earlier_line_of_a_repeated_setting) {
+  for (const auto* text : {"g { a=1 }\ng.a=2", "g.a=1\nx=2\ng.a=1", "g.a=1\n[b]\n[g]\na=1"}) {
+    const auto read = read_settings(text, [](const auto& name) { return name == "g"; });
+    BOOST_TEST(detail::repetition_text(read.all.back()) == "g.a is already set in line 1", text);
+  }
 }
 
 BOOST_AUTO_TEST_CASE(has_blocks_that_are_groups_or_maps) {

@@ -135,11 +135,6 @@ inline void set_config_file(caf::actor_system_config& cfg, const std::string& pa
 [[nodiscard]] std::optional<std::string> select_file(caf::actor_system_config& cfg,
                                                      const std::optional<std::string>& named);
 
-/// Tells whether this is CAF 1.x, and the file is in its syntax rather than INI.
-[[nodiscard]] inline bool is_native_file(const std::string&) {
-  return false;
-}
-
 /// Tells whether this is CAF 1.x, and its parser silently drops the end of this regular file.
 [[nodiscard]] inline bool is_truncated(const std::string&) {
   return false;

@@ -18,11 +18,6 @@ namespace {
 
 constexpr const char* default_ini_file = "caf-application.ini";
 
-bool is_regular_file(const std::string& path) {
-  std::error_code ignored;
-  return std::filesystem::is_regular_file(path, ignored);
-}
-
 /// Skips white space and the comments of CAF's syntax.
 std::string_view from_first_token(std::string_view text) {
   for (;;) {
@@ -143,15 +138,6 @@ std::optional<std::string> select_file(caf::actor_system_config& cfg,
     if (std::error_code ignored; std::filesystem::exists(path, ignored))
       return path;
   return std::nullopt;
-}
-
-/// A pipe cannot be read twice, so it counts as an INI file, which it is with CAF 0.17.
-bool is_native_file(const std::string& path) {
-  if (path.ends_with(".ini") || !is_regular_file(path))
-    return false;
-  const auto text = net::read_text_file(path);
-  return text && !from_first_token(*text).starts_with('[')
-         && !from_first_token(*text).starts_with(';');
 }
 
 /// CAF takes the end of the file inside of a string or a group for success, and drops the group.

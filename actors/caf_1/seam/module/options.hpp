@@ -126,7 +126,6 @@ inline void set_config_file(caf::actor_system_config& cfg, const std::string& pa
 [[nodiscard]] std::optional<std::string> file_of_environment();
 [[nodiscard]] std::optional<std::string> select_file(caf::actor_system_config& cfg,
                                                      const std::optional<std::string>& named);
-[[nodiscard]] bool is_native_file(const std::string& path);
 [[nodiscard]] bool is_truncated(const std::string& path);
 [[nodiscard]] std::vector<std::string> skipped_files(caf::actor_system_config& cfg);
 [[nodiscard]] std::string name_of_ini_setting(const std::string& name);

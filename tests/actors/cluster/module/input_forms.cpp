@@ -134,6 +134,21 @@ BOOST_AUTO_TEST_CASE(of_a_file) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(do_not_depend_on_the_name_or_the_syntax_of_the_file) {
+  const std::pair<std::string, std::string> forms[] = {
+      {"gossip.port = 1\ngossip.port = 2", "remove one of the two\nport=2"},
+      {"shop.size = 1\nshop.size = 2", "shop.size is already set in line 2"},
+      {"gossip.port = \"${PORT}\"\ngossip.port = 2", "line 2: gossip.port = \"${PORT}\"; expected"},
+      {"gossip.roles = \"a, b\"", "line 2: gossip.roles = \"a, b\"; expected"},
+      {"port = 1", "line 2: unknown setting port; move it to the group [gossip]"}};
+  for (const std::string name : {"node.ini", "node.conf"})
+    for (const auto* first_line : {"[global]\n", "# comment\n"})
+      for (const auto& form : forms) {
+        std::ofstream{name} << first_line << form.first;
+        check_result(result_of(config_parser::library, {"--config-file=" + name}), form.second);
+      }
+}
+
 BOOST_AUTO_TEST_CASE(of_an_invalid_unicode_escape) {
   for (const std::string escape : {"\\ud83d", "\\udc0c", "\\ud83d\\u0041", "\\ud83d\\ud83d",
                                    "\\u0000", "\\u00g1", "\\u-001", "\\u1"})

@@ -94,6 +94,19 @@ BOOST_AUTO_TEST_CASE(a_duration_is_decimal_in_every_source) {
   BOOST_CHECK(parsed_program({}, "shop.delay = 1h").delay == (compat::reads_ini_files ? 1h : 10h));
 }
 
+BOOST_AUTO_TEST_CASE(an_integer_is_decimal_at_every_depth) {
+  const parsed_program program{{}, "a = 010\nb { c = [010, -09], 010 = 010 }"};
+  BOOST_TEST(program.has("a", 10), program.failure);
+  BOOST_TEST(program.has("b.c", std::vector<int>{10, -9}));
+  BOOST_TEST(program.has("b.010", 10));
+}
+
+BOOST_AUTO_TEST_CASE(the_blocks_of_an_undeclared_group_merge) {
+  const parsed_program program{{}, "b { x = 1, y = 1 }\nb { y = 2 }"};
+  BOOST_TEST(program.has("b.x", 1), program.failure);
+  BOOST_TEST(program.has("b.y", 2));
+}
+
 BOOST_AUTO_TEST_CASE(strings_and_keys_take_all_escapes_of_json) {
   const std::string file = R"({"shop": {"\u006fwner": "\u00eb\u0022\u005c\u000a\\u0041\/\b\f\r\t"},
                                "staff": {"zo\u00eb": ["\ud83d\udc0c"]}})";
