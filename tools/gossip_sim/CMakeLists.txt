@@ -1,7 +1,9 @@
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
 add_executable(gossip_sim ${sources})
 set_target_properties(gossip_sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tools")
-target_link_libraries(gossip_sim PRIVATE caf_gossip_simulator caf_gossip_wire)
+target_link_libraries(gossip_sim PRIVATE caf_gossip_simulator caf_gossip_wire CLI11::CLI11)
+# Optimizing CLI11 would only lengthen the build.
+set_source_files_properties(options.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -O0)
 target_compile_definitions(
   gossip_sim
   PRIVATE CAF_GOSSIP_PLOT_SCRIPT="${CMAKE_CURRENT_SOURCE_DIR}/output/plot.gp")

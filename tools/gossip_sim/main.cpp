@@ -54,14 +54,13 @@ int run(const options& how) {
 } // namespace
 
 int main(int argc, char** argv) try {
-  auto how = read_options({argv + 1, argv + argc});
+  const auto how = read_options(argc, argv);
   if (!how)
     return refuse(how.error());
-  if (how->wants_help) {
-    std::cout << help_text();
+  if (!how->help.empty()) {
+    std::cout << how->help;
     return 0;
   }
-  how->program = argv[0];
   return run(*how);
 } catch (const std::exception& why) {
   return refuse({errc::invalid_state, why.what()});

@@ -1,10 +1,12 @@
 #include "tools/gossip_sim/options.hpp"
 
 #include <algorithm>
-#include <charconv>
+#include <cmath>
 #include <sstream>
 #include <string_view>
 #include <utility>
+
+#include <CLI/CLI.hpp>
 
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/entities/shard.hpp"
@@ -17,64 +19,10 @@ namespace {
 
 constexpr std::uint32_t seeds_max = 100'000;
 constexpr double minutes_max = 7.0 * 24 * 60;
-
-/// Reads a number and checks its bounds.
-template <class Number>
-expected<void> read(const std::string& name, const std::string& text, Number min, Number max,
-                    Number& to) {
-  const auto end = text.data() + text.size();
-  const auto result = std::from_chars(text.data(), end, to);
-  if (result.ec == std::errc{} && result.ptr == end && to >= min && to <= max)
-    return {};
-  std::ostringstream out;
-  out << name << " " << text << ": expected " << min << " to " << max;
-  return fail(errc::invalid_argument, out.str());
-}
-
-// -- sizes as a list: "10,100,1000"
-
 constexpr std::uint32_t nodes_min = 2;
 constexpr std::uint32_t nodes_max = 10'000;
 /// As many points as a drawing has room for.
 constexpr std::size_t sizes_max = 16;
-
-/// Returns 0 for what is no size.
-std::uint32_t size_of(std::string_view word) {
-  std::uint32_t result = 0;
-  const auto* begin = word.data();
-  const auto* end = begin + word.size();
-  const auto read = std::from_chars(begin, end, result);
-  const bool whole = read.ec == std::errc{} && read.ptr == end;
-  return whole && result >= nodes_min && result <= nodes_max ? result : 0;
-}
-
-auto refusal(const std::string& text, const std::string& why) {
-  return fail(errc::invalid_argument,
-              "--nodes '" + text + "': " + why + "; expected " + std::to_string(nodes_min) + " to "
-                  + std::to_string(nodes_max) + ", or up to " + std::to_string(sizes_max)
-                  + " distinct such numbers, separated by commas");
-}
-
-/// Returns the sizes from small to large, at least one.
-expected<std::vector<std::uint32_t>> read_sizes(const std::string& text) {
-  std::vector<std::uint32_t> result;
-  for (std::size_t begin = 0, end = 0; end != std::string::npos; begin = end + 1) {
-    end = text.find(',', begin);
-    const auto word = text.substr(begin, end - begin);
-    const auto size = size_of(word);
-    if (size == 0)
-      return refusal(text, "'" + word + "' is not a valid size");
-    if (std::find(result.begin(), result.end(), size) != result.end())
-      return refusal(text, word + " is repeated");
-    if (result.size() == sizes_max)
-      return refusal(text, "too many sizes");
-    result.push_back(size);
-  }
-  std::sort(result.begin(), result.end());
-  return result;
-}
-
-// -- one option after the other
 
 /// Returns the text as one word of a shell, in quotes if it needs them.
 std::string shell_word(const std::string& text) {
@@ -103,66 +51,65 @@ expected<void> apply_said(const std::string& name, const std::string& value, opt
   });
 }
 
-/// Applies one option. `value` is empty for those that take none.
-expected<void> apply(const std::string& name, const std::string& value, options& to) {
-  if (name == "--scenario") {
-    to.scenario = value;
-    if (find_scenario(value) == nullptr)
-      return fail(errc::invalid_argument, "--scenario " + value + ": --help lists the scenarios");
-    return {};
-  }
-  if (name == "--nodes")
-    return read_sizes(value).map([&](auto sizes) { to.sizes = std::move(sizes); });
-  if (name == "--minutes")
-    return read(name, value, 0.01, minutes_max, to.minutes);
-  if (name == "--loss") {
-    to.is_loss_given = true;
-    return read(name, value, 0.0, 0.99, to.loss);
-  }
-  if (name == "--zones")
-    return read(name, value, 2U, 64U, to.zones);
-  if (name == "--types")
-    return read(name, value, 1U, 64U, to.types);
-  if (name == "--shards")
-    return read<std::uint32_t>(name, value, 1, shard_count, to.shards);
-  if (name == "--seed")
-    return read<std::uint64_t>(name, value, 0, ~std::uint64_t{0}, to.seed);
-  if (name == "--seeds")
-    return read(name, value, 1U, seeds_max, to.seeds);
-  if (name == "--expect")
-    return read_expectation(value).map(
-        [&](auto bound) { to.expectations.push_back(std::move(bound)); });
-  if (name == "--plot") {
-    to.plot = value;
-    return {};
-  }
-  to.said.emplace_back(name, value);
-  return {};
+std::string scenarios_and_settings() {
+  std::ostringstream text;
+  text << "Scenarios (with the defaults of --nodes and --minutes):\n";
+  for (const auto& each : all_scenarios())
+    text << "  " << each.name << " (" << each.nodes << ", " << each.minutes << "): " << each.meaning
+         << "\n";
+  return text.str() + "\nProfiles:\n" + list_of_profiles() + "\nSettings with their defaults:\n"
+         + list_of_settings();
 }
 
-bool apply_flag(const std::string& name, options& to) {
-  if (name == "--json")
-    to.format = report_format::json;
-  else if (name == "--csv")
-    to.format = report_format::csv;
-  else if (name == "--without-state")
-    to.without_state = true;
-  else if (name == "--write-through")
-    to.write_through = true;
-  else if (name == "--help" || name == "-h")
-    to.wants_help = true;
-  else
-    return false;
-  return true;
+void declare_run_options(CLI::App& app, options& to) {
+  app.add_option("--scenario", to.scenario, "see below")->required();
+  app.add_option("--nodes", to.sizes, "initial cluster size; a list N,N,... runs each size")
+      ->delimiter(',')
+      ->check(CLI::Range(nodes_min, nodes_max))
+      ->take_all();
+  app.add_option("--minutes", to.minutes, "simulated time, for scenarios without a natural end")
+      ->check(CLI::Range(0.01, minutes_max));
+  app.add_option("--loss", to.loss, "packet loss rate")->check(CLI::Range(0.0, 0.99));
+  app.add_option("--zones", to.zones, "distributes the nodes over zones")->check(CLI::Range(2, 64));
+  app.add_option("--types", to.types, "entity types (entities, placement)")
+      ->check(CLI::Range(1, 64));
+  app.add_option("--shards", to.shards, "shards of each type (entities, placement)")
+      ->check(CLI::Range(1U, std::uint32_t{shard_count}));
+  app.add_flag("--write-through", to.write_through, "a store instead of one replica (placement)");
+  app.add_flag("--without-state", to.without_state, "membership only, without shared state");
+  app.add_option("--seed", to.seed, "random seed; the same seed reproduces a run")
+      ->check(CLI::Range(0.0, 0x1p64).description(""));
+  app.add_option("--seeds", to.seeds, "runs so many seeds from --seed on; prints median and worst")
+      ->check(CLI::Range(1U, seeds_max));
+  // These apply in the order of the command line.
+  for (const auto& [name, meaning] :
+       {std::pair{"--set", "NAME=VALUE: a node setting, see below; may be repeated"},
+        std::pair{"--profile", "a preset of settings, see below"}})
+    app.add_option_function<std::string>(
+           name, [&to, name = name](const auto& value) { to.said.emplace_back(name, value); },
+           meaning)
+        ->trigger_on_parse();
 }
 
-bool takes_value(const std::string& name) {
-  for (const auto* known :
-       {"--scenario", "--nodes", "--minutes", "--loss", "--zones", "--types", "--shards", "--seed",
-        "--seeds", "--set", "--profile", "--expect", "--plot"})
-    if (name == known)
-      return true;
-  return false;
+void declare_output_options(CLI::App& app, options& to) {
+  const auto add_bound = [&to](const std::string& text) {
+    auto bound = read_expectation(text);
+    if (!bound)
+      throw CLI::ValidationError{bound.error().text};
+    to.expectations.push_back(std::move(*bound));
+  };
+  app.add_option_function<std::string>("--expect", add_bound,
+                                       "NAME<=NUMBER or NAME>=NUMBER: fails a run whose "
+                                       "measurement violates the bound; may be repeated")
+      ->trigger_on_parse();
+  const auto select = [&to](report_format format) { return [&to, format] { to.format = format; }; };
+  app.add_flag_callback("--json", select(report_format::json), "JSON instead of a table")
+      ->trigger_on_parse();
+  app.add_flag_callback("--csv", select(report_format::csv), "CSV instead of a table")
+      ->trigger_on_parse();
+  app.add_option("--plot", to.plot,
+                 "FILE.svg or FILE.png: plots the run or, with several sizes, traffic and latency "
+                 "by cluster size; requires gnuplot");
 }
 
 bool honors_setting(const options& chosen, std::string_view name) {
@@ -177,11 +124,18 @@ bool honors_setting(const options& chosen, std::string_view name) {
 }
 
 expected<options> complete(options what) {
-  if (what.wants_help)
-    return what;
   const auto* chosen = find_scenario(what.scenario);
   if (chosen == nullptr)
-    return fail(errc::invalid_argument, "--scenario is missing; --help lists the scenarios");
+    return fail(errc::invalid_argument,
+                "--scenario " + what.scenario + ": --help lists the scenarios");
+  if (std::isnan(what.minutes + what.loss)) // CLI::Range accepts that.
+    return fail(errc::invalid_argument, "--minutes and --loss must be numbers");
+  std::ranges::sort(what.sizes);
+  if (const auto twin = std::ranges::adjacent_find(what.sizes); twin != what.sizes.end())
+    return fail(errc::invalid_argument, "--nodes: " + std::to_string(*twin) + " is repeated");
+  if (what.sizes.size() > sizes_max)
+    return fail(errc::invalid_argument,
+                "--nodes: too many sizes; expected at most " + std::to_string(sizes_max));
   if (what.sizes.empty())
     what.sizes = {chosen->nodes};
   if (what.minutes == 0)
@@ -194,19 +148,23 @@ expected<options> complete(options what) {
 
 } // namespace
 
-expected<options> read_options(const std::vector<std::string>& arguments) {
+expected<options> read_options(int argc, char** argv) {
   options result;
-  for (std::size_t i = 0; i < arguments.size(); ++i) {
-    const auto& name = arguments[i];
-    if (apply_flag(name, result))
-      continue;
-    if (!takes_value(name))
-      return fail(errc::invalid_argument, name + " is not an option; see --help");
-    if (++i == arguments.size())
-      return fail(errc::invalid_argument, name + " needs a value");
-    if (auto applied = apply(name, arguments[i], result); !applied)
-      return tl::unexpected{applied.error()};
+  CLI::App app{"Runs the production protocol code over a simulated network in virtual time.",
+               "gossip_sim"};
+  app.footer(scenarios_and_settings())->option_defaults()->take_last();
+  declare_run_options(app, result);
+  declare_output_options(app, result);
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::CallForHelp&) {
+    result.help = app.help();
+    return result;
+  } catch (const CLI::ParseError& failure) {
+    return fail(errc::invalid_argument, std::string{failure.what()} + "; see --help");
   }
+  result.program = argv[0];
+  result.is_loss_given = app.count("--loss") > 0;
   return complete(std::move(result));
 }
 
@@ -274,38 +232,6 @@ std::string command_line(const options& what, std::uint64_t seed) {
   for (const auto& each : what.expectations)
     out << " --expect " << shell_word(to_text(each));
   return out.str();
-}
-
-std::string help_text() {
-  std::string result =
-      "gossip_sim --scenario NAME [OPTION]...\n\n"
-      "Runs the production protocol code over a simulated network in virtual time.\n\n"
-      "  --nodes N[,N]...   initial cluster size; a list runs each size\n"
-      "  --minutes M        simulated time, for scenarios without a natural end\n"
-      "  --loss P           packet loss rate, 0 to 0.99\n"
-      "  --zones Z          distributes the nodes over Z zones, 2 to 64\n"
-      "  --types T          entity types, 1 to 64 (entities, placement)\n"
-      "  --shards S         shards of each type, 1 to 4096 (entities, placement)\n"
-      "  --write-through    a store instead of one replica (placement)\n"
-      "  --seed S           random seed; the same seed reproduces a run\n"
-      "  --seeds K          runs the seeds S to S+K-1 and prints median and worst\n"
-      "  --set NAME=VALUE   a node setting, see below; may be repeated\n"
-      "  --profile NAME     a preset of settings\n"
-      "  --without-state    membership only, without shared state\n"
-      "  --expect BOUND     NAME<=NUMBER or NAME>=NUMBER: fails a run whose measurement\n"
-      "                     violates the bound; may be repeated\n"
-      "  --json, --csv      output format instead of a table\n"
-      "  --plot FILE        plots the run or, with several sizes, traffic and latency by\n"
-      "                     cluster size: FILE.svg or FILE.png; requires gnuplot\n\n"
-      "Scenarios (with the defaults of --nodes and --minutes):\n";
-  for (const auto& each : all_scenarios()) {
-    std::ostringstream line;
-    line << "  " << each.name << " (" << each.nodes << ", " << each.minutes << "): " << each.meaning
-         << "\n";
-    result += line.str();
-  }
-  return result + "\nProfiles:\n" + list_of_profiles() + "\nSettings with their defaults:\n"
-         + list_of_settings();
 }
 
 } // namespace caf_gossip::tools

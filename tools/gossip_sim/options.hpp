@@ -40,11 +40,12 @@ struct options {
   std::string plot;
   /// The membership alone.
   bool without_state = false;
-  bool wants_help = false;
+  /// The text to print instead of a run, or empty.
+  std::string help;
 };
 
 /// Errors: invalid_argument with a text for people.
-expected<options> read_options(const std::vector<std::string>& arguments);
+expected<options> read_options(int argc, char** argv);
 
 /// Returns the same for clusters of one size. Settings of a profile may follow the size. Errors:
 /// invalid_argument or invalid_config with a text for people.
@@ -55,7 +56,5 @@ std::vector<std::string> ignored_options(const options& chosen);
 
 /// Returns the command that repeats the run with one seed, for a shell.
 std::string command_line(const options& what, std::uint64_t seed);
-
-std::string help_text();
 
 } // namespace caf_gossip::tools
