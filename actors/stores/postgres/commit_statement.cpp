@@ -310,12 +310,12 @@ bool is_lost_race(const failure& cause) {
 
 bool is_sequence_behind(const failure& cause) {
   return cause.message.find(build_sql({"${sequence_behind}"})) != std::string::npos
-         || cause.message.find("caf_gossip_inbox_pkey") != std::string::npos;
+         || cause.constraint.starts_with("caf_gossip_inbox_pkey");
 }
 
 bool may_be_sequence_behind(const failure& cause) {
   return cause.kind == failure_kind::data
-         && (is_sequence_behind(cause) || cause.message.find("_pkey") != std::string::npos);
+         && (is_sequence_behind(cause) || cause.constraint.find("_pkey") != std::string::npos);
 }
 
 bool is_lost_to_mark(const failure& cause) {

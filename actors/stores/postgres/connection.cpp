@@ -136,7 +136,8 @@ result<row_set> to_row_set(PGresult* response) {
   const auto primary = error_field(response, PG_DIAG_MESSAGE_PRIMARY);
   return tl::unexpected<failure>{failure{
       classify(response), single_line(primary.empty() ? PQresultErrorMessage(response) : primary),
-      interruption_of(response), is_stale_statement(response)}};
+      interruption_of(response), is_stale_statement(response),
+      std::string{error_field(response, PG_DIAG_CONSTRAINT_NAME)}}};
 }
 
 #ifdef LIBPQ_HAS_PIPELINING

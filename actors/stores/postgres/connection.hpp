@@ -65,6 +65,8 @@ struct failure {
   interruption_kind interruption = interruption_kind::none;
   /// The server has rolled back, because a prepared statement is missing, duplicate or outdated.
   bool is_stale_statement = false;
+  /// The name of the violated constraint, or empty.
+  std::string constraint{};
 };
 
 template <class T>
