@@ -51,7 +51,8 @@ caf_gossip_layer(actors FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}"
                         "${CMAKE_CURRENT_SOURCE_DIR}/test_kit"
                         "${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_OTHER_SEAM}")
 target_link_libraries(caf_gossip_actors PUBLIC caf_gossip_cluster caf_gossip_entity_core
-                      PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+                      PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> $<BUILD_INTERFACE:CURL::libcurl>
+                              $<INSTALL_INTERFACE:curl>)
 target_compile_definitions(caf_gossip_actors PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
 caf_gossip_unity_groups(
   caf_gossip_actors

@@ -111,6 +111,7 @@ function(caf_gossip_layer name)
   target_include_directories(
     caf_gossip_${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
                               $<INSTALL_INTERFACE:${CAF_GOSSIP_INCLUDEDIR}>)
+  target_include_directories(caf_gossip_${name} SYSTEM PRIVATE ${Boost_INCLUDE_DIRS})
   caf_gossip_options(caf_gossip_${name})
 
   # Every layer is an export set of its own, so that a package without CAF can be complete.

@@ -9,6 +9,8 @@
 #include <system_error>
 #include <utility>
 
+#include <boost/algorithm/hex.hpp>
+
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/typed_state.hpp"
@@ -112,27 +114,15 @@ expected<std::string> parse_entity_id(std::string_view key_type, std::string_vie
 }
 
 std::string key_to_hex(std::string_view key) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string result;
-  for (const char character : key) {
-    const auto byte = static_cast<unsigned char>(character);
-    result.append({digits[byte >> 4U], digits[byte & 15U]});
-  }
-  return result;
+  return boost::algorithm::hex_lower(std::string{key});
 }
 
 std::optional<std::string> key_from_hex(std::string_view digits) {
-  if (digits.size() % 2 != 0)
+  try {
+    return boost::algorithm::unhex(std::string{digits});
+  } catch (const boost::algorithm::hex_decode_error&) {
     return std::nullopt;
-  std::string key;
-  for (std::size_t index = 0; index < digits.size(); index += 2) {
-    const auto* pair = digits.data() + index;
-    unsigned char byte = 0;
-    if (std::from_chars(pair, pair + 2, byte, 16).ptr != pair + 2)
-      return std::nullopt;
-    key += static_cast<char>(byte);
   }
-  return key;
 }
 
 } // namespace caf_gossip

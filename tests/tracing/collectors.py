@@ -19,6 +19,7 @@ class PersistentReceiver(Receiver):
         if any(self.headers[name] != value for name, value in self.server.required_headers.items()):
             self.server.responses.insert(0, response(401))
         self.client_certificate = self.server.tls and self.connection.getpeercert()
+        self.close_connection = any(each.startswith(b"HTTP/1.0") for each in self.server.responses[:1])
         Receiver.do_POST(copy.copy(self))  # The next request of this connection reuses `self`.
 
 

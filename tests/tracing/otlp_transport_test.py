@@ -21,6 +21,12 @@ from timing import wait_until
 
 EXPORTED, DROPPED = (FIRST_SPANS, 0), (0, FIRST_SPANS)
 KEY = "x-api-key=secret"
+PRIVATE_FILES = {
+    "/etc/hosts": "127.0.0.1 localhost eu.traces.test\n::1 localhost dual.test\n"
+                  "127.0.0.2 two.test\n127.0.0.3 two.test dual.test",
+    "/etc/nsswitch.conf": "hosts: files dns",
+    # An unanswered lookup takes 150 s.
+    "/etc/resolv.conf": "nameserver 127.0.0.1\noptions timeout:30 attempts:5"}
 
 
 def redirect(status, location):
@@ -45,8 +51,8 @@ class Tls(CollectorTest):
 
     def test_a_wrong_certificate_gets_no_request(self):
         self.certificate("other")
-        for host, names, issuer, reason in [("eu.traces.test", "DNS:*.test,IP:127.0.0.1", "ca", "hostname mismatch"),
-                                            ("127.0.0.1", "DNS:localhost,IP:127.0.0.2", "ca", "IP address mismatch"),
+        for host, names, issuer, reason in [("eu.traces.test", "DNS:*.test,IP:127.0.0.1", "ca", "subject name"),
+                                            ("127.0.0.1", "DNS:localhost,IP:127.0.0.2", "ca", "subject name"),
                                             ("localhost", "DNS:localhost", "other", "local issuer")]:
             collector = self.listen(tls=self.tls(names, issuer))
             self.assertEqual(self.export(f"https://{host}:{collector.port}", CERTIFICATE=self.ca), DROPPED)
@@ -108,6 +114,24 @@ class Tls(CollectorTest):
         self.assertEqual(self.await_counted(301), (301, 0))
         self.assertEqual(collector.posts[0].body.count(b'"spanId"'), 301)
 
+    def test_a_batch_is_retried_after_a_stalled_or_closed_handshake(self):
+        for is_closed in (False, True):
+            with socket.create_server(("127.0.0.1", 0)) as server:
+                port = server.getsockname()[1]
+                self.start_exporting(f"https://127.0.0.1:{port}", CERTIFICATE=self.ca, TIMEOUT=3000)
+                self.request()
+                stalled = self.enterContext(server.accept()[0])
+            collector = self.listen(tls=self.tls(), port=port)
+            if is_closed:
+                stalled.close()
+            self.assertEqual(self.await_counted(), EXPORTED)
+            self.assertEqual(len(collector.posts), 1)
+
+    def test_a_response_may_end_with_the_connection(self):
+        collector = self.listen(b"HTTP/1.0 200 OK\r\n\r\n{}", tls=self.tls())
+        self.assertEqual(self.export(f"https://127.0.0.1:{collector.port}", CERTIFICATE=self.ca), EXPORTED)
+        self.assertEqual(len(collector.posts), 1)
+
     def test_a_hanging_handshake_does_not_delay_the_shutdown(self):
         server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         self.start_exporting(f"https://127.0.0.1:{server.getsockname()[1]}", CERTIFICATE=self.ca)
@@ -132,8 +156,42 @@ class Http(CollectorTest):
             self.assertEqual((collector.posts[0].path, self.stop_node()), ("/v1/traces", ""))
             self.doCleanups()
 
+    def test_a_silent_address_does_not_hide_the_next(self):
+        for host, silent, working in [("two.test", "127.0.0.2", "127.0.0.3"), ("dual.test", "::1", "127.0.0.3")]:
+            if ":" in silent and not os.path.exists("/proc/net/if_inet6"):
+                continue
+            self.assertEqual(socket.getaddrinfo(host, 0)[0][4][0], silent)
+            family = socket.AF_INET6 if ":" in silent else socket.AF_INET
+            port = self.listen(host=working).port
+            # Linux ignores a connection attempt while the listener's queue is full.
+            self.enterContext(socket.create_server((silent, port), family=family, backlog=0))
+            self.enterContext(socket.create_connection((silent, port)))
+            self.assertEqual(self.export(f"http://{host}:{port}", TIMEOUT=4000), EXPORTED)
+
+    def test_a_hanging_name_lookup_does_not_delay_the_shutdown(self):
+        name_server = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+        name_server.bind(("127.0.0.1", 53))
+        self.start_exporting("http://unlisted.test")
+        self.request()
+        self.assertIn(b"unlisted", name_server.recv(512))
+        self.assertIn(f"dropped {FIRST_SPANS} spans", self.stop_node())
+
+    def test_the_environment_adds_no_proxy_and_no_credentials(self):
+        proxy = f"http://127.0.0.1:{self.listen(response(500)).port}"
+        (self.directory / ".netrc").write_text("default login me password secret\n")
+        self.enterContext(unittest.mock.patch.dict(os.environ, http_proxy=proxy, all_proxy=proxy, no_proxy="",
+                                                   NO_PROXY="", HOME=str(self.directory)))
+        self.assertEqual(self.export_to(HEADERS="x-empty="), EXPORTED)
+        headers = self.collector.posts[0].headers
+        self.assertEqual(sorted(headers), ["Accept", "Content-Length", "Content-Type", "Host", "User-Agent", "x-empty"])
+
+    def test_a_response_without_a_length_has_a_limit_too(self):
+        chunk = b"10000\r\n" + b" " * 0x10000 + b"\r\n"
+        self.assertEqual(self.export_to(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk * 17), DROPPED)
+        self.assertIn("more than 1048576 bytes", self.stop_node())
+
     def test_redirects_repeat_the_request_up_to_a_limit(self):
-        redirects = [redirect(307, "/a/b"), redirect(308, "c?d"), redirect(301, "/e"), redirect(302, "/f"),
+        redirects = [redirect(307, "/a/b"), redirect(308, "c?d"), redirect(301, "../e#part"), redirect(302, "/f"),
                      redirect(307, "/g")]
         self.assertEqual(self.export_to(*redirects, HEADERS=KEY), EXPORTED)
         posts = self.collector.posts
@@ -145,6 +203,8 @@ class Http(CollectorTest):
     def test_a_redirect_without_a_collector_drops_the_batch(self):
         login_page = response(200, "<html>", "Content-Type: text/html\r\n")
         for responses, reason in [([response(307)], "no valid Location"), ([redirect(303, "/a")], "status 303"),
+                                  ([redirect(307, f"file://{self.ca}")], "no valid Location"),
+                                  ([redirect(307, "http://user@127.0.0.1/")], "no valid Location"),
                                   ([redirect(302, "/login"), login_page], "web page")]:
             self.assertEqual(self.export_to(*responses), DROPPED)
             self.assertIn(reason, self.stop_node())
@@ -239,9 +299,11 @@ def main():
         os.environ["CAF_GOSSIP_OTLP_NAMESPACE"] = "1"
         os.execvp("unshare", [*unshare, sys.executable, sys.argv[0], PROGRAM, *sys.argv[1:]])
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    with tempfile.NamedTemporaryFile("w") as hosts:
-        print("127.0.0.1 localhost eu.traces.test\n::1 localhost", file=hosts, flush=True)
-        subprocess.run(["mount", "--bind", hosts.name, "/etc/hosts"], check=True)
+    with contextlib.ExitStack() as files:
+        for path, text in PRIVATE_FILES.items():
+            file = files.enter_context(tempfile.NamedTemporaryFile("w"))
+            print(text, file=file, flush=True)
+            subprocess.run(["mount", "--bind", file.name, path], check=True)
         run_unittests(sys.argv[1:])
 
 

@@ -3,6 +3,8 @@
 #include <cassert>
 #include <cstddef>
 
+#include <boost/algorithm/hex.hpp>
+
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
@@ -29,11 +31,7 @@ std::vector<type_column> feed_columns() {
 }
 
 std::string rename_plan::literal(std::string_view bytes) const {
-  std::string digits;
-  for (const char byte : bytes)
-    for (const unsigned shift : {4U, 0U})
-      digits.push_back(
-          "0123456789abcdef"[unsigned{static_cast<unsigned char>(byte)} >> shift & 15U]);
+  const auto digits = boost::algorithm::hex_lower(std::string{bytes});
   return dialect_ == sql_dialect::sqlite ? "x'" + digits + "'" : "decode('" + digits + "', 'hex')";
 }
 

@@ -10,10 +10,10 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/http/http_client.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/net/asio/addresses.hpp"
-#include "caf_gossip/net/http_client.hpp"
 
 namespace caf_gossip::tools {
 
@@ -22,16 +22,22 @@ namespace {
 /// A node answers at once, and while nothing happens it says so every ten seconds.
 constexpr std::chrono::seconds patience{15};
 
-reply call_node(const std::string& address, const std::string& token, net::http_call call) {
-  if (const auto parsed = parse_authority(address); !parsed && !address.starts_with("unix:"))
+reply call_node(const std::string& address, const std::string& token, detail::http_call call) {
+  constexpr std::string_view unix_prefix = "unix:";
+  detail::http_options options;
+  if (address.starts_with(unix_prefix))
+    options.unix_socket = address.substr(unix_prefix.size());
+  else if (const auto parsed = parse_authority(address); !parsed)
     throw std::runtime_error{parsed.error().text};
   if (!token.empty())
     call.fields.emplace_back("Authorization", "Bearer " + token);
   call.response_bytes_max = std::uint64_t{1} << 30U;
-  auto response = net::http_client{{address}, patience}.send(call);
+  auto response =
+      detail::http_client{{options.unix_socket ? "localhost" : address}, patience, options}.send(
+          call);
   if (response)
     return {response->status, std::move(response->body)};
-  using cause = net::http_failure::cause;
+  using cause = detail::http_failure::cause;
   const auto& [reason, text] = response.error();
   if (reason == cause::permission_denied)
     throw std::runtime_error{"permission denied for the node at " + address
@@ -39,6 +45,8 @@ reply call_node(const std::string& address, const std::string& token, net::http_
   if (reason == cause::unreachable)
     throw no_answer{"cannot connect to a node at " + address + ": " + text
                     + "; check --address, and that the node sets gossip.admin-address"};
+  if (reason == cause::refused)
+    throw std::runtime_error{"cannot send the request: " + text};
   if (reason == cause::timeout)
     throw std::runtime_error{"the node accepts connections, but did not respond within "
                              + std::to_string(patience.count()) + " s"};

@@ -124,7 +124,7 @@ void call_retrier::add(std::shared_ptr<retried_call> call) {
   if (call->trace)
     start_call_span(system(), *call);
   bytes_ += call->request.message.size();
-  const auto entry = calls_.emplace_hint(calls_.end(), ++last_number_, std::move(call));
+  const auto entry = calls_.insert(calls_.end(), {++last_number_, std::move(call)});
   if (calls_.size() <= calls_max && bytes_ <= bytes_max)
     return attempt(entry);
   give_up(entry, as_not_delivered(to_caf(
@@ -134,17 +134,18 @@ void call_retrier::add(std::shared_ptr<retried_call> call) {
 }
 
 time_point call_retrier::proceed(time_point now) {
-  while (!deadlines_.empty() && deadlines_.begin()->first <= now)
-    if (const auto entry = calls_.find(deadlines_.begin()->second); entry->second->is_in_flight)
-      on_failure(entry, timeout_of(*entry->second));
+  const auto& by_due = calls_.get<1>();
+  while (!by_due.empty() && by_due.begin()->due <= now)
+    if (const auto entry = calls_.project<0>(by_due.begin()); entry->call->is_in_flight)
+      on_failure(entry, timeout_of(*entry->call));
     else
       attempt(entry);
-  return deadlines_.empty() ? never : deadlines_.begin()->first;
+  return by_due.empty() ? never : by_due.begin()->due;
 }
 
 void call_retrier::attempt(call_map::iterator entry) {
-  auto& call = *entry->second;
-  const auto id = caf::make_message_id(entry->first << attempt_bits
+  auto& call = *entry->call;
+  const auto id = caf::make_message_id(entry->number << attempt_bits
                                        | static_cast<std::uint8_t>(++call.attempt));
   call.is_in_flight = true;
   call.request.needs_lookup |= call.schedule.is_in_doubt();
@@ -180,7 +181,7 @@ void call_retrier::on_response(std::uint64_t request_id, const caf::message& res
   const auto entry = calls_.find(request_id >> attempt_bits);
   if (entry == calls_.end())
     return;
-  auto& call = *entry->second;
+  auto& call = *entry->call;
   if (response.match_elements<keyed_response>()) {
     if (call.on_end)
       call.on_end(detail::call_end::responded);
@@ -203,7 +204,7 @@ void call_retrier::on_response(std::uint64_t request_id, const caf::message& res
 }
 
 void call_retrier::on_failure(call_map::iterator entry, const caf::error& failure) {
-  auto& call = *entry->second;
+  auto& call = *entry->call;
   call.is_in_flight = false;
   if (failure == caf::sec::request_receiver_down)
     call.coordinator.note_unreachable();
@@ -246,19 +247,17 @@ void call_retrier::fail_call(retried_call& call, caf::error failure) {
 }
 
 void call_retrier::give_up(call_map::iterator entry, const caf::error& failure) {
-  finish_call_span(*entry->second, caf::make_message(failure));
-  fail_call(*entry->second, failure);
+  finish_call_span(*entry->call, caf::make_message(failure));
+  fail_call(*entry->call, failure);
   erase(entry);
 }
 
 void call_retrier::set_due(call_map::iterator entry, time_point due) {
-  deadlines_.erase({std::exchange(entry->second->due, due), entry->first});
-  deadlines_.emplace(due, entry->first);
+  calls_.modify(entry, [due](numbered_call& changed) { changed.due = due; });
 }
 
 void call_retrier::erase(call_map::iterator entry) {
-  deadlines_.erase({entry->second->due, entry->first});
-  bytes_ -= entry->second->request.message.size();
+  bytes_ -= entry->call->request.message.size();
   calls_.erase(entry);
 }
 

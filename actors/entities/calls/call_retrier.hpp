@@ -4,12 +4,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
-#include <utility>
+
+#include <boost/multi_index/key.hpp>
+#include <boost/multi_index/ordered_index.hpp>
+#include <boost/multi_index_container.hpp>
 
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/messages/call_messages.hpp"
@@ -49,8 +50,6 @@ struct retried_call {
   bool is_in_flight = false;
   /// The latest error that an attempt has received.
   caf::error last_error;
-  /// Of the next attempt, or of the timeout.
-  time_point due = never;
   detail::coordinator_choice coordinator;
   /// A coordinator of 0.7.0 would forward a call that is not marked as routed.
   bool coordinator_may_forward = false;
@@ -74,7 +73,18 @@ public:
   [[nodiscard]] const char* name() const override { return "caf_gossip.call_retrier"; }
 
 private:
-  using call_map = std::map<std::uint64_t, std::shared_ptr<retried_call>>;
+  struct numbered_call {
+    std::uint64_t number = 0;
+    std::shared_ptr<retried_call> call;
+    /// Of the next attempt, or of the timeout.
+    time_point due = never;
+  };
+  template <auto... Members>
+  using index_by = boost::multi_index::ordered_unique<boost::multi_index::key<Members...>>;
+  using call_map = boost::multi_index_container<
+      numbered_call,
+      boost::multi_index::indexed_by<index_by<&numbered_call::number>,
+                                     index_by<&numbered_call::due, &numbered_call::number>>>;
 
   time_point proceed(time_point now) override;
   void attempt(call_map::iterator entry);
@@ -90,7 +100,6 @@ private:
   /// The sender of all attempts. A request id is a call's number followed by its `attempt`.
   caf::strong_actor_ptr sender_;
   call_map calls_;
-  std::set<std::pair<time_point, std::uint64_t>> deadlines_;
   std::uint64_t last_number_ = 0;
   std::size_t bytes_ = 0;
   /// Random, so generated keys differ between processes.

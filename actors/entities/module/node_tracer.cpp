@@ -8,6 +8,7 @@
 #include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/tracing/tracer_setup.hpp"
+#include "caf_gossip/net/tls/https_files.hpp"
 
 namespace caf_gossip::detail {
 

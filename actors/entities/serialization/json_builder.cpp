@@ -7,6 +7,9 @@
 #include <limits>
 #include <utility>
 
+#include <boost/algorithm/hex.hpp>
+#include <nlohmann/json.hpp>
+
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::detail {
@@ -16,23 +19,8 @@ namespace {
 constexpr const char* unbalanced_scopes_text =
     "its `inspect` does not end each list and object that it begins";
 
-void append_hex_digits(std::string& text, std::uint32_t number, unsigned digits) {
-  while (digits-- > 0)
-    text += "0123456789abcdef"[(number >> (4 * digits)) & 15U];
-}
-
 std::string json_string(std::string_view bytes) {
-  std::string json{'"'};
-  for (const char byte : detail::escape_invalid_utf8(bytes.substr(0, json_builder::bytes_max))) {
-    if (byte == '"' || byte == '\\')
-      json += '\\';
-    if (is_control(byte))
-      append_hex_digits(json.append("\\u"), static_cast<unsigned char>(byte), 4);
-    else
-      json += byte;
-  }
-  json += '"';
-  return json;
+  return nlohmann::json(escape_invalid_utf8(bytes.substr(0, json_builder::bytes_max))).dump();
 }
 
 /// PostgreSQL casts the strings to numbers. Most parsers reject a number beyond `double`.
@@ -86,10 +74,7 @@ bool json_builder::add(std::u32string_view text) {
 }
 
 bool json_builder::add_bytes(std::string_view bytes) {
-  std::string digits;
-  for (const char byte : bytes.substr(0, bytes_max))
-    append_hex_digits(digits, static_cast<unsigned char>(byte), 2);
-  return add(digits);
+  return add(boost::algorithm::hex_lower(std::string{bytes.substr(0, bytes_max)}));
 }
 
 bool json_builder::add_json(std::string_view value, std::string_view name) {

@@ -2,42 +2,27 @@
 
 #include <algorithm>
 #include <charconv>
-#include <ctime>
-#include <iomanip>
-#include <locale>
-#include <optional>
-#include <sstream>
+#include <system_error>
+
+#include <curl/curl.h>
 
 #include "caf_gossip/base/back_off.hpp"
 
 namespace caf_gossip::detail {
 
-namespace {
-
-/// A recipient must accept all three formats of RFC 9110, 5.6.7.
-std::optional<std::time_t> parse_http_date(const std::string& text) {
-  for (const char* format :
-       {"%a, %d %b %Y %H:%M:%S GMT;", "%A, %d-%b-%y %H:%M:%S GMT;", "%a %b %e %H:%M:%S %Y;"}) {
-    // Without the ';', `get_time` may accept a truncated date.
-    std::istringstream input{text + ';'};
-    input.imbue(std::locale::classic());
-    if (std::tm fields{}; input >> std::get_time(&fields, format))
-      return ::timegm(&fields);
-  }
-  return std::nullopt;
-}
-
-} // namespace
-
 duration parse_retry_after(const std::string& value, const std::string& date,
                            std::chrono::system_clock::time_point now) {
   constexpr std::int64_t seconds_max = std::chrono::seconds{export_retry_after_max}.count();
   std::int64_t seconds = 0;
-  if (const auto end = parse_http_date(value))
-    seconds = *end - parse_http_date(date).value_or(std::chrono::system_clock::to_time_t(now));
-  else if (std::from_chars(value.data(), value.data() + value.size(), seconds).ec
-           == std::errc::result_out_of_range)
+  const auto code = std::from_chars(value.data(), value.data() + value.size(), seconds).ec;
+  if (code == std::errc::result_out_of_range) {
     seconds = seconds_max;
+  } else if (code != std::errc{}) {
+    // CURLINFO_RETRY_AFTER would count on our clock. An invalid date is -1.
+    const auto sent = curl_getdate(date.c_str(), nullptr);
+    seconds = curl_getdate(value.c_str(), nullptr)
+              - (sent < 0 ? std::chrono::system_clock::to_time_t(now) : sent);
+  }
   return std::chrono::seconds{std::clamp<std::int64_t>(seconds, 0, seconds_max)};
 }
 

@@ -2,9 +2,10 @@
 
 #include <algorithm>
 
+#include <nlohmann/json.hpp>
+
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/percent_encoding.hpp"
-#include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::detail {
 
@@ -39,16 +40,6 @@ std::string normal_baggage_entry(const list_entry& entry) {
       result.append("=").append(*part.value);
   }
   return result;
-}
-
-/// The length of the invalid sequence that starts `text`: Unicode's "maximal subpart" (3.9).
-std::size_t invalid_utf8_bytes(std::string_view text) {
-  for (const std::size_t length : {3U, 2U}) {
-    const auto completed = std::string{text.substr(0, length)} + "\x80\x80";
-    if (std::string_view rest = completed; length <= text.size() && take_character(rest))
-      return length;
-  }
-  return 1;
 }
 
 } // namespace
@@ -114,15 +105,10 @@ valid_list parse_baggage(std::string_view header) {
 }
 
 std::string decode_baggage_value(std::string_view value) {
-  const auto bytes = decode_url(value);
-  std::string result;
-  for (std::string_view rest = bytes; !rest.empty();) {
-    const auto character = take_character(rest);
-    if (!character)
-      rest.remove_prefix(invalid_utf8_bytes(rest));
-    append_code_point(result, character.value_or(U'\uFFFD'));
-  }
-  return result;
+  // The serializer replaces each "maximal subpart", as Unicode recommends (3.9).
+  using nlohmann::json;
+  const auto quoted = json(decode_url(value)).dump(-1, ' ', false, json::error_handler_t::replace);
+  return json::parse(quoted).get<std::string>();
 }
 
 } // namespace caf_gossip::detail

@@ -118,7 +118,7 @@ private:
                          "expected http/json, usually on port 4318; no spans are exported");
     const auto name = exporter_variable("ENDPOINT");
     const auto url = get(name);
-    settings_.endpoint = net::parse_http_url(url.empty() ? "http://localhost:4318" : url);
+    settings_.endpoint = parse_http_url(url.empty() ? "http://localhost:4318" : url);
     if (!settings_.endpoint)
       return settings_.warnings.push_back(
           name + " must have the form http://HOST[:PORT][/PATH], or the same with https"

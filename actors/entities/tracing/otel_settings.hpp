@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/entities/tracing/trace_sampler.hpp"
-#include "caf_gossip/net/http_client.hpp"
+#include "actors/http/http_client.hpp"
 #include "caf_gossip/span_record.hpp"
 
 namespace caf_gossip::detail {
@@ -24,8 +24,8 @@ struct span_batching {
 
 struct otel_settings {
   /// Without a value, the export is off.
-  std::optional<net::http_url> endpoint{};
-  net::http_fields headers{};
+  std::optional<http_url> endpoint{};
+  http_fields headers{};
   net::certificate_files certificates{};
   std::chrono::milliseconds timeout{10'000};
   span_attributes resource{};

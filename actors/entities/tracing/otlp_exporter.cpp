@@ -10,8 +10,8 @@
 
 #include "actors/entities/tracing/export_pause.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
+#include "actors/http/http_client.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/net/http_client.hpp"
 #include "caf_gossip/version.hpp"
 
 namespace caf_gossip::detail {
@@ -105,12 +105,12 @@ void read_partial_success(const std::string& body, export_result& result) {
     result.warning = printable(message->get<std::string>());
 }
 
-export_result export_result_of(const net::http_reply& reply, const net::http_origin& origin,
+export_result export_result_of(const http_reply& reply, const http_origin& origin,
                                std::size_t spans) {
   export_result result{spans,
                        "status " + std::to_string(reply.status) + " " + printable(reply.body)};
   if (reply.redirected_to && reply.redirected_to != origin)
-    result.reason += " (after a redirect to " + net::origin_text(*reply.redirected_to)
+    result.reason += " (after a redirect to " + origin_text(*reply.redirected_to)
                      + ", which gets neither the configured headers nor the client certificate)";
   const bool is_login_page = reply.redirected_to && reply.content_type.starts_with("text/html");
   if (reply.status / 100 == 2 && is_login_page)
@@ -123,9 +123,10 @@ export_result export_result_of(const net::http_reply& reply, const net::http_ori
   return result;
 }
 
-/// After a timeout the collector probably has the spans, and a retry would add to its load.
-export_result export_result_of(const net::http_failure& failure, std::size_t spans) {
-  using cause = net::http_failure::cause;
+/// After a request's timeout the collector probably has the spans, and a retry would add to its
+/// load.
+export_result export_result_of(const http_failure& failure, std::size_t spans) {
+  using cause = http_failure::cause;
   export_result result{spans, failure.text};
   if (failure.reason == cause::unreachable || failure.reason == cause::disconnected)
     result.retry_after = duration::zero();
@@ -139,10 +140,10 @@ export_result export_result_of(const net::http_failure& failure, std::size_t spa
 span_exporter make_otlp_exporter(otel_settings settings) {
   constexpr unsigned redirects_max = 5;
   assert(settings.endpoint);
-  const auto url = settings.endpoint.value_or(net::http_url{});
-  const auto client = std::make_shared<net::http_client>(
+  const auto url = settings.endpoint.value_or(http_url{});
+  const auto client = std::make_shared<http_client>(
       url.origin, settings.timeout,
-      net::http_options{settings.certificates, settings.headers, redirects_max, true});
+      http_options{settings.certificates, settings.headers, redirects_max});
   auto send = [client, url,
                resource = std::move(settings.resource)](std::span<const span_record> spans) {
     const auto reply =

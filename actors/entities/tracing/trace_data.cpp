@@ -2,7 +2,10 @@
 
 #include <cassert>
 #include <charconv>
+#include <iterator>
 #include <utility>
+
+#include <boost/algorithm/hex.hpp>
 
 #include "actors/entities/tracing/header_lists.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
@@ -28,8 +31,7 @@ trace_data parse_traceparent(std::string_view header) {
       return {};
   const auto number = [header](std::size_t offset, std::size_t digits) {
     std::uint64_t value = 0;
-    for (const char digit : header.substr(offset, digits))
-      value = (value << 4U) | trace_hex_digits.find(digit);
+    std::from_chars(header.data() + offset, header.data() + offset + digits, value, 16);
     return value;
   };
   constexpr std::uint64_t known_flags = trace_data::sampled_flag | trace_data::random_id_flag;
@@ -68,10 +70,9 @@ trace_context trace_data::to_context() const {
 }
 
 std::string trace_hex(std::uint64_t value, std::size_t digits) {
-  std::string text(digits, '0');
-  for (; digits > 0; value >>= 4U)
-    text[--digits] = trace_hex_digits[value & 15U];
-  return text;
+  std::string text;
+  boost::algorithm::hex_lower(&value, &value + 1, std::back_inserter(text));
+  return text.substr(text.size() - digits);
 }
 
 std::string encode_context(const trace_context& context) {

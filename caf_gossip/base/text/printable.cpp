@@ -1,16 +1,18 @@
 #include "caf_gossip/base/text/printable.hpp"
 
 #include <algorithm>
-#include <bit>
+#include <array>
+#include <cstdint>
+#include <iterator>
+
+#include <boost/algorithm/hex.hpp>
+#include <boost/locale/utf.hpp>
 
 namespace caf_gossip {
 
 namespace {
 
-/// Does a byte go on with a character that has begun before it?
-bool is_inner(char c) {
-  return (static_cast<unsigned char>(c) & 0xc0U) == 0x80U;
-}
+using utf8 = boost::locale::utf::utf_traits<char>;
 
 /// The embeddings, overrides and isolates of Unicode Standard Annex 9, which reorder later text.
 bool is_bidi_control(char32_t letter) {
@@ -36,26 +38,12 @@ std::string replace_controls(std::string_view text, const Replacement& replaceme
 } // namespace
 
 std::optional<char32_t> take_character(std::string_view& text) {
-  if (text.empty())
+  const auto* end = text.begin();
+  const auto code = utf8::decode(end, text.end());
+  if (code == boost::locale::utf::illegal || code == boost::locale::utf::incomplete)
     return std::nullopt;
-  const auto first = static_cast<unsigned char>(text.front());
-  // The leading ones are the length; a single byte has none.
-  const auto ones = static_cast<std::size_t>(std::countl_one(first));
-  const auto length = ones == 0 ? 1 : ones;
-  if (ones == 1 || length > 4 || length > text.size())
-    return std::nullopt;
-  char32_t result = first & (0xffU >> (ones == 0 ? 0 : ones + 1));
-  for (std::size_t i = 1; i < length; ++i) {
-    if (!is_inner(text[i]))
-      return std::nullopt;
-    result = result << 6U | (static_cast<unsigned char>(text[i]) & 0x3fU);
-  }
-  // A character has one form only, the shortest, and halves of UTF-16 pairs are none.
-  constexpr char32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
-  if (result < least[length] || result > 0x10ffff || (result >= 0xd800 && result < 0xe000))
-    return std::nullopt;
-  text.remove_prefix(length);
-  return result;
+  text = {end, text.end()};
+  return code;
 }
 
 bool is_utf8(std::string_view text) {
@@ -69,18 +57,13 @@ std::string_view beginning_of(std::string_view text, std::size_t bytes_max) {
     return text;
   constexpr std::size_t inner_bytes_max = 3; // A longer run is no UTF-8, and can be cut anywhere.
   for (std::size_t back = 0; back <= std::min(inner_bytes_max, bytes_max); ++back)
-    if (!is_inner(text[bytes_max - back]))
+    if (utf8::is_lead(text[bytes_max - back]))
       return text.substr(0, bytes_max - back);
   return text.substr(0, bytes_max);
 }
 
 void detail::append_code_point(std::string& text, char32_t code) {
-  code = std::min<char32_t>(code, 0x1FFFFF);
-  unsigned trailing = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  constexpr char32_t markers[] = {0, 0xC0, 0xE0, 0xF0};
-  text += static_cast<char>(markers[trailing] | (code >> (6 * trailing)));
-  while (trailing-- > 0)
-    text += static_cast<char>(0x80U | ((code >> (6 * trailing)) & 0x3FU));
+  utf8::encode(std::min<char32_t>(code, 0x1FFFFF), std::back_inserter(text));
 }
 
 std::string detail::escape_invalid_utf8(std::string_view bytes) {
@@ -93,8 +76,7 @@ std::string detail::escape_invalid_utf8(std::string_view bytes) {
     if (byte >= 0x80 || byte == 0) {
       const auto offset = bytes.size() - rest.size();
       text.append(bytes, copied, offset - copied).append("\\x");
-      for (const unsigned shift : {4U, 0U})
-        text += "0123456789abcdef"[(byte >> shift) & 15U];
+      boost::algorithm::hex_lower(rest.substr(0, 1), std::back_inserter(text));
       copied = offset + 1;
     }
     rest.remove_prefix(1);
@@ -112,8 +94,8 @@ std::string escape_unicode_controls(std::string_view text) {
     if (letter < 0x80)
       return std::string(1, static_cast<char>(letter));
     std::string escape = "\\u";
-    for (const unsigned shift : {12U, 8U, 4U, 0U})
-      escape += "0123456789abcdef"[(letter >> shift) & 15U];
+    boost::algorithm::hex_lower(std::array{static_cast<std::uint16_t>(letter)},
+                                std::back_inserter(escape));
     return escape;
   });
 }

@@ -377,7 +377,7 @@ expected<std::string> activation_machine::idempotency_key(const row_id& entity) 
     const auto [position, tag] = handled_message()->id;
     source += 'm' + std::to_string(position) + ' ' + std::to_string(tag);
   }
-  return hashed_key(std::move(source));
+  return hashed_key(source);
 }
 
 expected<std::string> activation_machine::read_idempotency_key(const row_id& entity) {

@@ -4,7 +4,6 @@
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
-#include <openssl/x509v3.h>
 
 #include <cerrno>
 #include <cstddef>
@@ -18,6 +17,7 @@
 
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/net/text_file.hpp"
+#include "caf_gossip/net/tls/https_files.hpp"
 
 namespace caf_gossip::net {
 
@@ -174,10 +174,10 @@ expected<void> use_key(SSL_CTX* context, const certificate_files& from) {
   return {};
 }
 
-expected<void> use_authorities(SSL_CTX* context, const std::string& file) {
+expected<void> use_authorities(X509_STORE* store, const std::string& file) {
   return read_certificates(file).and_then([&](const certificate_list& all) -> expected<void> {
     for (const auto& one : all)
-      if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context), one.get()) != 1)
+      if (X509_STORE_add_cert(store, one.get()) != 1)
         return unusable(file, "has no usable CA certificate: " + reason_of_openssl());
     return {};
   });
@@ -194,7 +194,7 @@ expected<void> check_dates(SSL_CTX* context, const std::string& file) {
 
 expected<void> read_files(SSL_CTX* context, const certificate_files& from) {
   return use_own(context, from.own).and_then([&] { return use_key(context, from); }).and_then([&] {
-    return use_authorities(context, from.authorities);
+    return use_authorities(SSL_CTX_get_cert_store(context), from.authorities);
   });
 }
 
@@ -212,53 +212,32 @@ X509_STORE* system_trust_store() {
   return store;
 }
 
-expected<void> read_https_files(SSL_CTX* context, const certificate_files& from) {
-  if (from.authorities.empty())
-    SSL_CTX_set1_cert_store(context, system_trust_store());
-  else if (auto trusted = use_authorities(context, from.authorities); !trusted)
-    return trusted;
+} // namespace
+
+expected<void> use_https_files(SSL_CTX* context, const certificate_files& from) {
+  X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
+  // Many servers end a response by closing the connection without an alert.
+  SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF);
+  const std::unique_ptr<X509_STORE, decltype(&X509_STORE_free)> named{X509_STORE_new(),
+                                                                      X509_STORE_free};
+  if (!named)
+    throw std::bad_alloc{};
+  if (!from.authorities.empty())
+    if (auto trusted = use_authorities(named.get(), from.authorities); !trusted)
+      return trusted;
+  // This store takes precedence over the context's own, to which an HTTP library may add CAs.
+  SSL_CTX_set1_verify_cert_store(context,
+                                 (from.authorities.empty() ? system_trust_store() : named.get()));
   if (from.own.empty())
     return {};
   return use_own(context, from.own).and_then([&] { return use_key(context, from); });
 }
 
-/// Unlike a node, a web server may have a wildcard certificate (RFC 9525).
-bool expect_https_host(SSL* session, std::string host) {
-  auto* const rules = SSL_get0_param(session);
-  if (X509_VERIFY_PARAM_set1_ip_asc(rules, host.substr(0, host.find('%')).c_str()) == 1)
-    return true; // SNI has no IP addresses.
-  if (host.ends_with('.'))
-    host.pop_back();
-  X509_VERIFY_PARAM_set_hostflags(rules, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS
-                                             | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
-  // OpenSSL would take an empty name for any host, and ".name" for any subdomain.
-  return !host.empty() && !host.starts_with('.')
-         && X509_VERIFY_PARAM_set1_host(rules, host.data(), host.size()) == 1
-         && SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data())
-                == 1;
-}
-
-} // namespace
-
-expected<std::unique_ptr<tls_session>> begin_https(const certificate_files& from, int socket,
-                                                   const std::string& host) {
+expected<void> check_https_files(const certificate_files& from) {
   const std::shared_ptr<SSL_CTX> context{SSL_CTX_new(TLS_client_method()), SSL_CTX_free};
   if (!context)
     throw std::bad_alloc{};
-  set_rules(context.get());
-  SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
-  if (const auto loaded = read_https_files(context.get(), from); !loaded)
-    return tl::unexpected{loaded.error()};
-  auto* const session = SSL_new(context.get());
-  if (session == nullptr)
-    throw std::bad_alloc{};
-  auto result = std::make_unique<tls_session>(session, "", nullptr);
-  auto* const bio = open_socket(socket);
-  SSL_set_bio(session, bio, bio);
-  SSL_set_connect_state(session);
-  if (!expect_https_host(session, host))
-    return unusable(host, "is no valid host name for TLS");
-  return result;
+  return use_https_files(context.get(), from);
 }
 
 expected<void> certificates::read() {

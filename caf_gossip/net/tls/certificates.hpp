@@ -54,10 +54,4 @@ private:
   std::shared_ptr<ssl_ctx_st> context_;
 };
 
-/// Reads the files, and begins TLS 1.2 or later as the HTTPS client of `host`, a name or an IP
-/// address. Without `from.authorities` it trusts the system's CAs, and without `from.own` it has no
-/// certificate. Errors: invalid_config naming the file.
-[[nodiscard]] expected<std::unique_ptr<tls_session>>
-begin_https(const certificate_files& from, int socket, const std::string& host);
-
 } // namespace caf_gossip::net

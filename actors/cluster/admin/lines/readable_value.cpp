@@ -4,9 +4,10 @@
 #include <bit>
 #include <cmath>
 #include <cstdint>
-#include <cstdio>
+#include <iterator>
 #include <optional>
 
+#include <boost/algorithm/hex.hpp>
 #include <nlohmann/json.hpp>
 
 #include "caf_gossip/base/text/decimal_text.hpp"
@@ -21,16 +22,9 @@ namespace {
 
 constexpr std::uint8_t first_printable = 0x20;
 
-std::string digits_of(std::uint8_t byte) {
-  char text[3] = {};
-  std::snprintf(text, sizeof text, "%02x", unsigned{byte});
-  return text;
-}
-
 std::string hex(const byte_buffer& value) {
   std::string result = "0x";
-  for (const auto byte : value)
-    result += digits_of(byte);
+  boost::algorithm::hex_lower(value, std::back_inserter(result));
   return result;
 }
 
@@ -75,7 +69,8 @@ std::string with_texts(const byte_buffer& value) {
       result.append("\"").append(at, end).append("\"");
       at = end;
     } else {
-      result += digits_of(*at++);
+      boost::algorithm::hex_lower(at, at + 1, std::back_inserter(result));
+      ++at;
     }
   }
   return result;

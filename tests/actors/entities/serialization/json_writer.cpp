@@ -58,7 +58,7 @@ BOOST_AUTO_TEST_CASE(keeps_numbers_exact) {
 
 BOOST_AUTO_TEST_CASE(escapes_what_a_database_rejects) {
   BOOST_TEST(json_of(std::string{"\0\xc3\xa4\xc3\"\n", 6}, std::u16string{0xD83D, 0xDE00, 0xD800})
-             == R"(["\\x00ä\\xc3\"\u000a","😀\\xed\\xa0\\x80"])");
+             == R"(["\\x00ä\\xc3\"\n","😀\\xed\\xa0\\x80"])");
 }
 
 BOOST_AUTO_TEST_CASE(keeps_the_structure) {

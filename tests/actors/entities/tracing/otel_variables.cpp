@@ -24,7 +24,7 @@ std::string url_with(const std::string& name, const std::string& value) {
   const auto settings = settings_of({{name, value}});
   BOOST_TEST(settings.warnings.empty(), value);
   const auto& url = settings.endpoint;
-  return url ? net::origin_text(url->origin) + url->target : "";
+  return url ? detail::origin_text(url->origin) + url->target : "";
 }
 
 void check_warning(const std::string& name, const std::string& value, bool exports) {
@@ -43,6 +43,7 @@ BOOST_AUTO_TEST_CASE(only_the_general_endpoint_gets_a_path) {
   BOOST_TEST(url_with(endpoint, "http://c") == "http://c:80/v1/traces");
   BOOST_TEST(url_with(endpoint, "https://C?a") == "https://c:443/v1/traces?a");
   BOOST_TEST(url_with(endpoint, "http://[::1]/") == "http://[::1]:80/v1/traces");
+  BOOST_TEST(url_with(endpoint, "http://[fe80::1%lo]") == "http://[fe80::1%lo]:80/v1/traces");
   BOOST_TEST(url_with(endpoint, "HTTP://c:1/otel?a=b") == "http://c:1/otel/v1/traces?a=b");
   BOOST_TEST(url_with("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "http://d:2/x") == "http://d:2/x");
   BOOST_TEST(url_with("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "http://d:2") == "http://d:2/");
@@ -51,8 +52,8 @@ BOOST_AUTO_TEST_CASE(only_the_general_endpoint_gets_a_path) {
 BOOST_AUTO_TEST_CASE(asking_for_otlp_selects_the_default_endpoint) {
   for (const char* exporters : {"otlp", " OTLP ", "console,otlp"}) {
     const auto url = settings_of({{endpoint, ""}, {"OTEL_TRACES_EXPORTER", exporters}})
-                         .endpoint.value_or(net::http_url{});
-    BOOST_TEST(net::origin_text(url.origin) + url.target == "http://localhost:4318/v1/traces");
+                         .endpoint.value_or(detail::http_url{});
+    BOOST_TEST(detail::origin_text(url.origin) + url.target == "http://localhost:4318/v1/traces");
   }
 }
 
@@ -79,8 +80,8 @@ BOOST_AUTO_TEST_CASE(the_export_can_be_off) {
 
 BOOST_AUTO_TEST_CASE(a_warning_names_what_is_unsupported) {
   for (const char* url :
-       {"grpc://c", "https://", "http://unix:1", "c:4318", "http://", "http://c:0",
-        "http://c:65536", "http://u:secret@c", "http://c/a b", "http://c/\r\nX"})
+       {"grpc://c", "https://", "file:///c", "ftp://c", "http://c/#a", "c:4318", "http://",
+        "http://c:0", "http://c:65536", "http://u:secret@c", "http://c/a b", "http://c/\r\nX"})
     check_warning(endpoint, url, false);
   check_warning("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc", false);
   check_warning("OTEL_TRACES_EXPORTER", "zipkin", false);
