@@ -1,0 +1,97 @@
+#!/usr/bin/python3
+"""Restarts two of the three members of each release from their state directories, with today's code and no seeds.
+
+The directories name fixed ports, so the test runs in a network namespace of its own."""
+import argparse
+import contextlib
+import json
+import pathlib
+import shutil
+import sys
+import tempfile
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from contents import expect  # noqa: E402
+from namespaces import enter_namespaces  # noqa: E402
+from node import Node, wait_for  # noqa: E402
+from skipping import require_programs  # noqa: E402
+
+HERE = pathlib.Path(__file__).resolve().parent
+PORTS = {"a": 7001, "b": 7002, "c": 7003}
+
+
+def start(program, root, name, *options):
+    """A configured id is kept although the directory is a copy."""
+    return Node(program, [f"--gossip.state-dir={root / name}", f"--gossip.node-id={name}",
+                          f"--gossip.port={PORTS[name]}", "--gossip.security-trust=pinned",
+                          "--gossip.in-partition=majority", f"--sqlite={root}/states.db", *options])
+
+
+def read_json(path):
+    return json.loads(path.read_text()) if path.exists() else {}
+
+
+def pinned_keys(saved_node):
+    return {peer: pin["key"] for peer, pin in saved_node["keys"].items()}
+
+
+def has_saved_cluster(directory):
+    voters = read_json(directory / "voters.json")
+    return (len(read_json(directory / "node.json").get("keys", ())) == 2
+            and voters and len(voters["committed"]["voters"]) == 3 and not voters["proposals"])
+
+
+def write(program, saved, root):
+    """Copies the directories of running members, which a crash would leave."""
+    with contextlib.ExitStack() as nodes:
+        for name in PORTS:
+            nodes.enter_context(start(program, root, name, '--gossip.seeds=["127.0.0.1:7001"]')).await_ready()
+        wait_for("all members have saved the cluster", lambda: all(has_saved_cluster(root / name) for name in PORTS))
+        for name in "ab":
+            shutil.copytree(root / name, saved / name)
+
+
+def check(program, saved, root):
+    for name in "ab":
+        shutil.copytree(saved / name, root / name)
+        (root / name).chmod(0o700)
+        (root / name / "identity.key").chmod(0o600)
+    # Only saved voters let two members run entities before a third has joined.
+    expected_members = 3 if (saved / "a/voters.json").exists() else 2
+    with contextlib.ExitStack() as stack:
+        nodes = {name: stack.enter_context(start(program, root, name, f"--gossip.bootstrap-expect={expected_members}"))
+                 for name in "ab"}
+        for name, node in nodes.items():
+            node.await_ready()
+            before, path = read_json(saved / name / "node.json"), root / name / "node.json"
+            wait_for("the members find each other", lambda: node.admin("/v1/node")["members"] == 2)
+            wait_for("entities run", lambda: node.attempt("call - account anna show").startswith("ok "))
+            node.call(f"account anna deposit {name} 1")
+            wait_for("node.json is saved", lambda: read_json(path)["incarnation"] > before["incarnation"])
+            expect(pinned_keys(read_json(path)), pinned_keys(before))
+            expect((root / name / "identity.pub").read_text(), (saved / name / "identity.pub").read_text())
+            expect(list((root / name).glob("*.unusable*")), [])
+        expect(nodes["a"].call("account anna show"), "2;a;b")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program", help="stored_node")
+    parser.add_argument("--write", metavar="VERSION", help="add the directories of this release instead")
+    arguments = parser.parse_args()
+    require_programs("setpriv")
+    enter_namespaces()
+    if arguments.write:
+        with tempfile.TemporaryDirectory() as root:
+            write(arguments.program, HERE / arguments.write / "state", pathlib.Path(root))
+        return
+    releases = sorted(HERE.glob("*/state"))
+    assert releases, "no release has a state directory"
+    for saved in releases:
+        with tempfile.TemporaryDirectory() as root:
+            check(arguments.program, saved, pathlib.Path(root))
+        print(f"{saved.relative_to(HERE)}: ok", flush=True)
+
+
+if __name__ == "__main__":
+    main()
