@@ -56,10 +56,6 @@ include(CafGossipTarget)
 if(NOT CAF_GOSSIP_CORE_ONLY)
   include(CafGossipCaf)
 endif()
-# No program of an earlier version was written for CAF 1.x.
-if(NOT CAF_GOSSIP_CAF_1)
-  include(CafGossipDeprecated)
-endif()
 
 if(CAF_GOSSIP_TESTS)
   enable_testing()

@@ -97,8 +97,6 @@ else()
     set(pkg_config_source caf_1/consumer/main.cpp)
   else()
     set(pkg_config_source ../packaging/program.cpp)
-    caf_gossip_install_test(caf_0_17/program_of_dfeead9)
-    caf_gossip_install_test(caf_0_17/program_of_78c9fd3)
   endif()
   caf_gossip_install_test(${CAF_GOSSIP_SEAM}/consumer CHECK_HEADERS PKG_CONFIG caf_gossip ${pkg_config_source}
                           CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_PostgreSQL=ON)

@@ -132,7 +132,7 @@ const names for_programs{"start",
 /// The functions that the public part of a header declares.
 names functions_in(const std::string& header) {
   std::ifstream in{CAF_GOSSIP_SOURCE_DIR "/actors/include/caf_gossip/" + header};
-  const std::regex declaration{R"(^  (?!\s|//|return|using|\[\[deprecated).*?\b([a-z_]+)\()"};
+  const std::regex declaration{R"(^  (?!\s|//|return|using).*?\b([a-z_]+)\()"};
   names result;
   bool is_public = false;
   for (std::string line; std::getline(in, line);) {

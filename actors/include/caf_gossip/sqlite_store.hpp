@@ -13,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include <sqlite3.h>
+
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/conditional_store.hpp"
@@ -21,28 +23,6 @@
 #include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/json_store.hpp"
 #include "caf_gossip/transactional_store.hpp"
-
-// Programs of earlier releases rely on these includes.
-// IWYU pragma: begin_keep
-#include <algorithm>
-#include <array>
-#include <cstdio>
-#include <filesystem>
-#include <functional>
-#include <limits>
-#include <mutex>
-#include <random>
-#include <set>
-#include <thread>
-#include <variant>
-
-#include <sqlite3.h>
-#include <sys/stat.h>
-
-#include "caf_gossip/entities/entity_record.hpp"
-#include "caf_gossip/entities/shard.hpp"
-#include "caf_gossip/entity_options.hpp"
-// IWYU pragma: end_keep
 
 namespace caf_gossip {
 

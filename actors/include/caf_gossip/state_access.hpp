@@ -189,12 +189,6 @@ public:
   void unsubscribe_key(const any_actor& subscriber, std::string key) const;
   void unsubscribe_prefix(const any_actor& subscriber, std::string prefix) const;
 
-  [[deprecated("call subscribe_state or subscribe_prefix")]] expected<void>
-  subscribe_state(const any_actor& who, const std::string& key, bool is_prefix,
-                  start_with first) const {
-    return subscribe_to(who, key, is_prefix, first, nullptr);
-  }
-
 protected:
   state_access(caf::actor_system& sys, cluster_module* owner) : system_(&sys), module_(owner) {}
 

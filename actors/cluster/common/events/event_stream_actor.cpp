@@ -1,7 +1,6 @@
 #include "actors/cluster/common/events/event_stream_actor.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <set>
 #include <type_traits>
 #include <utility>
@@ -13,15 +12,12 @@
 #include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/error.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
-#include "caf_gossip/state/store/key.hpp"
 #include "seam/event_group.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
 
 namespace {
-
-std::atomic<bool> are_updates_events = false;
 
 template <class Event, class... Others>
 constexpr bool is_one_of = (std::is_same_v<Event, Others> || ...);
@@ -33,10 +29,6 @@ constexpr bool is_progress =
               reconciling_requested, gossip_update, gossip_request_failed>;
 
 } // namespace
-
-bool publish_updates_as_events() {
-  return are_updates_events = true;
-}
 
 bool is_kept(const cluster_event& event) {
   return std::visit([]<class Event>(const Event&) { return !is_progress<Event>; }, event);
@@ -279,18 +271,14 @@ void event_stream_actor::send_update(const gossip_update& what, const caf::actor
 }
 
 void event_stream_actor::pass_on(const gossip_update& what) const {
-  // Programs of an earlier version see updates as events like all others.
-  const bool are_events = are_updates_events && what.key != actors_key;
   const auto concerned = state_subscriptions_.concerned(what);
-  if (concerned.empty() && !are_events)
+  if (concerned.empty())
     return;
   const auto message = caf::make_message(what);
-  if (are_events)
-    events_.publish(message);
   for (const auto& [who, decode] : concerned) {
     if (decode != nullptr)
       send_update(what, who, decode);
-    else if (!are_events || !subscribers_.at(who).which.is_everything())
+    else
       compat::tell(caf::actor_cast<caf::actor>(who), message);
   }
 }

@@ -107,8 +107,4 @@ private:
 /// gossip are not: on a busy cluster they would push everything else out.
 [[nodiscard]] bool is_kept(const cluster_event& event);
 
-/// Lets every subscriber to events get updates of state too, as programs of an earlier version
-/// expect. Their header (deprecated/) calls it before `main`. Returns true.
-bool publish_updates_as_events();
-
 } // namespace caf_gossip

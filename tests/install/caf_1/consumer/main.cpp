@@ -19,9 +19,6 @@
 #ifndef CAF_GOSSIP_BUILT_FOR_CAF_1
 #  error "the package has not passed its definitions"
 #endif
-#if __has_include(<actors/cluster.hpp>)
-#  error "the package has the deprecated headers, which need CAF 0.17"
-#endif
 
 using namespace std::literals;
 
