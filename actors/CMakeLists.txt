@@ -75,15 +75,6 @@ if(NOT BUILD_SHARED_LIBS)
   target_sources(caf_gossip_actors PRIVATE $<TARGET_OBJECTS:caf_gossip_cluster> $<TARGET_OBJECTS:caf_gossip_entity_core>)
 endif()
 
-# For programs that use CAF's middleman besides, and for those of earlier versions.
-if(TARGET CAF::io)
-  add_library(caf_gossip_remote INTERFACE)
-  add_library(caf_gossip::remote ALIAS caf_gossip_remote)
-  set_target_properties(caf_gossip_remote PROPERTIES EXPORT_NAME remote)
-  target_link_libraries(caf_gossip_remote INTERFACE caf_gossip_actors CAF::io)
-  set_property(GLOBAL APPEND PROPERTY CAF_GOSSIP_LAYERS remote)
-endif()
-
 # The SQLite store and the test kit are always archives, so that only programs that use them need SQLite.
 if(SQLite3_FOUND)
   caf_gossip_layer(sqlite STATIC FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/stores/sqlite")

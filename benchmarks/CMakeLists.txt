@@ -40,7 +40,7 @@ caf_gossip_benchmark(gossiper_frames SOURCES net/gossiper_frames.cpp
 caf_gossip_benchmark(received_updates SOURCES net/received_updates.cpp
                      LIBRARIES caf_gossip_actors benchmark::benchmark)
 caf_gossip_benchmark(routing SOURCES actors/routing.cpp
-                     LIBRARIES caf_gossip_remote benchmark::benchmark)
+                     LIBRARIES caf_gossip_actors CAF::io benchmark::benchmark)
 # Programs with a main of their own. benchmarks/actors/run and benchmarks/actors/crowd start several
 # of actor_peer and crowd_member.
 function(caf_gossip_benchmark_program name source library)

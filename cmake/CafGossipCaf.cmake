@@ -34,10 +34,6 @@ endif()
 
 set(CAF_GOSSIP_CAF_DEFINITIONS CAF_GOSSIP_BUILT_FOR_CAF_1=${CAF_GOSSIP_CAF_1}
                                CAF_GOSSIP_FIRST_TYPE_ID=${CAF_GOSSIP_FIRST_TYPE_ID})
-if(NOT TARGET CAF::io)
-  message(STATUS "CAF ${CAF_VERSION} has no caf_io: leaving out caf_gossip::remote and the tests that link it")
-  list(APPEND CAF_GOSSIP_CAF_DEFINITIONS CAF_GOSSIP_WITHOUT_CAF_IO)
-endif()
 
 # The directories of this CAF that compiler and linker do not search by themselves, for those who build without CMake.
 set(CAF_GOSSIP_CAF_INCLUDE_DIRS "")

@@ -13,9 +13,9 @@
 #include <caf/scoped_actor.hpp>
 
 #include "caf_gossip/cluster.hpp"
-#include "caf_gossip/remote.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
+#include "test_seam/middleman.hpp"
 
 using namespace caf_gossip;
 
@@ -32,7 +32,8 @@ struct system_config : caf::actor_system_config {
   explicit system_config(const std::string& seed) {
     compat::set_policy(*this, "sharing");
     set(compat::option_name("scheduler.max-threads"), 1);
-    caf_gossip::load_remote(*this);
+    test::load_middleman(*this);
+    caf_gossip::load(*this);
     put(content, "gossip.state-keys-max", std::int64_t{2 * names});
     if (!seed.empty())
       put(content, "gossip.seeds", std::vector<std::string>{seed});

@@ -108,18 +108,16 @@ else()
                             PKG_CONFIG caf_gossip-postgres postgres_consumer/main.cpp)
   endif()
   # The same as a part of another project, whose compiler is strict. Nothing is linked.
-  if(TARGET caf_gossip_remote)
-    add_test(
-      NAME install.subproject
-      COMMAND
-        "${CMAKE_CTEST_COMMAND}" --build-and-test "${CMAKE_CURRENT_SOURCE_DIR}/subproject"
-        "${CMAKE_CURRENT_BINARY_DIR}/subproject" --build-generator "${CMAKE_GENERATOR}" --build-noclean
-        --build-target CMakeFiles/subproject.dir/main.cpp.o --build-target caf_gossip_core
-        --build-target caf_gossip_wire --build-target caf_gossip_net --build-options -Werror=dev
-        "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_GOSSIP_SOURCE_DIR=${PROJECT_SOURCE_DIR}"
-        "-DCAF_DIR=${caf_dir}" "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Wconversion -Wold-style-cast -Wshadow -Werror")
-    set_tests_properties(install.subproject PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
-  endif()
+  add_test(
+    NAME install.subproject
+    COMMAND
+      "${CMAKE_CTEST_COMMAND}" --build-and-test "${CMAKE_CURRENT_SOURCE_DIR}/subproject"
+      "${CMAKE_CURRENT_BINARY_DIR}/subproject" --build-generator "${CMAKE_GENERATOR}" --build-noclean
+      --build-target CMakeFiles/subproject.dir/main.cpp.o --build-target caf_gossip_core
+      --build-target caf_gossip_wire --build-target caf_gossip_net --build-options -Werror=dev
+      "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_GOSSIP_SOURCE_DIR=${PROJECT_SOURCE_DIR}"
+      "-DCAF_DIR=${caf_dir}" "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Wconversion -Wold-style-cast -Wshadow -Werror")
+  set_tests_properties(install.subproject PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
   # Every C++ snippet of README.md and docs/, as a reader would try it.
   add_test(NAME install.snippets
            COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_snippets.py"

@@ -16,7 +16,7 @@ PROJECT = """cmake_minimum_required(VERSION 3.25)
 project(user LANGUAGES CXX)
 {find}
 set(targets "")
-foreach(target IN ITEMS CAF::io caf_gossip::actors caf_gossip::remote)
+foreach(target IN ITEMS CAF::io caf_gossip::actors)
   if(TARGET ${{target}})
     string(APPEND targets " ${{target}}")
   endif()
@@ -94,9 +94,7 @@ def main(source, build_dir, cxx, built_with, work):
         check(package, [installed, caf_package(work, version)], False,
               f"caf_gossip was built for CAF {built_with}, but found CAF {version}")
     check(package, [installed, development], False, "Found CAF's development branch")
-    prefixes = [installed, caf_package(work, built_with)]
-    check(package, prefixes, True, WITHOUT_IO)
-    check("find_package(caf_gossip REQUIRED COMPONENTS remote)", prefixes, False, "needs a CAF with caf_io")
+    check(package, [installed, caf_package(work, built_with)], True, WITHOUT_IO)
     return "\n".join(failures) or None
 
 

@@ -20,7 +20,6 @@
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
-#include "caf_gossip/remote.hpp"
 #include "seam/errors.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/middleman.hpp"
@@ -176,8 +175,8 @@ BOOST_AUTO_TEST_CASE(a_system_without_the_module_says_so) {
   BOOST_TEST(facade.snapshot()->members.empty());
 }
 
-BOOST_AUTO_TEST_CASE(load_after_load_remote_leaves_the_actors_on) {
-  const host one{{}, true, load_remote};
+BOOST_AUTO_TEST_CASE(a_second_load_leaves_the_actors_on) {
+  const host one{{}, true, load};
   BOOST_TEST(one.facade().router("anybody").has_value());
 }
 

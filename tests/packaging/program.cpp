@@ -4,11 +4,10 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf_gossip/cluster.hpp>
-#include <caf_gossip/remote.hpp>
 
 int main() {
   caf::actor_system_config cfg;
-  caf_gossip::load_remote(cfg);
+  caf_gossip::load(cfg);
   caf::actor_system sys{cfg};
   auto cluster = caf_gossip::cluster::of(sys);
   const auto joined =

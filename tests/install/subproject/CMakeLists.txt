@@ -6,7 +6,7 @@ include(FetchContent)
 FetchContent_Declare(caf_gossip SOURCE_DIR "${CAF_GOSSIP_SOURCE_DIR}")
 FetchContent_MakeAvailable(caf_gossip)
 add_executable(subproject main.cpp)
-target_link_libraries(subproject PRIVATE caf_gossip::remote)
+target_link_libraries(subproject PRIVATE caf_gossip::actors)
 
 # Only what the program needs is built, in merged sources, and nothing is installed with it.
 foreach(unwanted IN ITEMS gossipd gossipctl test_core two_nodes)
