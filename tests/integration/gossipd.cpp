@@ -131,7 +131,6 @@ BOOST_AUTO_TEST_CASE(shows_the_everyday_settings_in_its_help) {
          {"security-keyring-file", "admin-address", "in-partition", "config-file"})
       BOOST_TEST(text.find(name) != std::string::npos, name);
     BOOST_TEST((text.find("gossip.fan-out") != std::string::npos) == (option == "--long-help"));
-    BOOST_TEST(text.find("actors-port") == std::string::npos);
     BOOST_TEST(text.find("127.0.0.1:8558") != std::string::npos, "gossipd's own default");
   }
 }

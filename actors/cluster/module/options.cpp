@@ -208,8 +208,6 @@ expected<void> read_group(const caf::config_value& from, config& to) {
     const auto* what = find_setting(name);
     if (what == nullptr)
       return refuse(unknown_setting(name));
-    if (what->name != name && group->contains(view(what->name)))
-      continue; // The name of today counts.
     if (auto taken = set_field(to, *what, value); !taken)
       return taken;
   }
@@ -251,8 +249,7 @@ std::string settings_help(bool is_long, const config& defaults) {
   std::string text;
   std::optional<setting_section> section;
   for_each_setting(defaults, [&](const setting& entry, const auto& value) {
-    if (entry.section == setting_section::deprecated
-        || (!is_long && entry.section != setting_section::everyday))
+    if (!is_long && entry.section != setting_section::everyday)
       return;
     if (std::exchange(section, entry.section) != entry.section)
       text.append(text.empty() ? "" : "\n")
@@ -274,10 +271,6 @@ void add_options(caf::actor_system_config& cfg) {
   const config defaults;
   for_each_setting(defaults, [&]<class Field>(const setting& what, const Field& value) {
     options.add(lenient<Field>(settings_group, what.name, description(what, value)));
-    for (const auto& [before, now] : renamed_settings)
-      if (now == what.name)
-        options.add(lenient<Field>(settings_group, before,
-                                   "Deprecated name of gossip." + std::string{now}));
   });
   if (compat::has_short_help)
     add_to_short_help(options, defaults);
@@ -332,22 +325,6 @@ expected<caf::config_value> gossip_value(std::string_view name, const file_value
       return refuse(refusal_text(name, value.source, allowed(*what, field)));
     return to_caf_value(field);
   });
-}
-
-std::vector<std::string> earlier_names(const caf::actor_system_config& cfg) {
-  std::vector<std::string> result;
-  const auto is_set = [&](std::string_view name) {
-    return caf::get_if(&cfg.content, full_setting_name(name)) != nullptr;
-  };
-  for (const auto& [before, now] : renamed_settings)
-    if (is_set(before))
-      result.push_back(
-          full_setting_name(before) + " was renamed to " + full_setting_name(now) + "; "
-          + (is_set(now) ? "the value of the new name is used" : "the old name still works"));
-  for (const auto& entry : all_settings())
-    if (entry.section == setting_section::deprecated && is_set(entry.name))
-      result.push_back(full_setting_name(entry.name) + " is ignored: actors use the node's port");
-  return result;
 }
 
 // -- the command line -----------------------------------------------------------------------------

@@ -53,9 +53,6 @@ struct ignored_option {
 [[nodiscard]] expected<config> with_live_setting(config cfg, std::string_view name,
                                                  std::string_view value);
 
-/// Returns a warning for each setting that is given under an earlier name.
-[[nodiscard]] std::vector<std::string> earlier_names(const caf::actor_system_config& cfg);
-
 /// Validates a file's value of the setting `name`, given without its group. Errors: invalid_config.
 [[nodiscard]] expected<caf::config_value> gossip_value(std::string_view name,
                                                        const file_value& value);

@@ -63,9 +63,7 @@ public:
       : cfg_(cfg), command_line_(command_line), has_full_library_(has_full_library) {}
 
   audited_settings run() {
-    warnings_ = earlier_names(cfg_);
-    for (auto& warning : environment_warnings(cfg_))
-      warnings_.push_back(std::move(warning));
+    warnings_ = environment_warnings(cfg_);
     merge_repeated_lists(cfg_, command_line_);
     check_arguments();
     if (auto ignored = compat::ignored_input(cfg_, command_line_))

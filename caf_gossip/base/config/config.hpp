@@ -168,10 +168,6 @@ struct config {
   std::string actors_dispatch = "auto";
   /// Threads that read and decode remote messages; 0 = one for every four CPUs, at most four.
   std::uint32_t actors_reader_threads = 0;
-  /// Deprecated and ignored, like the next two: actors use the node's port.
-  std::string actors_bind_address;
-  std::uint16_t actors_port = 0;
-  std::string actors_advertise;
 
   // -- membership -----------------------------------------------------------------------------
 

@@ -185,10 +185,6 @@ bool is_bind_address(std::string_view text) {
   return is_reachable(where) && parse_authority(to_string(where)) == where;
 }
 
-bool is_optional_bind_address(std::string_view text) {
-  return text.empty() || is_bind_address(text);
-}
-
 bool is_optional_path(std::string_view text) {
   constexpr std::size_t path_bytes_max = 4095;
   return text.size() <= path_bytes_max
@@ -502,14 +498,6 @@ constexpr setting settings_table[] = {
      a_text(is_among<dispatch_modes>, "auto, inline or scheduler"), tuning},
     {"actors-reader-threads", &config::actors_reader_threads,
      "Threads that decode remote messages; 0 = one per 4 CPUs, at most 4", from_to(0, 64), tuning},
-
-    {"actors-bind-address", &config::actors_bind_address, "Ignored: actors use the node's port",
-     a_text(is_optional_bind_address, "empty, a host name or an IP address without brackets"),
-     deprecated},
-    {"actors-port", &config::actors_port, "Ignored: actors use the node's port", from_to(0, 65535),
-     deprecated},
-    {"actors-advertise", &config::actors_advertise, "Ignored: actors use the node's port",
-     an_address, deprecated},
 };
 
 } // namespace
@@ -519,9 +507,6 @@ std::span<const setting> all_settings() {
 }
 
 const setting* find_setting(std::string_view name) {
-  for (const auto& [before, now] : renamed_settings)
-    if (name == before)
-      name = now;
   const auto* found = std::ranges::find(settings_table, name, &setting::name);
   return found == std::end(settings_table) ? nullptr : found;
 }

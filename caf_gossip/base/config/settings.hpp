@@ -46,19 +46,18 @@ struct setting_rule {
   std::string_view allowed = {};
 };
 
-/// Where `--help` and the manual list a setting, in this order. `--help` omits deprecated ones.
+/// Where `--help` and the manual list a setting, in this order.
 enum class setting_section : std::uint8_t {
   everyday,
   security,
   behavior,
   limits,
   timing, ///< the durations; `profile` sets them
-  tuning,
-  deprecated ///< accepted and ignored
+  tuning
 };
 
-inline constexpr std::array<std::string_view, 7> section_titles{
-    "Everyday", "Security", "Behavior", "Limits", "Timing", "Tuning", "Deprecated"};
+inline constexpr std::array<std::string_view, 6> section_titles{"Everyday", "Security", "Behavior",
+                                                                "Limits",   "Timing",   "Tuning"};
 
 /// The description of one setting.
 struct setting {
@@ -106,7 +105,7 @@ struct setting {
 /// Ordered by section.
 [[nodiscard]] std::span<const setting> all_settings();
 
-/// Returns the setting that has this name or had it, nullptr when there is none.
+/// Returns the setting that has this name, nullptr when there is none.
 [[nodiscard]] const setting* find_setting(std::string_view name);
 
 /// Calls `f(field)`. `Config` is `config` or `const config`; `f` takes every type of field.
@@ -128,13 +127,6 @@ void for_each_setting(Config& cfg, F&& f) {
 inline constexpr std::array<std::string_view, 8> live_settings{
     "suspicion-timeout",  "suspicion-timeout-min", "isolation-timeout",  "quarantine-ttl",
     "quarantine-ttl-max", "leaving-timeout",       "reconnect-interval", "ready-when-cut-off"};
-
-/// Settings that had another name in an earlier version. The old names go on working. These are the
-/// old names with the names of today, both without the group.
-inline constexpr std::pair<std::string_view, std::string_view> renamed_settings[] = {
-    {"isolation-patience", "isolation-timeout"},
-    {"reunion-interval", "reconnect-interval"},
-};
 
 /// Returns all values by the names of their settings, as they are written in a configuration file.
 [[nodiscard]] std::map<std::string, std::string> show_all(const config& cfg);

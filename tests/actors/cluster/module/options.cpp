@@ -96,8 +96,6 @@ const std::map<std::string_view, std::vector<std::string>> texts{
     {"actors-dispatch", {"scheduler"}},
     {"actor-name", {"updates"}},
     {"detector", {"fixed-timeout"}},
-    {"actors-bind-address", {"::1"}},
-    {"actors-advertise", {"h:1"}},
 };
 
 void change(const setting&, bool& value) {
@@ -198,8 +196,6 @@ BOOST_AUTO_TEST_CASE(are_all_settings_and_nothing_else) {
   for (const auto& option : cfg.options())
     if (option.category() == "gossip")
       offered.emplace_back(option.long_name().data(), option.long_name().size());
-  for (const auto& [before, now] : renamed_settings)
-    BOOST_TEST(std::erase(offered, before) == 1U);
   std::vector<std::string> listed;
   for (const auto& each : examples())
     listed.push_back(each.name);
@@ -338,31 +334,14 @@ BOOST_AUTO_TEST_CASE(of_a_wrong_type_on_the_command_line_are_refused_with_what_i
   check_refusal(read("--gossip.autostart=maybe"), "autostart", "maybe", "true or false");
 }
 
-BOOST_AUTO_TEST_CASE(are_taken_under_their_earlier_names_with_a_warning) {
-  for (const auto& [before, now] : renamed_settings) {
-    const auto name = std::string{before};
-    for (const auto& read :
-         {from_setting(name, "7s"), from_command_line({"--gossip." + name + "=7s"})}) {
-      BOOST_REQUIRE_MESSAGE(read.taken.has_value(), refusal_of(read.taken));
-      BOOST_TEST(*read.taken == *from_setting(std::string{now}, "7s").taken, name);
-    }
+BOOST_AUTO_TEST_CASE(that_were_removed_are_unknown) {
+  for (const std::string name : {"actors-port", "actors-bind-address", "actors-advertise",
+                                 "reunion-interval", "isolation-patience"}) {
+    options_config cfg;
+    caf::put(cfg.content, "gossip." + name, "7");
+    const auto refusal = refusal_of(read_config(cfg));
+    BOOST_TEST(refusal.starts_with("unknown setting gossip." + name), refusal);
   }
-  options_config cfg;
-  cfg.set("gossip.reunion-interval", caf::timespan{7s});
-  BOOST_TEST(earlier_names(cfg).at(0)
-             == "gossip.reunion-interval was renamed to gossip.reconnect-interval; the old name "
-                "still works");
-  cfg.set("gossip.reconnect-interval", caf::timespan{5s});
-  BOOST_TEST(read_config(cfg)->reconnect_interval == 5s);
-}
-
-BOOST_AUTO_TEST_CASE(are_accepted_without_effect_with_a_warning) {
-  caf::actor_system_config cfg;
-  add_options(cfg);
-  caf::put(cfg.content, "gossip.actors-port", 4712);
-  BOOST_TEST(read_config(cfg).has_value());
-  BOOST_TEST(earlier_names(cfg).at(0)
-             == "gossip.actors-port is ignored: actors use the node's port");
 }
 
 BOOST_AUTO_TEST_CASE(in_a_misspelt_group_are_not_passed_over) {
@@ -423,9 +402,7 @@ BOOST_AUTO_TEST_CASE(appear_in_the_help_by_section) {
     BOOST_TEST((brief.find(option) != std::string::npos)
                    == (entry.section == setting_section::everyday),
                option);
-    BOOST_TEST((whole.find(option) != std::string::npos)
-                   == (entry.section != setting_section::deprecated),
-               option);
+    BOOST_TEST(whole.find(option) != std::string::npos, option);
   }
   BOOST_TEST(whole.starts_with("Everyday settings:\n  --gossip.node-id="));
   BOOST_TEST(whole.find("Timing settings:\n  --gossip.interval=500ms") != std::string::npos);
