@@ -95,8 +95,6 @@ caf::result<void> reply_in_all_forms(caf::scheduled_actor* self) {
 }
 
 void host(caf_gossip::cluster& node) {
-  const caf_gossip::entities_handle<std::string, counter> provider;
-  (void)caf_gossip::service<counter>(node, "a", provider); // warning: spawns an actor
   (void)node.entities<std::string>("a", make_typed);
   (void)node.entities<int>("a", make<cache>);
   (void)node.entities<int>("a", make<handmade>);
@@ -180,7 +178,8 @@ void serve(caf_gossip::cluster& node) {
   const auto pausing = [](key) { return tl::expected<int, caf_gossip::retry_after>{}; };
   const auto spawning = [](caf::actor_system&) { return counter{}; };
   (void)service(node, "a", pausing);             // error: or a service_result
-  (void)service(node, "a", [](key, auto) {});    // error: a service needs an actor handle
+  (void)service(node, "a", [](key, auto) {});    // error: without `auto` parameters
+  (void)service(node, "a", caf::actor{});        // error: spawns one for each attempt
   (void)service(node, "a", [](int) {});          // error: is the idempotency key
   (void)service(node, "a", promising);           // error: or a service_result
   (void)service(node, "a", hiding);              // error: or a service_result

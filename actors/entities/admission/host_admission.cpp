@@ -37,7 +37,7 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
                             caf::event_based_actor& manager) {
   const bool is_complete = do_all_hosts_agree(view) || compare_profiles(view);
   const auto name = region_name(type_);
-  const bool is_unfit = update_standby(view) || !unfit_reason_.empty();
+  const bool is_unfit = !unfit_reason_.empty();
   if (is_unfit && !is_excluded_)
     problem_ = unfit_reason_;
   if (is_excluded_ || is_unfit || is_leaving || view.membership->mode == node_mode::stopped) {
@@ -57,19 +57,6 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
     if (entry.member.id == view.membership->self.id)
       entry.is_host = is_published_;
   return is_complete;
-}
-
-bool host_admission::update_standby(const entity_view& view) {
-  if (std::exchange(was_standby_, is_standby_) && !is_standby_)
-    (void)detail::library_state{node_}.remove_map_state(standby_key, type_);
-  if (!is_standby_)
-    return false;
-  (void)publish(standby_key, byte_buffer(1));
-  return std::ranges::any_of(view.living(), [&](const placement_member& entry) {
-    return is_comparable(entry, view) && !state_.read([&](const gossiper& core) {
-      return core.map_entry_of(entry.member.id, standby_key, type_);
-    });
-  });
 }
 
 /// The announcement outlasts the admission, because other members may learn of the region later.

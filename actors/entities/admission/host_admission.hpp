@@ -22,9 +22,6 @@ namespace caf_gossip {
 class actor_directory;
 class shared_gossiper;
 
-/// A host lists here the services for which it has no provider any more.
-inline constexpr std::string_view standby_key = "caf.standby";
-
 /// A host publishes its profile first, and its region only after it has compared that profile with
 /// those of all hosts, and its key type with that of the store. Senders count every published
 /// region as a host.
@@ -53,12 +50,6 @@ public:
   /// With a reason, `update` withdraws the region until this is called without one.
   void set_unfit(std::string reason) { unfit_reason_ = std::move(reason); }
 
-  /// A standby withdraws its region while another host is no standby. So the calls of a service
-  /// always have an owner, which shows them to operators. Returns whether it has just become one.
-  bool set_standby(bool is_standby) {
-    return !std::exchange(is_standby_, is_standby) && is_standby;
-  }
-
   /// Why this node hosts no shards; empty if it does, or will.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
@@ -69,8 +60,6 @@ public:
   [[nodiscard]] bool expects_successor() const;
 
 private:
-  /// Publishes whether this host is a standby, and returns whether it must withdraw for that.
-  bool update_standby(const entity_view& view);
   void announce_candidacy(bool intends_to_host);
   [[nodiscard]] bool do_all_hosts_agree(const entity_view& view);
   [[nodiscard]] bool agrees_with(const node_id& host) const;
@@ -95,8 +84,6 @@ private:
   bool is_published_ = false;
   bool is_candidate_ = false;
   bool is_excluded_ = false;
-  bool is_standby_ = false;
-  bool was_standby_ = false;
   std::string unfit_reason_;
   std::string problem_;
   std::string original_name_ = type_;

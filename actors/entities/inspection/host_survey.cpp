@@ -17,7 +17,7 @@ namespace caf_gossip {
 namespace {
 
 /// The hosts of `type`, or of any type if it is empty. Unlike the registry, gossip also names the
-/// hosts that are excluded, unfit or on standby, which an operator must be able to ask.
+/// hosts that are excluded or unfit, which an operator must be able to ask.
 expected<std::set<node_id>> surveyed_hosts(caf::actor_system& sys, const std::string& type) {
   const auto published = published_entity_hosts(cluster::of(sys), type);
   if (!published)

@@ -92,7 +92,7 @@ struct service_declaration {
 
 expected<void> check_service(const detail::service_code& code, const service_options& options) {
   if (!std::visit([](const auto& given) { return static_cast<bool>(given); }, code))
-    return fail(errc::invalid_argument, "its actor or function is null");
+    return fail(errc::invalid_argument, "its function is null");
   if (store_traits::of(options.store.get()).transactional == nullptr)
     return fail(errc::invalid_argument, "`store` must be the sqlite_store, postgres_store or other "
                                         "transactional_store of the entities that call it");
@@ -155,37 +155,6 @@ expected<caf::strong_actor_ptr> declare_service(caf::actor_system& sys, const st
       });
 }
 
-/// The region keeps its interface, settings and store, so the new provider must have the same.
-expected<void> check_replacement(shard_region& region, const actor_interface& interface,
-                                 const detail::call_settings& settings, entity_store& store) {
-  const auto& first = region.type().provider->settings;
-  if (settings.is_blocking
-      || interface != region.type().interface || settings.concurrency != first.concurrency
-      || settings.timeout != first.timeout || settings.retry_max != first.retry_max
-      || settings.calls_per_second != first.calls_per_second
-      || store_traits::of(&store).conditional != region.store().traits().conditional)
-    return fail(errc::invalid_argument,
-                "replace its terminated actor with an actor or a function that spawns actors, and "
-                "pass the same handle type and options as before");
-  return {};
-}
-
-/// Returns the region of a service whose actor has terminated on this node, or null.
-std::shared_ptr<shard_region> find_stopped_service(caf::actor_system& sys,
-                                                   const std::string& type) {
-  auto* const module = entity_services::of(sys);
-  const auto region = module != nullptr ? module->entities().find(type) : nullptr;
-  const bool is_stopped =
-      region && region->type().provider && !region->type().provider->problem().empty();
-  return is_stopped ? region->retain() : nullptr;
-}
-
-void report_to_manager(caf::actor_system& sys, const std::string& type,
-                       detail::actor_provider& provider) {
-  if (auto* const module = entity_services::of(sys))
-    provider.report_to(module->entities().hosting_manager(type));
-}
-
 } // namespace
 
 expected<caf::strong_actor_ptr>
@@ -204,28 +173,15 @@ expected<caf::strong_actor_ptr> detail::add_service(caf::actor_system& sys, cons
                                .retry_max = clamp_limit(options.retry_max),
                                .is_blocking = function != nullptr,
                                .calls_per_second = options.calls_per_second};
-  const auto type = std::string{service_type_prefix} + name;
-  if (const auto region = find_stopped_service(sys, type)) {
-    if (const auto valid = check_replacement(*region, interface, settings, *options.store); !valid)
-      return fail(valid.error().code, "service " + in_quotes(name) + ": " + valid.error().text);
-    if (auto& provider = dynamic_cast<actor_provider&>(*region->type().provider);
-        provider.replace(code)) {
-      report_to_manager(sys, type, provider);
-      return find_service(sys, name, std::move(interface));
-    }
-  }
   service_declaration declared{std::move(interface)};
-  std::shared_ptr<actor_provider> actors;
   if (function != nullptr)
     declared.provider = std::make_shared<function_provider>(settings, std::move(*function));
   else
-    declared.provider = actors = std::make_shared<actor_provider>(settings, std::move(code));
+    declared.provider =
+        std::make_shared<actor_provider>(settings, std::get<service_spawner>(std::move(code)));
   entity_options hosting{.store = options.store};
   hosting.handoff_timeout = clamp_limit(options.timeout) + hosting.wait;
-  auto handle = declare_service(sys, name, std::move(declared), hosting);
-  if (handle && actors)
-    report_to_manager(sys, type, *actors);
-  return handle;
+  return declare_service(sys, name, std::move(declared), hosting);
 }
 
 } // namespace caf_gossip

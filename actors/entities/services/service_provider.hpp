@@ -1,10 +1,9 @@
-/// The program's actor or function behind a service that this node hosts.
+/// The program's function behind a service that this node hosts.
 #pragma once
 
 #include <cstddef>
 #include <functional>
 #include <memory>
-#include <string>
 
 #include <caf/fwd.hpp>
 #include <caf/message.hpp>
@@ -30,8 +29,6 @@ public:
   virtual void call(shard_region& region, caf::message request, completion finish) = 0;
   /// Releases the program's code. Returns how many calls of a function have not returned.
   virtual std::size_t close() = 0;
-  /// Why no call can succeed on this host, or an empty string. For any thread.
-  [[nodiscard]] virtual std::string problem() const { return {}; }
 
   const call_settings settings;
 };

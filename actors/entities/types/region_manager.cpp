@@ -13,7 +13,6 @@
 #include "actors/entities/published_share.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/published_stats.hpp"
-#include "actors/entities/services/service_provider.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
@@ -70,8 +69,6 @@ void region_manager::on_exit() {
 caf::behavior region_manager::make_behavior() {
   node_.subscribe<member_status_changed, startup, shutdown, state_received>(this);
   (void)node_.subscribe_state(this, std::string{detail::share_key}, start_with::snapshot);
-  if (region_->type().provider)
-    (void)node_.subscribe_state(this, std::string{standby_key});
   (void)node_.watch(gate_name, this);
   (void)node_.watch(region_name(region_->name()), this);
   if (auto& projection = region_->storage().json())
@@ -201,11 +198,6 @@ void region_manager::refresh() {
     (void)detail::library_state{node_}.set_map_state(write_behind_key, config.type, byte_buffer(1));
   if (admission_) {
     publish_report_format(node_);
-    if (const auto& provider = region_->type().provider) {
-      const auto problem = provider->problem();
-      if (admission_->set_standby(!problem.empty()) && !is_leaving())
-        region_->reports().warn(problem);
-    }
     const auto previous_problem = admission_->problem();
     if (!admission_->update(view, proxy_, is_leaving(), *this))
       refresh_after(admission_poll);
@@ -253,8 +245,6 @@ void region_manager::publish_stats() {
   auto stats = region_->stats();
   if (admission_ && !admission_->problem().empty())
     stats.problem = admission_->problem();
-  if (const auto& provider = region_->type().provider; provider && stats.problem.empty())
-    stats.problem = provider->problem();
   stats.refused += inspection_->rejected();
   const bool is_store_slow =
       region_->store().monitor().add_to(stats, std::chrono::steady_clock::now());

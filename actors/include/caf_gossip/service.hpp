@@ -72,7 +72,7 @@ namespace detail {
 /// Gets the key and the values. Returns nothing if they do not match its parameters, and may throw.
 using service_function = std::function<std::optional<caf::message>(caf::message&)>;
 using service_spawner = std::function<caf::strong_actor_ptr(caf::actor_system&)>;
-using service_code = std::variant<caf::strong_actor_ptr, service_function, service_spawner>;
+using service_code = std::variant<service_function, service_spawner>;
 
 expected<caf::strong_actor_ptr> find_service(caf::actor_system& sys, const std::string& name,
                                              actor_interface interface);
@@ -142,48 +142,31 @@ requires std::is_convertible_v<const std::string&, Key>
   }
 }
 
-template <class Provider>
-concept provider_handle = requires {
-  typename Provider::signatures;
-};
-
-template <class Handle, class Provider>
-service_code erase_service(const Provider& provider);
-
 template <class Handle, class Actor, class = typename Actor::signatures>
 service_code erase_service_function(const std::function<Actor(caf::actor_system&)>& spawn) {
+  if constexpr (!std::is_same_v<Handle, caf::actor> && !std::is_same_v<Actor, caf::actor>)
+    static_assert(
+        caf::detail::tl_subset_of<typename entities_handle<std::string, Handle>::signatures,
+                                  typename Actor::signatures>::value,
+        "the actor of a service takes each message of the service's handle, with the "
+        "idempotency key in front as a std::string");
   if (!spawn)
     return {};
   return service_spawner{[spawn](caf::actor_system& sys) {
-    return std::get<caf::strong_actor_ptr>(erase_service<Handle>(spawn(sys)));
+    return caf::actor_cast<caf::strong_actor_ptr>(spawn(sys));
   }};
 }
 
 template <class Handle, class Provider>
 service_code erase_service(const Provider& provider) {
-  if constexpr (provider_handle<Provider>) {
-    if constexpr (!std::is_same_v<Handle, caf::actor> && !std::is_same_v<Provider, caf::actor>)
-      static_assert(
-          caf::detail::tl_subset_of<typename entities_handle<std::string, Handle>::signatures,
-                                    typename Provider::signatures>::value,
-          "the actor of a service takes each message of the service's handle, with the "
-          "idempotency key in front as a std::string");
-    return caf::actor_cast<caf::strong_actor_ptr>(provider);
-  } else if constexpr (requires { std::function{provider}; }) {
+  if constexpr (requires { std::function{provider}; }) {
     return erase_service_function<Handle>(std::function{provider});
   } else {
     static_assert(std::is_void_v<Provider>,
-                  "a service needs an actor handle, or a function without `auto` parameters");
+                  "a service needs a function without `auto` parameters; for an actor, pass a "
+                  "function that spawns one for each attempt");
     return {};
   }
-}
-
-template <class Handle, class Provider>
-expected<Handle> host_service(const cluster& node, const std::string& name,
-                              const Provider& provider, const service_options& options) {
-  auto& sys = system_access::of(node);
-  return add_service(sys, name, interface_of<Handle>(sys), erase_service<Handle>(provider), options)
-      .map([](const auto& handle) { return caf::actor_cast<Handle>(handle); });
 }
 
 } // namespace detail
@@ -212,16 +195,10 @@ template <class Handle = caf::actor, class Provider>
 [[nodiscard]] expected<Handle> service(const cluster& node, const std::string& name,
                                        const Provider& provider,
                                        const service_options& options = {}) {
-  return detail::host_service<Handle>(node, name, provider, options);
-}
-
-/// One actor gets all calls. CAF terminates it if it throws; another host then takes over, until
-/// `service` gives this host a replacement.
-template <class Handle = caf::actor, detail::provider_handle Provider>
-[[nodiscard, deprecated("pass a function that spawns an actor for each attempt")]] expected<Handle>
-service(const cluster& node, const std::string& name, const Provider& provider,
-        const service_options& options = {}) {
-  return detail::host_service<Handle>(node, name, provider, options);
+  auto& sys = detail::system_access::of(node);
+  return detail::add_service(sys, name, interface_of<Handle>(sys),
+                             detail::erase_service<Handle>(provider), options)
+      .map([](const auto& handle) { return caf::actor_cast<Handle>(handle); });
 }
 
 } // namespace caf_gossip

@@ -131,14 +131,6 @@ void move_service_to_new_host(test_cluster& nodes) {
     nodes.add_host();
 }
 
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
-expected<card_handle> host_single_actor(const cluster& node, const caf::actor& provider,
-                                        const service_options& options) {
-  return service<card_handle>(node, "card", provider, options);
-}
-#pragma GCC diagnostic pop
-
 /// Its actors need 10 s for a call, but no time for the amount 1000.
 struct slow_provider {
   void add(cluster& node, const service_options& options) {
@@ -167,41 +159,6 @@ struct slow_provider {
   int started = 0;
   int finished = 0;
   int peak = 0;
-};
-
-/// Each host passes one actor, which quits after the amount 0, and throws n times for -n.
-struct single_actors : store_front {
-  single_actors() {
-    add_service = [this](cluster& node) {
-      stores.emplace_back(options.store);
-      BOOST_REQUIRE(add_actor(node, options));
-    };
-  }
-
-  expected<card_handle> add_actor(const cluster& node, const service_options& chosen) {
-    const auto make = [this](caf::event_based_actor* self, int) -> caf::behavior {
-      return {[=, this](const std::string& key, int cents) {
-        if (++attempts[key] <= -cents)
-          throw std::runtime_error{"reset"};
-        if (cents == 0)
-          self->quit();
-        return cents;
-      }};
-    };
-    return host_single_actor(node, detail::system_access::of(node).spawn(make, 0), chosen);
-  }
-
-  /// What `doctor` reports.
-  static std::vector<std::string> problems(test_cluster& nodes) {
-    std::vector<std::string> texts;
-    for (const auto& host :
-         nodes.node("host-1").entities_of().value_or(std::vector<entity_census>{}))
-      if (!host.problem.empty())
-        texts.push_back(host.problem);
-    return texts;
-  }
-
-  std::vector<std::weak_ptr<entity_store>> stores;
 };
 
 } // namespace
@@ -351,15 +308,10 @@ BOOST_AUTO_TEST_CASE(each_form_of_provider_can_pause_its_service) {
       BOOST_REQUIRE(service<card_handle>(node, "card", spawn, options));
     };
   };
-  const auto single = [&](cluster& node) {
-    BOOST_REQUIRE(
-        host_single_actor(node, detail::system_access::of(node).spawn(typed, 0), options));
-  };
   charge = [&](int cents) {
     return ++calls == 1 ? service_result<int>{pause} : service_result<int>{cents};
   };
-  for (const auto& form :
-       {decltype(add_service){}, {spawning(untyped)}, {spawning(typed)}, {single}}) {
+  for (const auto& form : {decltype(add_service){}, {spawning(untyped)}, {spawning(typed)}}) {
     add_service = form;
     calls = 0;
     test_cluster nodes{setup(), {.hosts = 1, .strict = true}};
@@ -417,58 +369,6 @@ BOOST_AUTO_TEST_CASE(a_timeout_is_no_refusal) {
   order(nodes, 1, 5);
   nodes.advance(1min);
   BOOST_TEST((log_of(nodes, 1) == "5;" && provider.started == 3));
-}
-
-BOOST_AUTO_TEST_CASE(a_terminated_actor_is_named_and_refuses_nothing) {
-  add_service = [&](cluster& node) {
-    const auto make = [](caf::event_based_actor*, int) -> caf::behavior {
-      return {[](const std::string&, int) -> int { throw std::runtime_error{"reset"}; }};
-    };
-    BOOST_REQUIRE(host_single_actor(node, detail::system_access::of(node).spawn(make, 0), options));
-  };
-  test_cluster nodes{setup(), {.hosts = 1}};
-  order(nodes, 1, 5);
-  nodes.advance(1min);
-  check_contains(open_calls(nodes).at(0).last_error, "the service's actor has terminated");
-  add_service = nullptr;
-  nodes.restart_all();
-  nodes.advance(5s);
-  BOOST_TEST(log_of(nodes, 1) == "6;");
-}
-
-BOOST_FIXTURE_TEST_CASE(calls_fail_over_to_a_living_actor, single_actors) {
-  test_cluster nodes{setup(), {.hosts = 3, .strict = true}};
-  for (const int cents : {-1, 0, 5}) {
-    order(nodes, 1, cents);
-    nodes.advance(10s);
-  }
-  BOOST_TEST(log_of(nodes, 1) == "-1;0;5;");
-  BOOST_TEST(attempts.size() == 3U);
-  BOOST_TEST(problems(nodes).size() == 2U);
-}
-
-BOOST_FIXTURE_TEST_CASE(a_terminated_actor_can_be_replaced_on_any_host, single_actors) {
-  test_cluster nodes{setup(), {.hosts = 2, .strict = true}};
-  order(nodes, 1, -2);
-  nodes.advance(10s);
-  BOOST_TEST(problems(nodes).size() == 2U);
-  check_contains(problems(nodes).at(0), "the service's actor has terminated (");
-  BOOST_TEST(open_calls(nodes).size() == 1U);
-  for (const auto index : {0U, 1U}) {
-    const auto node = nodes.node("host-" + std::to_string(index + 1));
-    const auto store = stores[index].lock();
-    check_contains(add_actor(node, {store, 1}).error().text, "the same handle type and options");
-    BOOST_REQUIRE(add_actor(node, {store}));
-    BOOST_TEST(add_actor(node, {store}).error().code == errc::already_started);
-    nodes.advance(1min);
-    BOOST_TEST(problems(nodes).size() == 1U);
-    order(nodes, 1, 0);
-    nodes.advance(10s);
-    order(nodes, 1, 5); // No actor is alive.
-  }
-  nodes.add_host();
-  nodes.advance(10s);
-  BOOST_TEST(log_of(nodes, 1) == "-2;0;5;0;5;");
 }
 
 BOOST_AUTO_TEST_CASE(a_spawned_actor_that_throws_fails_only_its_attempt) {
@@ -560,7 +460,8 @@ BOOST_AUTO_TEST_CASE(wrong_uses_and_a_full_queue_are_named) {
   check_contains(problem("a", {nodes.store(), 0}), "`concurrency` must be 1 to 1024");
   check_contains(problem("a", {nodes.store(), 1025}), "`concurrency` must be 1 to 1024");
   check_contains(problem("a", {nodes.store(), 1, 0s}), "`timeout`");
-  check_contains(host_single_actor(nodes.node(), {}, {}).error().text, "is null");
+  const std::function<caf::actor(caf::actor_system&)> no_spawner;
+  check_contains(service(nodes.node(), "a", no_spawner).error().text, "its function is null");
   for (const double rate : {-1.0, 0.00009, 1'000'001.0, std::nan("")})
     check_contains(problem("a", {.store = nodes.store(), .calls_per_second = rate}),
                    "`calls_per_second` must be 0.0001 to 1000000, or 0");
