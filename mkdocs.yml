@@ -107,7 +107,6 @@ nav:
       - reference/benchmarks.md
       - reference/glossary.md
       - reference/compatibility.md
-      - reference/deprecated.md
       - repository/CHANGELOG.md
   - Internals:
       - internals/architecture.md

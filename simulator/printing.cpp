@@ -121,8 +121,7 @@ std::string describe(const membership_event& event) {
 
 std::string describe(const membership_payload& payload) {
   if (const auto* updates = std::get_if<delta>(&payload))
-    return "delta (" + std::to_string(updates->from) + ", " + std::to_string(updates->to) + "] "
-           + list(updates->records);
+    return "delta " + std::to_string(updates->to) + " " + list(updates->records);
   return std::string{kind_of(payload).name};
 }
 

@@ -101,7 +101,7 @@ void merge_older(benchmark::State& state) {
 /// From the bytes of one frame with a whole roster to a table that has it.
 void decode_and_merge_new(benchmark::State& state) {
   const auto records = sample_records(size_of(state), 0);
-  delta roster{0, 1, {records.begin(), records.end()}};
+  delta roster{1, {records.begin(), records.end()}};
   const auto bytes =
       *wire::encode({sample_envelope(), membership_payload{std::move(roster)}}, frame_bytes_max);
   std::size_t merged = 0;

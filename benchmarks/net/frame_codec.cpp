@@ -36,7 +36,7 @@ plain_delta sample_delta(const benchmark::State& state) {
 
 wire::frame sample_frame(const benchmark::State& state) {
   const auto [from, to, records] = sample_delta(state);
-  delta updates{from, to, {records.begin(), records.end()}};
+  delta updates{to, {records.begin(), records.end()}};
   return {sample_envelope(), membership_payload{std::move(updates)}};
 }
 

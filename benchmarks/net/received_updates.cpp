@@ -132,7 +132,7 @@ public:
                           1,
                           member_status::up,
                           {}};
-    return frame_with(membership_payload{delta{number - 1, number, {newcomer}}});
+    return frame_with(membership_payload{delta{number, {newcomer}}});
   }
 
 private:

@@ -19,7 +19,7 @@ constexpr std::size_t record_count = 24;
 
 wire::bytes sample_frame() {
   const auto records = sample_records(record_count, 0);
-  const delta updates{0, 107, {records.begin(), records.end()}};
+  const delta updates{107, {records.begin(), records.end()}};
   return wire::encode({sample_envelope(), membership_payload{updates}}, frame_bytes_max).value();
 }
 

@@ -54,8 +54,6 @@ struct heartbeat {
 
 /// Updates: records that the receiver does not have yet, as far as the sender knows.
 struct delta {
-  /// Deprecated: not on the wire, and 0 when it is received.
-  std::uint64_t from = 0;
   /// The sender's change counter. The receiver returns it in its ack; 0 = it sends none.
   std::uint64_t to = 0;
   shared_records records;
@@ -163,8 +161,6 @@ struct sync_response {
 
 /// "Are you alive?" Answered at once by a ping_ack with the same correlation id (SWIM 3.1).
 struct ping {
-  /// Deprecated: not on the wire, and 0 when it is received.
-  std::uint64_t version = 0;
   shared_records updates{};
 
   friend bool operator==(const ping&, const ping&) = default;
@@ -191,8 +187,6 @@ struct probe_report {
   member_ref subject;
   /// Not: it has not answered yet, but whoever reports this is alive (Lifeguard 4.1: nack).
   bool answered = false;
-  /// Deprecated: not on the wire, and 0 when it is received.
-  std::uint64_t version = 0;
 
   friend bool operator==(const probe_report&, const probe_report&) = default;
 };

@@ -19,22 +19,7 @@ delta* delta_in(inbound& item) {
   return plane == nullptr ? nullptr : std::get_if<delta>(plane);
 }
 
-/// The target of the conversions below. A visitor may take it by non-const reference.
-frames_dropped& no_frames_dropped() {
-  thread_local frames_dropped none;
-  none = {};
-  return none;
-}
-
 } // namespace
-
-stream_ended::operator frames_dropped&() const& {
-  return no_frames_dropped();
-}
-
-link_opened::operator frames_dropped&() const& {
-  return no_frames_dropped();
-}
 
 released_socket::released_socket(int descriptor) : descriptor_(descriptor) {}
 

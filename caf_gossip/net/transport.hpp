@@ -82,10 +82,6 @@ struct frames_dropped {
 struct stream_ended {
   authority target;
 
-  /// For visitors that predate this alternative; see `inbound`.
-  operator frames_dropped&() const&;          // NOLINT(google-explicit-constructor)
-  operator frames_dropped() && { return {}; } // NOLINT(google-explicit-constructor)
-
   friend bool operator==(const stream_ended&, const stream_ended&) = default;
 };
 
@@ -117,18 +113,10 @@ struct link_opened {
   bool is_accepted = false;
   std::shared_ptr<released_socket> socket;
 
-  /// For visitors that predate this alternative; see `inbound`.
-  operator frames_dropped&() const&;          // NOLINT(google-explicit-constructor)
-  operator frames_dropped() && { return {}; } // NOLINT(google-explicit-constructor)
-
   friend bool operator==(const link_opened&, const link_opened&) = default;
 };
 
 /// What `poll` returns. The frames of one sender keep their order.
-///
-/// Visitors written for 0.1.0 (three alternatives) or 0.2.0 (four) still compile, because the later
-/// alternatives convert to an empty `frames_dropped`. Such a program never receives them:
-/// `stream_ended` requires `transport::watch`, and `link_opened` arrives only in `inbox::links`.
 using inbound =
     std::variant<wire::frame, delivery_failed, frames_dropped, stream_ended, link_opened>;
 
@@ -400,8 +388,6 @@ public:
 protected:
   /// Returns what an inbox has, with what `poll_deltas` has left of it in front.
   std::vector<inbound> behind_left_over(inbox whose, std::vector<inbound> fresh);
-  /// The same without new items, for transports written for 0.2.0.
-  std::vector<inbound> take_left_over(inbox whose) { return behind_left_over(whose, {}); }
 
 private:
   std::vector<inbound> left_over_;

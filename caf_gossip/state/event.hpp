@@ -144,10 +144,6 @@ struct entity_state_unreadable {
   /// The version of the state type in this program.
   std::uint32_t host_version = 0;
   std::string reason;
-  /// Keeps visitors of `state_event` compiling that were written for 0.3.0. Names no shard, because
-  /// no state was lost.
-  // NOLINTNEXTLINE(google-explicit-constructor)
-  operator entity_states_lost() const { return {stamp, kind, {}, reason}; }
   friend bool operator==(const entity_state_unreadable&, const entity_state_unreadable&) = default;
 };
 

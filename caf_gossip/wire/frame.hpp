@@ -39,10 +39,6 @@ struct link_hello {
   /// The bits above: what the caller supports, or in the answer what both nodes use.
   std::uint8_t features = 0;
 
-  /// Keeps visitors of `payload` compiling that were written for 0.2.0, which has no such frame.
-  // NOLINTNEXTLINE(google-explicit-constructor)
-  operator reject() const { return {errc::wrong_protocol, "unexpected link_hello"}; }
-
   friend bool operator==(const link_hello&, const link_hello&) = default;
 };
 

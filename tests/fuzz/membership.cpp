@@ -108,7 +108,7 @@ private:
       case 0:
         return heartbeat{pick_.number(2), records()};
       case 1:
-        return delta{pick_.number(), pick_.number(), records()};
+        return delta{pick_.number(), records()};
       case 2:
         return ack{pick_.number()};
       case 3:
@@ -126,13 +126,13 @@ private:
       case 8:
         return sync_response{records(), {hash_of_id(who().id), pick_.number()}};
       case 9:
-        return ping{pick_.number(2), records()};
+        return ping{records()};
       case 10:
         return ping_ack{pick_.number(2), records()};
       case 11:
         return probe_request{who()};
       case 12:
-        return probe_report{who(), pick_.flag(), pick_.number(2)};
+        return probe_report{who(), pick_.flag()};
       case 13:
         return suspicion_report{who(), pick_.number(2), static_cast<evidence>(pick_.below(3))};
       case 14:

@@ -133,7 +133,7 @@ BOOST_AUTO_TEST_CASE(hands_each_payload_to_the_core_once_and_with_its_sender,
     const auto& from = i % 3 == 0 ? third : other;
     auto newcomer = joining({"new-" + std::to_string(i), 10, {"n", std::uint16_t(i)}});
     newcomer.status = member_status::up;
-    network.arriving.push_back(frame_from(from, delta{i - 1, i, {newcomer}}));
+    network.arriving.push_back(frame_from(from, delta{i, {newcomer}}));
     sent.emplace_back(from.address, i);
   }
   BOOST_TEST(sut.step(now).has_value());
@@ -156,7 +156,7 @@ BOOST_AUTO_TEST_CASE(lets_processed_gossip_change_the_core, *description("S1.3.1
   auto up = joining(third);
   up.status = member_status::up;
   (void)core.join(joining(other), now);
-  network.arriving.push_back(frame_from(other, delta{0, 5, {up}}));
+  network.arriving.push_back(frame_from(other, delta{5, {up}}));
   BOOST_TEST(sut.step(now).has_value());
   BOOST_TEST(core.table().find(third.id)->status() == member_status::up);
   for (const auto& out : network.sent)
@@ -176,7 +176,7 @@ BOOST_AUTO_TEST_CASE(reports_a_failed_send_after_everything_else_was_done, *desc
   events.clear();
   network.broken = other.address;
   for (const auto& who : {other, third})
-    network.arriving.push_back(frame_from(who, delta{0, 5, {}}));
+    network.arriving.push_back(frame_from(who, delta{5, {}}));
   (void)core.quarantine_authority({"h", 4}, "test", 1s, now);
   const auto result = sut.step(now);
   BOOST_REQUIRE(!result);
@@ -212,23 +212,6 @@ BOOST_AUTO_TEST_CASE(counts_messages_of_a_plane_that_is_not_there) {
   network.arriving.emplace_back(frame);
   BOOST_TEST(sut.step(now).has_value());
   BOOST_TEST(core.metrics()->messages_refused[static_cast<std::size_t>(errc::disabled)] == 1U);
-}
-
-BOOST_AUTO_TEST_CASE(inbound_accepts_the_visitors_of_earlier_versions) {
-  struct three_alternatives {
-    int operator()(wire::frame&) const { return 1; }
-    int operator()(const net::delivery_failed&) const { return 2; }
-    int operator()(net::frames_dropped& dropped) const { return dropped.count == 0 ? 3 : -1; }
-  };
-  struct four_alternatives : three_alternatives {
-    using three_alternatives::operator();
-    int operator()(const net::stream_ended&) const { return 4; }
-  };
-  net::inbound ended = net::stream_ended{};
-  net::inbound opened = net::link_opened{};
-  BOOST_TEST(std::visit(three_alternatives{}, ended) == 3);
-  BOOST_TEST(std::visit(four_alternatives{}, ended) == 4);
-  BOOST_TEST(std::visit(four_alternatives{}, opened) == 3);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -99,7 +99,7 @@ BOOST_FIXTURE_TEST_CASE(a_helper_without_answer_says_so_before_its_time_is_up, f
   BOOST_TEST(sent<probe_report>(b).empty());
   pass(1ns);
   BOOST_REQUIRE(sent<probe_report>(b).size() == 1U);
-  BOOST_TEST(sent<probe_report>(b)[0] == (probe_report{a, false, 0}));
+  BOOST_TEST(sent<probe_report>(b)[0] == (probe_report{a, false}));
   pass(1s);
   BOOST_TEST(sent<probe_report>(b).size() == 1U);
 }
@@ -117,7 +117,7 @@ BOOST_FIXTURE_TEST_CASE(helpers_that_say_no_leave_the_local_health_alone, probin
   until_widened();
   for (const auto& message : std::vector{outbounds})
     if (std::holds_alternative<probe_request>(message.payload))
-      (void)receive(observers[0], probe_report{subject, false, 0}, message.head.correlation);
+      (void)receive(observers[0], probe_report{subject, false}, message.head.correlation);
   live(700ms);
   BOOST_TEST(status(subject) == std::optional{suspect});
   BOOST_TEST(health() == 0U);
@@ -249,7 +249,7 @@ BOOST_FIXTURE_TEST_CASE(a_ping_tells_the_suspect_and_so_does_the_answer_to_its_o
   const auto said = record_of(a, suspect, 1);
   (void)tell(b, said);
   forget();
-  (void)receive(a, ping{1}, 3);
+  (void)receive(a, ping{}, 3);
   BOOST_REQUIRE(sent<ping_ack>(a).size() == 1U);
   BOOST_TEST(sent<ping_ack>(a)[0].updates.front() == said);
   forget();

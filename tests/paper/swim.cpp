@@ -131,7 +131,7 @@ BOOST_AUTO_TEST_CASE(a_confirmation_overrides_everything,
 
 BOOST_FIXTURE_TEST_CASE(a_ping_is_answered_at_once_with_its_number, fixture,
                         *description("SWIM 3.1: ping and ack carry a sequence number")) {
-  (void)receive(a, ping{1}, 42);
+  (void)receive(a, ping{}, 42);
   BOOST_REQUIRE(sent<ping_ack>(a).size() == 1U);
   BOOST_TEST(outbounds.back().head.correlation == 42U);
 }
@@ -223,7 +223,7 @@ BOOST_FIXTURE_TEST_CASE(updates_travel_on_heartbeats_pings_and_answers, fixture,
   };
   (void)join(b);
   forget();
-  (void)receive(a, ping{1}, 5);
+  (void)receive(a, ping{}, 5);
   BOOST_TEST(carries(sent<ping_ack>(a).at(0).updates));
   pass(2 * cfg.heartbeat_interval);
   BOOST_TEST(carries(sent<heartbeat>(a).at(0).updates));
@@ -231,7 +231,7 @@ BOOST_FIXTURE_TEST_CASE(updates_travel_on_heartbeats_pings_and_answers, fixture,
   round();
   BOOST_TEST(carries(sent<ping>(a).at(0).updates));
   (void)receive(a, heartbeat{1, {record_of(named("c"), up)}});
-  (void)receive(a, ping{1, {record_of(named("d"), up)}}, 6);
+  (void)receive(a, ping{{record_of(named("d"), up)}}, 6);
   (void)receive(a, ping_ack{1, {record_of(named("e"), up)}}, 7);
   for (const auto* id : {"c", "d", "e"})
     BOOST_TEST(is_member(named(id)));

@@ -50,8 +50,8 @@ BOOST_AUTO_TEST_CASE(a_rumor_that_is_told_too_often_is_a_violation) {
   BOOST_TEST(bound == 8U); // 2 * ceil(log2(9))
   const shared_records updates{shared_record{run.rec_of(2, member_status::up)}};
   for (const membership_payload& what :
-       {membership_payload{delta{0, 1, updates}}, membership_payload{heartbeat{1, updates}},
-        membership_payload{ping{1, updates}}, membership_payload{ping_ack{1, updates}}}) {
+       {membership_payload{delta{1, updates}}, membership_payload{heartbeat{1, updates}},
+        membership_payload{ping{updates}}, membership_payload{ping_ack{1, updates}}}) {
     BOOST_TEST(send_often(run, what, bound).empty());
     BOOST_TEST(tells(send_often(run, what, bound + 1), "for the 9th time, of 8"));
   }
@@ -85,7 +85,7 @@ BOOST_AUTO_TEST_CASE(a_change_of_a_key_that_is_told_too_often_is_a_violation) {
 BOOST_AUTO_TEST_CASE(what_is_no_rumor_may_be_told_more_often) {
   const checked_world run;
   const shared_records updates{shared_record{run.rec_of(2, member_status::up)}};
-  BOOST_TEST(send_often(run, delta{0, 0, updates}, 100).empty()); // a correction
+  BOOST_TEST(send_often(run, delta{0, updates}, 100).empty()); // a correction
   BOOST_TEST(send_often(run, sync_response{updates, {}}, 100).empty());
   const auto about_receiver = run.rec_of(subject, member_status::suspect);
   BOOST_TEST(send_often(run, heartbeat{1, {shared_record{about_receiver}}}, 100,
@@ -110,18 +110,18 @@ BOOST_AUTO_TEST_CASE(a_suspicion_that_is_not_refuted_is_a_violation) {
     watched.accepted(run.core(subject), deaths, found); // it does nothing about it
     return tells(found, "does not refute");
   };
-  BOOST_TEST(unmoved(delta{0, 1, update}));
-  BOOST_TEST(unmoved(ping{0, update}));
+  BOOST_TEST(unmoved(delta{1, update}));
+  BOOST_TEST(unmoved(ping{update}));
   BOOST_TEST(unmoved(sync_response{update, {}}));
   BOOST_TEST(unmoved(roster_response{{update, {}}}));
   BOOST_TEST(unmoved(suspicion_report{run.core(subject).self(), version, evidence::silent}));
-  BOOST_TEST(!unmoved(delta{0, 1, old}));
+  BOOST_TEST(!unmoved(delta{1, old}));
 }
 
 BOOST_AUTO_TEST_CASE(a_live_member_that_is_suspected_is_soon_up_everywhere) {
   checked_world run;
   const auto version = run.rec_of(subject, member_status::up).version;
-  run.forge(2, delta{0, 1, {shared_record{run.rec_of(subject, member_status::suspect)}}});
+  run.forge(2, delta{1, {shared_record{run.rec_of(subject, member_status::suspect)}}});
   BOOST_TEST(run.run_until([&] { return !run.counted().suspected.empty(); }, 1s, 1ms));
   // The first message to it says so.
   BOOST_TEST(run.run_until([&] { return run.converged(); }, run.cfg.suspicion_timeout_min),

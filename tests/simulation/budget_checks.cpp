@@ -45,14 +45,14 @@ BOOST_AUTO_TEST_CASE(a_message_above_its_budget_is_a_violation) {
   const auto plain = [](auto what) { return any_payload{membership_payload{std::move(what)}}; };
   const auto state = [](auto what) { return any_payload{state_payload{std::move(what)}}; };
   // The membership.
-  BOOST_TEST(found_in(plain(ping{0, some(10)}), channel::datagram).empty());
-  BOOST_TEST(tells(found_in(plain(ping{0, some(20)}), channel::datagram), "bytes of records"));
-  BOOST_TEST(tells(found_in(plain(delta{0, 1, some(20)}), channel::datagram), "bytes of records"));
-  BOOST_TEST(found_in(plain(delta{0, 0, some(20)}), channel::stream).empty());
+  BOOST_TEST(found_in(plain(ping{some(10)}), channel::datagram).empty());
+  BOOST_TEST(tells(found_in(plain(ping{some(20)}), channel::datagram), "bytes of records"));
+  BOOST_TEST(tells(found_in(plain(delta{1, some(20)}), channel::datagram), "bytes of records"));
+  BOOST_TEST(found_in(plain(delta{0, some(20)}), channel::stream).empty());
   BOOST_TEST(tells(found_in(plain(join_response{{}, {some(5000), {}}}), channel::stream),
                    "bytes of records"));
-  BOOST_TEST(tells(found_in(plain(ping{0, some(1)}), channel::datagram, 1401), "as a datagram"));
-  BOOST_TEST(found_in(plain(ping{0, some(1, 16)}), channel::datagram, 3000).empty());
+  BOOST_TEST(tells(found_in(plain(ping{some(1)}), channel::datagram, 1401), "as a datagram"));
+  BOOST_TEST(found_in(plain(ping{some(1, 16)}), channel::datagram, 3000).empty());
   BOOST_TEST(tells(found_in(plain(ping{}), channel::stream, (1U << 20U) + 1), "bytes in one ping"));
   // The key/value plane.
   const auto most = cfg.gossip_max_send;
@@ -83,7 +83,7 @@ BOOST_AUTO_TEST_CASE(datagrams_that_are_too_large_are_counted) {
   auto large = run.rec_of(subject, member_status::up, 1);
   for (std::size_t i = 0; i < attributes_max; ++i)
     large.attrs[std::to_string(i)] = std::string(attribute_bytes_max, 'x');
-  run.forge(2, delta{0, 1, {shared_record{large}}});
+  run.forge(2, delta{1, {shared_record{large}}});
   BOOST_TEST(run.counted().datagrams_too_large == 1U);
 }
 

@@ -49,7 +49,7 @@ BOOST_AUTO_TEST_CASE(one_who_was_buried_and_is_seen_again_is_a_violation) {
     return 0;
   });
   BOOST_TEST(run.violations().empty());
-  run.forge(2, delta{0, 1, {shared_record{run.rec_of(subject, member_status::suspect)}}});
+  run.forge(2, delta{1, {shared_record{run.rec_of(subject, member_status::suspect)}}});
   run.run_for(10ms);
   BOOST_TEST(tells(run.violations(), "came back to life"));
 }
@@ -109,7 +109,7 @@ BOOST_AUTO_TEST_CASE(a_run_that_all_have_buried_never_returns) {
   BOOST_REQUIRE(run.core(2).table().find(simulator::id_of(subject)) == nullptr);
   run.network.latency_min = run.network.latency_max = 300us;
   BOOST_TEST(run.violations().empty());
-  run.forge(2, delta{0, 1, {shared_record{late}}});
+  run.forge(2, delta{1, {shared_record{late}}});
   run.run_for(10ms);
   BOOST_TEST(tells(run.violations(), "brings back what all had buried"));
 }

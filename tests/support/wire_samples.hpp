@@ -127,8 +127,8 @@ inline std::vector<wire_sample> membership_samples() {
       {"heartbeat_least", {least, m{heartbeat{}}}},
       {"heartbeat_greatest", {greatest, m{heartbeat{greatest_u64, {}}}}},
       {"heartbeat_updates", {head, m{heartbeat{3, sample_records()}}}},
-      {"delta_all_statuses", {head, m{delta{0, 23, sample_records()}}}},
-      {"delta_unusual", {head, m{delta{0, greatest_u64, unusual_records()}}}},
+      {"delta_all_statuses", {head, m{delta{23, sample_records()}}}},
+      {"delta_unusual", {head, m{delta{greatest_u64, unusual_records()}}}},
       {"delta_empty", {head, m{delta{}}}},
       {"ack", {answer, m{ack{23}}}},
       {"join_request", {answer, m{join_request{sample_record("node-9", member_status::joining)}}}},
@@ -161,9 +161,9 @@ inline std::vector<wire_sample> probing_samples() {
       std::string(node_id_bytes_max, 'n'), greatest_u64, {std::string(host_bytes_max, 'h'), 65535}};
   using m = membership_payload;
   return {
-      {"ping", {answer, m{ping{0, {}}}}},
+      {"ping", {answer, m{ping{}}}},
       {"ping_least", {answer, m{ping{}}}},
-      {"ping_updates", {answer, m{ping{0, sample_records()}}}},
+      {"ping_updates", {answer, m{ping{sample_records()}}}},
       {"ping_ack", {answer, m{ping_ack{3, {}}}}},
       {"ping_ack_updates", {answer, m{ping_ack{0, unusual_records()}}}},
       {"ping_ack_time", {answer, m{ping_ack{3, {}, 1'700'000'000'000}}}},
@@ -171,7 +171,7 @@ inline std::vector<wire_sample> probing_samples() {
       {"probe_request_greatest", {answer, m{probe_request{greatest}}}},
       {"probe_request_least", {answer, m{probe_request{{"n", 1, {"h", 1}}}}}},
       {"probe_report", {answer, m{probe_report{subject, true}}}},
-      {"probe_report_unanswered", {answer, m{probe_report{{"ipv6", 1, {"::1", 9}}, false, 0}}}},
+      {"probe_report_unanswered", {answer, m{probe_report{{"ipv6", 1, {"::1", 9}}, false}}}},
       {"suspicion_report_silent", {head, m{suspicion_report{subject, 17, evidence::silent}}}},
       {"suspicion_report_unresponsive",
        {head, m{suspicion_report{greatest, greatest_u64, evidence::unresponsive}}}},

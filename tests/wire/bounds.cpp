@@ -83,10 +83,10 @@ BOOST_AUTO_TEST_CASE(keeps_what_idle_members_send_small) {
     return encoded({head, std::move(body)}).size();
   };
   BOOST_TEST_MESSAGE("with an id of 10 bytes: heartbeat "
-                     << size_of(heartbeat{3, {}}, 0) << " bytes, ping " << size_of(ping{0, {}}, 42)
+                     << size_of(heartbeat{3, {}}, 0) << " bytes, ping " << size_of(ping{}, 42)
                      << " bytes, ping_ack " << size_of(ping_ack{3, {}}, 42) << " bytes");
   BOOST_TEST(size_of(heartbeat{3, {}}, 0) <= 160U);
-  BOOST_TEST(size_of(ping{0, {}}, 42) <= 168U);
+  BOOST_TEST(size_of(ping{}, 42) <= 168U);
   BOOST_TEST(size_of(ping_ack{3, {}}, 42) <= 168U);
 }
 

@@ -20,7 +20,7 @@ template <class Change>
 wire::frame delta_with(Change change) {
   auto item = sample_record("node", member_status::up);
   change(item);
-  return carrying(membership_payload{delta{0, 1, {item}}});
+  return carrying(membership_payload{delta{1, {item}}});
 }
 
 template <class Change>
@@ -98,7 +98,7 @@ BOOST_AUTO_TEST_CASE(writes_the_same_bytes_whatever_was_written_before) {
 BOOST_AUTO_TEST_CASE(keeps_datagrams_small) {
   BOOST_TEST(encoded(carrying(membership_payload{heartbeat{3, {}}})).size() <= 160U);
   const auto with_records = [](std::size_t count) {
-    delta message{0, 2, {}};
+    delta message{2, {}};
     for (std::size_t i = 0; i < count; ++i)
       message.records.push_back(
           sample_record("node-" + std::to_string(100 + i), member_status::up));
@@ -112,7 +112,7 @@ BOOST_AUTO_TEST_CASE(keeps_datagrams_small) {
 }
 
 BOOST_AUTO_TEST_CASE(reads_bodies_at_any_address) {
-  const auto data = encoded(carrying(membership_payload{delta{0, 2, unusual_records()}}));
+  const auto data = encoded(carrying(membership_payload{delta{2, unusual_records()}}));
   const auto expected = wire::decode(data, frame_bytes_max).value();
   for (std::size_t shift = 0; shift < 9; ++shift) {
     wire::bytes moved(shift);
@@ -125,7 +125,7 @@ BOOST_AUTO_TEST_CASE(reads_bodies_at_any_address) {
 // -- limits ----------------------------------------------------------------------------------
 
 BOOST_AUTO_TEST_CASE(writes_up_to_the_limit_and_names_it_beyond) {
-  const auto message = carrying(membership_payload{delta{0, 2, sample_records()}});
+  const auto message = carrying(membership_payload{delta{2, sample_records()}});
   const auto size = encoded(message).size();
   BOOST_TEST(wire::encode(message, size).has_value());
   const auto refused = wire::encode(message, size - 1);
@@ -300,9 +300,9 @@ BOOST_AUTO_TEST_CASE(refuses_one_bad_record_wherever_records_stand) {
   const shared_records records{sample_record("good", member_status::up), bad};
   const std::vector<membership_payload> payloads{
       heartbeat{0, records},
-      ping{0, records},
+      ping{records},
       ping_ack{0, records},
-      delta{0, 0, records},
+      delta{0, records},
       join_request{bad},
       join_response{std::nullopt, {records, ""}},
       roster_response{{records, ""}},

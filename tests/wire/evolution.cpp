@@ -51,7 +51,7 @@ BOOST_AUTO_TEST_CASE(unknown_fields_of_a_newer_minor_are_skipped,
   expected.version = 22;
   expected.attrs["role"] = "worker";
   const wire::frame message{{"caf-gossip", {"node-1", 11, {"127.0.0.1", 7101}}, 12, 0, 13, 14},
-                            membership_payload{delta{0, 2, {expected}}}};
+                            membership_payload{delta{2, {expected}}}};
   const auto result = wire::decode(sealed(body, newer_minor), frame_bytes_max);
   BOOST_TEST_REQUIRE(result.has_value());
   BOOST_TEST(*result == message);
@@ -85,7 +85,7 @@ BOOST_AUTO_TEST_CASE(unknown_codes_of_a_newer_minor_are_refusals_without_a_name,
 BOOST_AUTO_TEST_CASE(unknown_statuses_of_a_newer_minor_are_refused) {
   auto item = sample_record("node-2", member_status::up);
   item.status = static_cast<member_status>(6);
-  const wire::frame message{sample_head(), membership_payload{delta{0, 1, {item}}}};
+  const wire::frame message{sample_head(), membership_payload{delta{1, {item}}}};
   BOOST_TEST(refusal_of(written_by_newer(message)) == decode_error::invalid);
 }
 

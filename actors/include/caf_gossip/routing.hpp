@@ -50,9 +50,6 @@ struct idle {
   /// A message that has taken room for so long fails, and its actor may still work on it. 0 =
   /// never.
   std::chrono::milliseconds limit{0};
-
-  /// Keeps visitors of `routing_policy` compiling that were written for 0.2.0.
-  operator least_loaded() const { return {}; } // NOLINT(google-explicit-constructor)
 };
 
 [[nodiscard]] inline std::uint64_t hash_key(std::string_view key) {

@@ -85,7 +85,7 @@ void dissemination::tick() {
     auto records = take_updates(target.id);
     if (records.empty())
       continue;
-    node_.send(target, delta{0, node_.members.table().version(), std::move(records)});
+    node_.send(target, delta{node_.members.table().version(), std::move(records)});
     reached.push_back(std::move(target));
   }
   schedule_.burst_sent(updates_, !reached.empty(), peer_count(), node_.now);

@@ -34,7 +34,7 @@ void leaving::begin(const std::vector<authority>& seeds, const std::vector<membe
       for (const auto& peer : node_.members.table().active_count() <= notified_max
                                   ? updates_.sample(notified_max)
                                   : observers)
-        node_.send(peer, delta{0, 0, {node_.members.table().find(node_.self.id)->rec}});
+        node_.send(peer, delta{0, {node_.members.table().find(node_.self.id)->rec}});
   }
   state.correlation = node_.new_correlation();
   state.deadline = node_.now + shutdown_budget_of(node_.cfg).leave;
@@ -43,8 +43,7 @@ void leaving::begin(const std::vector<authority>& seeds, const std::vector<membe
   node_.become(std::move(state));
   if (knows_nobody)
     for (const auto& seed : seeds)
-      node_.send(seed, delta{0, 0, {node_.members.table().find(node_.self.id)->rec}},
-                 channel::stream);
+      node_.send(seed, delta{0, {node_.members.table().find(node_.self.id)->rec}}, channel::stream);
   tick();
 }
 

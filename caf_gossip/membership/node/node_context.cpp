@@ -139,7 +139,7 @@ void node_context::send_newer(const member_ref& peer, const member_entry& newer)
     return;
   }
   last_newer_.insert_or_assign(peer.address, now);
-  send(peer, delta{0, 0, {newer.rec}});
+  send(peer, delta{0, {newer.rec}});
 }
 
 } // namespace caf_gossip

@@ -113,7 +113,7 @@ void suspicion::report(const member_entry& entry, evidence found) {
   const auto subject = ref_of(*entry.rec);
   evidence_.add(subject, entry.rec->version, node_.self.id, found);
   schedule(entry);
-  node_.send(subject, delta{0, 0, {entry.rec}});
+  node_.send(subject, delta{0, {entry.rec}});
   // Every report says so when anybody has found the host alive. A single lost packet must not hide
   // that.
   const bool is_alive = found == evidence::silent && evidence_about(*entry.rec).host_alive;

@@ -44,7 +44,7 @@ BOOST_AUTO_TEST_CASE(are_asked_by_their_names) {
 
 BOOST_AUTO_TEST_CASE(are_asked_by_their_names_after_they_have_called) {
   start_again({}, {a});
-  (void)receive(a, ping{1, {record_of(named("self", 99), dead)}});
+  (void)receive(a, ping{{record_of(named("self", 99), dead)}});
   forget();
   pass(1s);
   BOOST_REQUIRE(!sent<join_request>(a).empty());
@@ -85,7 +85,7 @@ BOOST_AUTO_TEST_CASE(are_looked_for_as_long_as_they_do_not_answer) {
 BOOST_AUTO_TEST_CASE(that_take_all_places_let_the_order_to_join_fail) {
   start_again({a.address}, {});
   for (char name = 'A'; name < 'A' + 16; ++name)
-    (void)receive(named({name}), ping{1, {record_of(self, dead)}});
+    (void)receive(named({name}), ping{{record_of(self, dead)}});
   const auto ordered = core->join_through(b.address, now);
   BOOST_REQUIRE(!ordered.has_value());
   BOOST_TEST(ordered.error().code == errc::limit_reached);

@@ -174,7 +174,7 @@ BOOST_AUTO_TEST_CASE(a_round_is_told_once_and_as_it_was_sent) { // S2.3.2
 BOOST_AUTO_TEST_CASE(every_received_delta_is_applied_and_acknowledged) { // S2.3.3, S2.3.1
   with_confirmed_peer();
   const auto c = named("c");
-  (void)receive(a, delta{3, 9, {record_of(c, up)}});
+  (void)receive(a, delta{9, {record_of(c, up)}});
   BOOST_TEST(status(c) == std::optional{up});
   BOOST_TEST(core->table().find("c")->how->learned_from == "a");
   BOOST_REQUIRE(sent<ack>(a).size() == 1U);
@@ -184,12 +184,12 @@ BOOST_AUTO_TEST_CASE(every_received_delta_is_applied_and_acknowledged) { // S2.3
 BOOST_AUTO_TEST_CASE(what_a_peer_told_us_is_not_sent_back) {
   with_confirmed_peer();
   const auto updates = record_of(named("c"), up);
-  (void)receive(a, delta{3, 9, {updates}});
+  (void)receive(a, delta{9, {updates}});
   for (int i = 0; i < 4; ++i) {
     round();
     pass(cfg.gossip_interval);
   }
-  (void)receive(a, ping{1}, 5);
+  (void)receive(a, ping{}, 5);
   BOOST_TEST(!sent<ping>(a).empty());
   for (const auto& what : updates_to(a))
     BOOST_TEST(what != updates);

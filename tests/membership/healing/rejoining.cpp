@@ -127,11 +127,11 @@ BOOST_AUTO_TEST_CASE(many_members_together_try_one_of_the_dead_once_per_interval
 BOOST_AUTO_TEST_CASE(the_larger_side_does_not_give_way) {
   down(a);
   forget();
-  (void)receive(a, ping{1, {record_of(self, dead)}}); // two are here, one is there
+  (void)receive(a, ping{{record_of(self, dead)}}); // two are here, one is there
   BOOST_TEST(told<self_declared_dead>().empty());
   BOOST_TEST(sent<delta>(a).size() == 1U); // it is told what this side thinks
   down(b);
-  (void)receive(a, ping{1, {record_of(self, dead)}});
+  (void)receive(a, ping{{record_of(self, dead)}});
   BOOST_TEST(told<self_declared_dead>().size() == 1U);
 }
 
@@ -139,7 +139,7 @@ BOOST_AUTO_TEST_CASE(of_two_equal_sides_the_one_without_the_first_on_the_ring_gi
   (void)call([&](auto& sut) { return sut.leave(b.address, now); });
   BOOST_REQUIRE(hash_of_id(a.id) > hash_of_id(self.id));
   down(a);
-  (void)receive(a, ping{1, {record_of(self, dead)}});
+  (void)receive(a, ping{{record_of(self, dead)}});
   BOOST_TEST(told<self_declared_dead>().empty());
   auto before = named("0");
   for (char name = '1'; hash_of_id(before.id) > hash_of_id(self.id); ++name)
@@ -150,14 +150,14 @@ BOOST_AUTO_TEST_CASE(of_two_equal_sides_the_one_without_the_first_on_the_ring_gi
   for (char name = 'B'; hash_of_id(behind.id) < hash_of_id(self.id); ++name)
     behind = named(std::string(1, name));
   add(behind); // two are here, two are there
-  (void)receive(before, ping{1, {record_of(self, dead)}});
+  (void)receive(before, ping{{record_of(self, dead)}});
   BOOST_TEST(told<self_declared_dead>().size() == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(strangers_that_buried_this_node_are_asked_to_let_it_in) {
   const auto stranger = named("stranger");
   const auto buried = record_of(self, dead);
-  BOOST_TEST(receive(stranger, ping{1, {buried}}).error().code == errc::unknown_authority);
+  BOOST_TEST(receive(stranger, ping{{buried}}).error().code == errc::unknown_authority);
   BOOST_TEST(told<self_declared_dead>().empty()); // it might have made that up
   tick();
   const auto asked = std::find_if(outbounds.begin(), outbounds.end(), [](const auto& message) {
@@ -182,7 +182,7 @@ BOOST_AUTO_TEST_CASE(strangers_that_do_not_know_this_node_are_nothing_to_it) {
   for (const auto& updates : {gone, record_of(a, dead), record_of(self, up)}) {
     auto head = head_of(stranger);
     head.receiver_incarnation = gone.incarnation;
-    (void)call([&](auto& sut) { return sut.receive({head, ping{1, {updates}}}, now); });
+    (void)call([&](auto& sut) { return sut.receive({head, ping{{updates}}}, now); });
   }
   tick();
   BOOST_TEST(sent<join_request>(stranger).empty());
@@ -193,7 +193,7 @@ BOOST_AUTO_TEST_CASE(strangers_that_knew_an_earlier_run_of_this_node_are_asked_t
     start();
     forget();
     const auto earlier = record_of(named("self", incarnation), status);
-    (void)receive(named("stranger"), ping{1, {earlier}});
+    (void)receive(named("stranger"), ping{{earlier}});
     tick();
     const auto asked = sent<join_request>(named("stranger"));
     BOOST_REQUIRE(asked.size() == 1U);

@@ -70,7 +70,7 @@ BOOST_AUTO_TEST_CASE(a_helper_that_reaches_it_ends_the_probe) {
   until_widened();
   const auto number = outbounds[outbounds.size() - 2].head.correlation;
   BOOST_REQUIRE(std::holds_alternative<probe_request>(outbounds[outbounds.size() - 2].payload));
-  (void)receive(observers[0], probe_report{subject, true, 1}, number);
+  (void)receive(observers[0], probe_report{subject, true}, number);
   BOOST_TEST(core->metrics()->probes_relayed == 1U);
   live(800ms);
   BOOST_TEST(core->metrics()->probes == 1U); // that was a sign of life
@@ -81,9 +81,9 @@ BOOST_AUTO_TEST_CASE(a_helper_that_reaches_it_ends_the_probe) {
 BOOST_AUTO_TEST_CASE(a_report_about_somebody_else_or_of_no_probe_changes_nothing) {
   until_widened();
   const auto number = outbounds[outbounds.size() - 2].head.correlation;
-  (void)receive(observers[0], probe_report{observers[1], true, 1}, number);
-  (void)receive(observers[0], probe_report{subject, true, 1}, number + 1);
-  (void)receive(observers[0], probe_report{subject, true, 1}, 0);
+  (void)receive(observers[0], probe_report{observers[1], true}, number);
+  (void)receive(observers[0], probe_report{subject, true}, number + 1);
+  (void)receive(observers[0], probe_report{subject, true}, 0);
   live(700ms);
   BOOST_TEST(status(subject) == std::optional{suspect});
 }
@@ -309,7 +309,7 @@ BOOST_AUTO_TEST_CASE(a_helper_says_once_that_there_is_no_answer_yet_and_still_pa
   (void)receive(observers[0], probe_request{subject}, 5);
   const auto number = outbounds.front().head.correlation;
   live(5 * cfg.probe_timeout / 2 - 50ms);
-  const probe_report none{subject, false, 0};
+  const probe_report none{subject, false};
   BOOST_TEST(sent<probe_report>(observers[0]) == std::vector{none});
   (void)receive(subject, ping_ack{7}, number);
   (void)receive(subject, ping_ack{7}, number);

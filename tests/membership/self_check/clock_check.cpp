@@ -60,10 +60,10 @@ BOOST_AUTO_TEST_CASE(knows_when_its_own_host_was_corrected) {
   core->set_host_clock(unix_clock{time_point{}, unix_time{1000h + 300s}});
   answer(a, 300s);
   BOOST_TEST(off().empty());
-  (void)receive(a, ping{1, {}}, 7);
+  (void)receive(a, ping{}, 7);
   const auto told = sent<ping_ack>(a).back().host_time;
   BOOST_TEST(told == static_cast<std::uint64_t>((clock.at(now) + 300s).time_since_epoch().count()));
-  (void)receive(a, ping{1, {}}, 8);
+  (void)receive(a, ping{}, 8);
   BOOST_TEST(sent<ping_ack>(a).back().host_time == 0U, "it was said just now");
 }
 

@@ -44,7 +44,7 @@ struct fixture : probing_fixture {
         for (const auto& message : asked)
           if (const auto* request = std::get_if<probe_request>(&message.payload);
               request != nullptr && message.target == peer.address)
-            (void)receive(peer, probe_report{request->subject, true, 1}, message.head.correlation);
+            (void)receive(peer, probe_report{request->subject, true}, message.head.correlation);
       }
     }
   }
@@ -152,7 +152,7 @@ BOOST_AUTO_TEST_CASE(who_only_asks_shows_no_sign_of_life) {
   const auto before = core->metrics()->probes;
   for (int i = 0; i < 30; ++i) {
     live(50ms);
-    (void)receive(subject, ping{1});
+    (void)receive(subject, ping{});
     (void)receive(subject, probe_request{observers[0]}, 7);
     (void)report_failed(subject, observers[0]);
   }

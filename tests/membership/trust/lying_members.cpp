@@ -41,11 +41,11 @@ BOOST_AUTO_TEST_CASE(forged_signatures_cost_little_time) {
       what.status = removed;
     }));
   own->checks = 0;
-  (void)receive(named("stranger"), ping{1, forged});
+  (void)receive(named("stranger"), ping{forged});
   BOOST_TEST(own->checks <= 3U);
   own->checks = 0;
   for (int i = 0; i < 10; ++i)
-    (void)receive(evil, delta{0, 0, forged});
+    (void)receive(evil, delta{0, forged});
   BOOST_TEST(own->checks <= 4 * member_trust::forgeries_max);
   now += member_trust::forgery_interval;
   own->checks = 0;
@@ -68,7 +68,7 @@ BOOST_AUTO_TEST_CASE(a_node_that_a_stranger_has_admitted_asks_the_members_too) {
     auto head = head_of(honest);
     head.receiver_incarnation = self.incarnation;
     forget();
-    (void)call([&](auto& sut) { return sut.receive({head, ping{1, {}}}, now); });
+    (void)call([&](auto& sut) { return sut.receive({head, ping{}}, now); });
     tick();
     return sent<join_request>(honest).size();
   };
@@ -93,7 +93,7 @@ BOOST_AUTO_TEST_CASE(a_node_that_hears_nobody_answers_pings) {
   pass(5s);
   BOOST_REQUIRE(std::holds_alternative<life::isolated>(core->life()));
   forget();
-  (void)receive(honest, ping{1, {}});
+  (void)receive(honest, ping{});
   BOOST_TEST(sent<ping_ack>(honest).size() == 1U);
 }
 
@@ -102,7 +102,7 @@ BOOST_AUTO_TEST_CASE(one_helper_cannot_keep_a_lost_member_in) {
   tick();
   for (const auto& asked : std::vector{outbounds})
     if (std::holds_alternative<probe_request>(asked.payload))
-      (void)receive(evil, probe_report{honest, true, 1}, asked.head.correlation);
+      (void)receive(evil, probe_report{honest, true}, asked.head.correlation);
   fail_stream(honest, errc::connection_refused);
   BOOST_TEST(status(honest) == dead);
 }
@@ -153,7 +153,7 @@ BOOST_AUTO_TEST_CASE(a_member_that_makes_up_members_is_stopped) {
   shared_records made_up;
   for (std::size_t i = 0; i < 2 * sender_limit::at_once_min; ++i)
     made_up.push_back(record_of(named("x" + std::to_string(i)), up));
-  (void)receive(evil, delta{0, 0, made_up});
+  (void)receive(evil, delta{0, made_up});
   BOOST_TEST(core->table().active_count() == sender_limit::at_once_min + 3);
   const auto refused = core->metrics()->messages_refused;
   BOOST_TEST(refused[static_cast<std::size_t>(errc::limit_reached)] == sender_limit::at_once_min);

@@ -212,15 +212,14 @@ BOOST_AUTO_TEST_CASE(only_a_proven_message_shows_that_its_sender_lives) {
   (void)tell(evil, suspected);
   const auto left = changed(honest, [](record& what) { what.status = leaving; });
   BOOST_TEST(!receive_unproven(honest, heartbeat{1, {}}));
-  (void)receive_unproven(honest, delta{0, 0, {left}});
+  (void)receive_unproven(honest, delta{0, {left}});
   BOOST_TEST(status(honest) == suspect);
   (void)hear(honest);
   BOOST_TEST(status(honest) == up);
 }
 
 BOOST_AUTO_TEST_CASE(a_node_may_leave_before_it_can_prove_anything) {
-  (void)receive_unproven(honest,
-                         delta{0, 0, {signed_by(honest_key, record_of(honest, leaving, 2))}});
+  (void)receive_unproven(honest, delta{0, {signed_by(honest_key, record_of(honest, leaving, 2))}});
   BOOST_TEST(status(honest) == leaving);
 }
 
@@ -286,7 +285,7 @@ BOOST_AUTO_TEST_CASE(only_members_take_a_place_among_the_keys) {
     const auto name = "x" + std::to_string(i);
     made_up.push_back(signed_by(toy_signatures{name}, record_of(named(name), up)));
   }
-  (void)receive(evil, delta{0, 0, made_up});
+  (void)receive(evil, delta{0, made_up});
   BOOST_TEST(own->knows("x0"));
   BOOST_TEST(!own->knows("x1999"), "there was no room for it");
 }

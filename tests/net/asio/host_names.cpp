@@ -58,8 +58,7 @@ struct fixture {
     using asio_node::asio_node;
 
     bool ask(const authority& whom) {
-      return transport
-          .send(request_to(whom, frame_from(at, ping{1, {}}, ++number), channel::new_stream))
+      return transport.send(request_to(whom, frame_from(at, ping{}, ++number), channel::new_stream))
           .has_value();
     }
 

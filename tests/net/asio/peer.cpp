@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 namespace {
 
 net::outbound probe(const authority& target, const authority& self, std::uint64_t correlation = 5) {
-  return request_to(target, frame_from(self, ping{0, {}}, correlation), channel::new_stream);
+  return request_to(target, frame_from(self, ping{}, correlation), channel::new_stream);
 }
 
 template <class World>
@@ -106,7 +106,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(an_expired_request_ends_the_attempt_to_connect, Wo
 BOOST_AUTO_TEST_CASE_TEMPLATE(ordinary_streams_fail_as_ever, World, worlds) {
   prober<World> self;
   const auto target = self.world.unbound();
-  BOOST_REQUIRE(self.node->send(request_to(target, frame_from(self.at, ping{0, {}}, 5))));
+  BOOST_REQUIRE(self.node->send(request_to(target, frame_from(self.at, ping{}, 5))));
   BOOST_REQUIRE(self.got.wait_for_failures(1));
   BOOST_TEST(self.got.failures[0].reason.code == errc::send_failed);
 }
@@ -217,7 +217,7 @@ BOOST_AUTO_TEST_CASE(uses_a_stream_of_its_own_and_closes_it_after_the_answer) {
   BOOST_TEST(number_in(usual.receive_frame()) == 1U);
   BOOST_REQUIRE(self.node->send(probe(at_peer, self.at)));
   auto own = peer.accept();
-  BOOST_TEST(own.receive_frame() == frame_from(self.at, ping{0, {}}, 5));
+  BOOST_TEST(own.receive_frame() == frame_from(self.at, ping{}, 5));
   const auto answer = wire::encode(frame_from(at_peer, ping_ack{2, {}}, 5), 1U << 20U).value();
   BOOST_REQUIRE(own.send(answer));
   BOOST_TEST(own.closed_by_peer());

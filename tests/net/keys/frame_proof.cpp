@@ -148,7 +148,7 @@ BOOST_AUTO_TEST_CASE(a_node_can_leave_before_it_knows_anybody) {
   const node evil{"evil", 3};
   introduce(seed, newcomer);
   const auto proof_of = [&](const node& by, const record& what) {
-    const auto said = by.frame(delta{0, 0, {shared_record{what}}});
+    const auto said = by.frame(delta{0, {shared_record{what}}});
     const auto data = wire::encode(said, 1U << 20U).value();
     return net::check_sender(said, data, {}, *seed.keys);
   };

@@ -118,7 +118,7 @@ BOOST_AUTO_TEST_CASE(a_node_learns_that_its_certificate_is_for_another_host) {
   const auto client = make(authority.issue("client", "DNS:elsewhere"));
   const auto from = client->start(any_port).value();
   collector got{*client};
-  (void)client->send(request_to(at, frame_from(from, ping{1, {}}, 5)));
+  (void)client->send(request_to(at, frame_from(from, ping{}, 5)));
   BOOST_REQUIRE(got.wait_for_frames(1));
   const auto* refused = std::get_if<wire::reject>(&got.frames.front().body);
   BOOST_REQUIRE(refused != nullptr);

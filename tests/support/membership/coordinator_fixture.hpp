@@ -116,7 +116,7 @@ struct coordinator_fixture {
 
   /// `sender` says something about `what`.
   expected<void> tell(const member_ref& sender, const record& what) {
-    return receive(sender, delta{0, 0, {what}});
+    return receive(sender, delta{0, {what}});
   }
 
   /// Joined and heard: it is up.

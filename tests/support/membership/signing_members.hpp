@@ -76,9 +76,8 @@ struct signing_members : coordinator_fixture {
   void refuse(std::uint64_t known) {
     const auto stranger = named("stranger");
     forget();
-    (void)receive(
-        stranger,
-        ping{1, {changed(self, [](record& what) { what.status = member_status::dead; })}});
+    (void)receive(stranger,
+                  ping{{changed(self, [](record& what) { what.status = member_status::dead; })}});
     pass(5s);
     for (const auto& asked : std::vector{outbounds})
       if (std::holds_alternative<join_request>(asked.payload))

@@ -21,7 +21,7 @@ inline member_ref member_at(const authority& where) {
 
 /// A delta with one record per status. `number` tells deltas apart.
 inline delta delta_of_all_statuses(std::uint64_t number = 1) {
-  delta result{0, number, {}};
+  delta result{number, {}};
   for (const auto status : all_statuses)
     result.records.push_back(record{"about-" + std::string{to_string(status)},
                                     {"10.0.0.1", 4711},

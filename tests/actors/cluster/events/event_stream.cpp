@@ -388,7 +388,7 @@ BOOST_FIXTURE_TEST_CASE(reach_subscribers_once_and_in_the_order_of_the_engine, g
   agree(other);
   auto impostor = record_of(other, member_status::up);
   impostor.address = {"127.0.0.1", 6009};
-  arrive(peer, delta{0, 1, {impostor}});
+  arrive(peer, delta{1, {impostor}});
   world.advance(200ms);
   BOOST_TEST(
       kinds()

@@ -27,7 +27,7 @@ BOOST_AUTO_TEST_SUITE(membership_coordinator_actor)
 // S1.3.1
 BOOST_FIXTURE_TEST_CASE(takes_in_what_peers_tell, started_node) {
   add(peer);
-  arrive(peer, delta{0, 1, {record_of(other, member_status::up)}});
+  arrive(peer, delta{1, {record_of(other, member_status::up)}});
   const auto snapshot = node.snapshot();
   BOOST_REQUIRE(find(snapshot, "other") != nullptr);
   BOOST_TEST(find(snapshot, "other")->rec.status == member_status::up);
@@ -284,7 +284,7 @@ BOOST_FIXTURE_TEST_CASE(publishes_one_topology_after_the_emit_interval, started_
   add(peer);
   all.forget();
   auto late = node.subscribed();
-  arrive(peer, delta{0, 1, {record_of(other, member_status::up)}});
+  arrive(peer, delta{1, {record_of(other, member_status::up)}});
   world.advance(99ms);
   BOOST_TEST(late.told<topology_updated>().empty());
   world.advance(1ms);
@@ -366,7 +366,7 @@ BOOST_FIXTURE_TEST_CASE(applies_a_topology_before_subscribers_see_it, started_no
   facade.subscribe(witness);
   world.settle();
   add(peer);
-  arrive(peer, delta{0, 1, {record_of(other, member_status::up)}});
+  arrive(peer, delta{1, {record_of(other, member_status::up)}});
   world.advance(1s);
   BOOST_TEST(was_applied == (std::vector<bool>{true, true}));
   compat::send_exit(witness, caf::exit_reason::kill);
