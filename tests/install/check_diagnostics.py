@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """Checks that each wrong use in diagnostics.cpp gives one diagnostic, with the expected sentence.
-It also compiles both variants of member_pointers.cpp.
 
 usage: check_diagnostics.py CXX INCLUDE_DIRECTORY...
 
@@ -42,9 +41,6 @@ def main(cxx, *directories):
     command = [cxx, "-std=c++20", *(f"-isystem{directory}" for directory in directories)]
     if "clang" in subprocess.check_output([cxx, "--version"], text=True):
         command.append("-ferror-limit=0")  # It would stop after 20 errors.
-    for option in ("-D", "-U"):
-        subprocess.run([*command, "-fsyntax-only", f"{option}CAF_GOSSIP_MILLISECOND_PARAMETERS",
-                        SOURCE.with_name("member_pointers.cpp")], check=True)
     return any([check(command, macro) for macro in ("RIGHT_USES", "WRONG_USES", "MISSING_INCLUDE")])
 
 

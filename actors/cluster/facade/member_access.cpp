@@ -67,14 +67,14 @@ cluster_module* member_access::module_of(caf::actor_system& sys) {
 
 // -- commands -------------------------------------------------------------------------------------
 
-expected<void> member_access::start(std::chrono::milliseconds limit) {
+expected<void> member_access::start(detail::any_duration limit) {
   return require_intact(require_module(), owner()).and_then([&] {
     return detail::ask_and_wait(system(), owner()->gossiper(), limit, start_gossip{}, [] {})
         .map_error([this](const error& why) { return with_line(system().config(), why); });
   });
 }
 
-expected<void> member_access::stop(std::chrono::milliseconds limit) {
+expected<void> member_access::stop(detail::any_duration limit) {
   return require_module().and_then([&] {
     return detail::ask_and_wait(system(), owner()->gossiper(), limit, stop_gossip{}, [] {});
   });
@@ -98,8 +98,8 @@ expected<void> member_access::join(const authority& who) {
   return command(require_module(), system(), owner(), join_through{who});
 }
 
-expected<void> member_access::quarantine_impl(const authority& who, std::string reason,
-                                              std::chrono::milliseconds ttl) {
+expected<void> member_access::quarantine(const authority& who, std::string reason,
+                                         detail::any_duration ttl) {
   return command(require_module(), system(), owner(),
                  quarantine_member{who, std::move(reason), ttl});
 }
@@ -124,7 +124,7 @@ expected<void> member_access::change_labels(label_map set, std::vector<std::stri
 
 // -- waiting --------------------------------------------------------------------------------------
 
-expected<void> member_access::await_joined_impl(std::chrono::milliseconds limit) const {
+expected<void> member_access::await_joined(detail::any_duration limit) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
   const auto deadline = deadline_after(limit);
@@ -143,7 +143,7 @@ expected<void> member_access::await_joined_impl(std::chrono::milliseconds limit)
                                  + why_not_joined(view.summary(), view.last_refusal()));
 }
 
-expected<void> member_access::await_converged_impl(std::chrono::milliseconds limit) const {
+expected<void> member_access::await_converged(detail::any_duration limit) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
   const auto deadline = deadline_after(limit);
@@ -169,9 +169,8 @@ error member_access::why_not_converged(std::chrono::milliseconds limit) const {
   return tell(state.holders, state.peers, "have received this node's state");
 }
 
-expected<void>
-member_access::await_state_impl(const std::function<bool(const member_access&)>& holds,
-                                std::chrono::milliseconds limit) const {
+expected<void> member_access::await_state(const std::function<bool(const member_access&)>& holds,
+                                          detail::any_duration limit) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
   if (shared()->wait_until([&] { return holds(*this); }, limit))

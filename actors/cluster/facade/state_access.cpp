@@ -73,7 +73,7 @@ expected<void> state_access::set_state(std::string_view key, byte_buffer value) 
 }
 
 expected<void> state_access::set_state(std::string_view key, byte_buffer value,
-                                       std::chrono::milliseconds ttl) {
+                                       detail::any_duration ttl) {
   return change(require_module(), shared(), [&](gossiper& core, time_point now) {
     return core.set_state(key, std::move(value), now, ttl);
   });

@@ -79,23 +79,15 @@ public:
   /// Waits until there is such an actor. Not for the handlers of actors: these send `await_actor`
   /// to `directory()`. Errors: timeout, wrong_interface.
   template <class Handle = caf::actor>
-  [[nodiscard]] expected<Handle> await(std::string_view name,
-                                       std::chrono::milliseconds limit) const {
+  [[nodiscard]] expected<Handle> await(std::string_view name, detail::any_duration limit) const {
     return wait_for_actor(name, wanted<Handle>(), limit).map([](const caf::strong_actor_ptr& who) {
       return caf::actor_cast<Handle>(who);
     });
   }
 
-  template <class Handle = caf::actor, detail::fine_duration Timespan>
-  [[nodiscard]] expected<Handle> await(std::string_view name, Timespan limit) const {
-    return await<Handle>(name, to_milliseconds(limit));
-  }
-
   /// Waits until so many actors have this name. Errors: timeout, saying how many there are.
   [[nodiscard]] expected<void> await_actors(std::string_view name, std::size_t count,
-                                            detail::duration_parameter limit) const {
-    return await_actors_impl(name, count, limit);
-  }
+                                            detail::any_duration limit) const;
 
   /// Sends an actor an `actor_up` for each actor of that name, those that are there first, and an
   /// `actor_down` when one is gone. It ends with the subscriber or by `unwatch`. Errors:
@@ -271,17 +263,9 @@ public:
   template <class Handle = caf::actor>
   [[nodiscard]] expected<Handle>
   spawn_on(const node_id& member, const std::string& type, const caf::message& arguments,
-           const std::string& name = {},
-           std::chrono::milliseconds limit = std::chrono::seconds{5}) {
+           const std::string& name = {}, detail::any_duration limit = std::chrono::seconds{5}) {
     return spawn_remotely(member, type, arguments, name, limit, wanted<Handle>())
         .map([](const caf::strong_actor_ptr& who) { return caf::actor_cast<Handle>(who); });
-  }
-
-  template <class Handle = caf::actor, detail::fine_duration Timespan>
-  [[nodiscard]] expected<Handle> spawn_on(const node_id& member, const std::string& type,
-                                          const caf::message& arguments, const std::string& name,
-                                          Timespan limit) {
-    return spawn_on<Handle>(member, type, arguments, name, to_milliseconds(limit));
   }
 
   [[nodiscard]] caf_gossip::actor_metrics actor_metrics() const;
@@ -294,9 +278,6 @@ protected:
   using state_access::owner;
 
 private:
-  [[nodiscard]] expected<void> await_actors_impl(std::string_view name, std::size_t count,
-                                                 std::chrono::milliseconds limit) const;
-
   [[nodiscard]] expected<collected_responses> collect(const actor_selection& actors,
                                                       std::chrono::milliseconds timeout,
                                                       caf::message request) const;

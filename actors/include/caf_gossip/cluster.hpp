@@ -48,7 +48,7 @@ public:
 
   /// As in `member_access`, for a condition that takes this class.
   [[nodiscard]] expected<void> await_state(const std::function<bool(const cluster&)>& holds,
-                                           detail::duration_parameter limit) const {
+                                           detail::any_duration limit) const {
     return member_access::await_state([&](const member_access&) { return holds(*this); }, limit);
   }
 

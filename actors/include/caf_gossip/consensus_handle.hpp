@@ -66,7 +66,7 @@ public:
   /// Waits until there is agreement, and returns the value. Returns nothing after `limit`, and at
   /// once when the check was removed or the gossiper has stopped; before `start` it waits. Not for
   /// the handlers of actors and not for callbacks, which it would keep from being called.
-  [[nodiscard]] std::optional<T> wait(detail::duration_parameter limit) const {
+  [[nodiscard]] std::optional<T> wait(detail::any_duration limit) const {
     return read(await(limit));
   }
 

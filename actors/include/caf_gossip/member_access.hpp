@@ -99,21 +99,13 @@ public:
   /// Binds, starts to join and returns; `await_joined` waits for the rest. Where the setting
   /// `autostart` has begun to start the node, the first call joins that start and returns its
   /// result. Errors: already_started, invalid_config, network_error.
-  [[nodiscard]] expected<void> start(std::chrono::milliseconds limit);
-  template <detail::fine_duration Timespan>
-  [[nodiscard]] expected<void> start(Timespan limit) {
-    return start(to_milliseconds(limit));
-  }
+  [[nodiscard]] expected<void> start(detail::any_duration limit);
   [[nodiscard]] expected<void> start() override { return start(std::chrono::seconds{15}); }
 
   /// Leaves the cluster gracefully, within `shutdown-timeout`. A later `start` begins a new
   /// incarnation. Errors: not_started, already_stopped, invalid_state if entity states were neither
   /// migrated nor saved, and timeout if the shutdown is still in progress after `limit`.
-  expected<void> stop(std::chrono::milliseconds limit);
-  template <detail::fine_duration Timespan>
-  expected<void> stop(Timespan limit) {
-    return stop(to_milliseconds(limit));
-  }
+  expected<void> stop(detail::any_duration limit);
   /// Waits for as long as the settings allow the shutdown to take, and for at least 30 s.
   expected<void> stop() override;
 
@@ -128,9 +120,7 @@ public:
   [[nodiscard]] expected<void> remove_voter(const authority& address);
   /// Keeps an authority out for `ttl`, 0 = for `quarantine-ttl-max`, whoever else lets it in.
   [[nodiscard]] expected<void> quarantine(const authority& who, std::string reason,
-                                          detail::duration_parameter ttl = {}) {
-    return quarantine_impl(who, std::move(reason), ttl);
-  }
+                                          detail::any_duration ttl = {});
   [[nodiscard]] expected<void> clear_quarantine(const authority& who);
   /// Reads the file with the keys of the cluster now; without this call, it is read every minute.
   /// Errors: invalid_config. The keys of before stay in use.
@@ -151,22 +141,16 @@ public:
   /// Waits until this node is up, and has the roster, the state of all members of the moment in
   /// which it came, and their actors for `find`. `members` lists them then. Errors: timeout, saying
   /// what is missing, and why a seed has refused this node.
-  [[nodiscard]] expected<void> await_joined(detail::duration_parameter limit) const {
-    return await_joined_impl(limit);
-  }
+  [[nodiscard]] expected<void> await_joined(detail::any_duration limit) const;
 
   /// Waits until every peer has this node's view of who is in, and everything that this node has
   /// published. Errors: timeout, saying how many of how many have it.
-  [[nodiscard]] expected<void> await_converged(detail::duration_parameter limit) const {
-    return await_converged_impl(limit);
-  }
+  [[nodiscard]] expected<void> await_converged(detail::any_duration limit) const;
 
   /// Waits until `holds`, which is called at once, and again after changes of the state. It is not
   /// called under a lock. Errors: timeout.
   [[nodiscard]] expected<void> await_state(const std::function<bool(const member_access&)>& holds,
-                                           detail::duration_parameter limit) const {
-    return await_state_impl(holds, limit);
-  }
+                                           detail::any_duration limit) const;
 
   // -- consensus ----------------------------------------------------------------------------------
 
@@ -285,14 +269,6 @@ protected:
 
 private:
   friend class leave_on_return;
-
-  [[nodiscard]] expected<void> quarantine_impl(const authority& who, std::string reason,
-                                               std::chrono::milliseconds ttl);
-  [[nodiscard]] expected<void> await_joined_impl(std::chrono::milliseconds limit) const;
-  [[nodiscard]] expected<void> await_converged_impl(std::chrono::milliseconds limit) const;
-  [[nodiscard]] expected<void>
-  await_state_impl(const std::function<bool(const member_access&)>& holds,
-                   std::chrono::milliseconds limit) const;
 
   template <class T>
   expected<consensus_handle<T>> add_check(consensus_check check, consensus_callback<T> tell) {

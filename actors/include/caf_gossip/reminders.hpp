@@ -40,8 +40,8 @@ void set_reminder_message(caf::scheduled_actor* self, const std::string& name,
 /// Sends the values to this entity once, after `delay`. Replaces a reminder of the same name. The
 /// values' types must be registered like those of a remote message, and cannot be actor handles.
 template <class Value, class... Values>
-void set_reminder(caf::scheduled_actor* self, const std::string& name,
-                  std::chrono::milliseconds delay, Value&& first, Values&&... rest) {
+void set_reminder(caf::scheduled_actor* self, const std::string& name, detail::any_duration delay,
+                  Value&& first, Values&&... rest) {
   set_reminder_message(
       self, name, delay, true, std::nullopt,
       caf::make_message(std::forward<Value>(first), std::forward<Values>(rest)...));
@@ -60,24 +60,10 @@ void set_reminder(caf::scheduled_actor* self, const std::string& name,
 /// host could run the entity fire once, together.
 template <class Value, class... Values>
 void set_periodic_reminder(caf::scheduled_actor* self, const std::string& name,
-                           std::chrono::milliseconds period, Value&& first, Values&&... rest) {
+                           detail::any_duration period, Value&& first, Values&&... rest) {
   set_reminder_message(
       self, name, period, true, period,
       caf::make_message(std::forward<Value>(first), std::forward<Values>(rest)...));
-}
-
-/// The same two with a `caf::timespan`.
-template <detail::fine_duration Timespan, class... Values>
-void set_reminder(caf::scheduled_actor* self, const std::string& name, Timespan delay,
-                  Values&&... values) {
-  caf_gossip::set_reminder(self, name, to_milliseconds(delay), std::forward<Values>(values)...);
-}
-
-template <detail::fine_duration Timespan, class... Values>
-void set_periodic_reminder(caf::scheduled_actor* self, const std::string& name, Timespan period,
-                           Values&&... values) {
-  caf_gossip::set_periodic_reminder(self, name, to_milliseconds(period),
-                                    std::forward<Values>(values)...);
 }
 
 /// Returns whether there was such a reminder.

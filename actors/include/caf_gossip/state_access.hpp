@@ -60,11 +60,7 @@ public:
   /// The key is removed by itself after `ttl`, unless it is set again. Errors: invalid_argument
   /// for less than 1 ms.
   [[nodiscard]] expected<void> set_state(std::string_view key, byte_buffer value,
-                                         std::chrono::milliseconds ttl);
-  template <detail::fine_duration Timespan>
-  [[nodiscard]] expected<void> set_state(std::string_view key, byte_buffer value, Timespan ttl) {
-    return set_state(key, std::move(value), to_milliseconds(ttl));
-  }
+                                         detail::any_duration ttl);
   /// Like `set_map_state`, but the entry is removed after `ttl`, unless it is set again.
   [[nodiscard]] expected<void> set_map_entry(std::string_view key, std::string_view map_key,
                                              byte_buffer value, detail::any_duration ttl);

@@ -89,8 +89,8 @@ actor_access::wait_for_actor(std::string_view name, const actor_interface& inter
       remoting_of(owner()).directory()->not_published(errc::timeout, name, limit)};
 }
 
-expected<void> actor_access::await_actors_impl(std::string_view name, std::size_t count,
-                                               std::chrono::milliseconds limit) const {
+expected<void> actor_access::await_actors(std::string_view name, std::size_t count,
+                                          detail::any_duration limit) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) -> expected<void> {
     const auto& index = all->index();
     if (index.wait_until([&] { return index.find(name)->size() >= count; }, deadline_after(limit)))

@@ -109,6 +109,10 @@ BOOST_AUTO_TEST_CASE(a_timespan_is_a_duration) {
   BOOST_TEST(seen(0, "a", "key") == "-");
   BOOST_TEST(facade(0).await("nobody", caf::timespan{1}).error().code == errc::timeout);
   BOOST_TEST(facade(0).await_actors("nobody", 1, caf::timespan{1}).error().code == errc::timeout);
+  // These would block the thread that drives the virtual time.
+  static_assert(requires { facade(0).start(span); });
+  static_assert(requires { facade(0).stop(span); });
+  static_assert(requires { facade(0).spawn_on("b", "type", {}, {}, span); });
   const std::atomic<std::chrono::milliseconds> shared_limit{1s};
   BOOST_TEST(std::invoke(&cluster::await_converged, facade(0), shared_limit).has_value());
 }
