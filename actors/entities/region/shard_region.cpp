@@ -99,8 +99,8 @@ entity_config entity_config_for(const config& node, const std::string& name,
   result.store = conditional != nullptr ? store_kind::conditional : store_kind::unconditional;
   result.has_groups = traits.transactional != nullptr;
   result.store_name = conditional != nullptr ? conditional->description() : "the custom store";
-  if (options.save_after != entity_options::write_through)
-    result.save_after = clamp_limit(options.save_after);
+  if (options.save_after)
+    result.save_after = clamp_limit(*options.save_after);
   else if (conditional == nullptr)
     result.save_after = std::chrono::seconds{1};
   else // Replicas could only save a load.

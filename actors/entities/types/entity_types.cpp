@@ -70,7 +70,7 @@ expected<void> check_entity_options(const config& node, const std::string& name,
   if (name.empty() || !check_actor_name(name) || !check_actor_name(region_name(name)))
     return invalid("the name must have 1 to 242 bytes and no control characters");
   if (options.idle.count() <= 0 || options.wait.count() <= 0 || options.handoff_timeout.count() <= 0
-      || options.save_after.count() < 0)
+      || (options.save_after && options.save_after->count() < 0))
     return invalid(
         "`idle`, `wait` and `handoff_timeout` must be 1ms or more, and `save_after` 0ms or more");
   if (constexpr auto least = 2 * shard_placement::batch_bytes;

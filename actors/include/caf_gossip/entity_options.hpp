@@ -21,6 +21,7 @@
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/durations.hpp"
 #include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/refused.hpp"
@@ -39,9 +40,8 @@ enum class poison_policy : std::uint8_t {
 };
 
 struct entity_options {
-  /// The default of `save_after`. It differs from an explicit second, which selects write-behind,
-  /// but by so little that programs can compute with it: `save_after *= 5` is about five seconds.
-  static constexpr std::chrono::milliseconds write_through{1001};
+  /// The default of `save_after`. It equals no duration.
+  static constexpr std::optional<detail::any_duration> write_through{};
 
   /// An entity without messages is passivated after this time. Its next message reactivates it.
   std::chrono::milliseconds idle{std::chrono::minutes{2}};
@@ -63,10 +63,10 @@ struct entity_options {
   /// Keeps the states beyond the end of the cluster, and those of passivated entities instead of
   /// the memory. All hosts must use the same store.
   std::shared_ptr<entity_store> store{};
-  /// By default a response waits for the commit of a `conditional_store`. Any other value selects
+  /// By default a response waits for the commit of a `conditional_store`. A duration selects
   /// write-behind: a change is saved this much later, and a crash can lose it. Other stores are
   /// always write-behind, by default after one second.
-  std::chrono::milliseconds save_after = write_through;
+  std::optional<detail::any_duration> save_after = write_through;
   /// A response that follows no change is sent without asking the store or the replicas whether
   /// this node still owns the entity. That is faster, but may be stale after a partition or pause.
   bool stale_reads = false;

@@ -190,17 +190,21 @@ BOOST_AUTO_TEST_CASE(stay_write_behind_if_save_after_is_set) {
   BOOST_TEST(store->rows.size() == 1U);
 }
 
-BOOST_AUTO_TEST_CASE(accept_durations_that_are_computed_from_the_default_of_save_after) {
-  entity_options options{.store = store};
-  BOOST_TEST((std::min(options.save_after, 200ms) == 200ms && options.save_after / 2 == 500ms));
-  BOOST_TEST((options.save_after - 1s >= 0s));
-  options.wait = 3 * options.save_after;
-  options.save_after *= 5;
-  host(0, options);
+BOOST_AUTO_TEST_CASE(are_write_behind_with_any_duration) {
+  static_assert(entity_options::write_through != 1001ms && entity_options::write_through != 0s);
+  host(0, {.store = store, .save_after = caf::timespan{1001ms}});
   BOOST_TEST(ask(0, "anna", 5).value() == 5);
-  world.advance(4900ms);
+  world.advance(900ms);
   BOOST_TEST(store->rows.empty());
   world.advance(200ms);
+  BOOST_TEST(store->rows.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(are_write_through_if_save_after_is_set_back) {
+  entity_options options{.store = store, .save_after = 1h};
+  options.save_after = entity_options::write_through;
+  host(0, options);
+  BOOST_TEST(ask(0, "anna", 5).value() == 5);
   BOOST_TEST(store->rows.size() == 1U);
 }
 
