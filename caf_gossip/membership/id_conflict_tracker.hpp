@@ -17,7 +17,8 @@ public:
     const auto* conflict = std::get_if<conflict_detected>(&event);
     if (conflict != nullptr && conflict->id == self.id && conflict->refused == self.address
         && conflict->kept != self.address)
-      current_ = hindrance{"the node at " + to_string(conflict->kept)
+      current_ =
+          not_ready_reason{"the node at " + to_string(conflict->kept)
                                + " has taken this node's id '" + self.id + "'",
                            "give each node its own gossip.node-id and its own gossip.state-dir; a "
                            "generated id is replaced at this node's next start"};
@@ -28,10 +29,10 @@ public:
   }
 
   /// Returns nothing once this node is up again.
-  [[nodiscard]] const std::optional<hindrance>& current() const { return current_; }
+  [[nodiscard]] const std::optional<not_ready_reason>& current() const { return current_; }
 
 private:
-  std::optional<hindrance> current_;
+  std::optional<not_ready_reason> current_;
 };
 
 } // namespace caf_gossip

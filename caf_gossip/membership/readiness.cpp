@@ -43,28 +43,30 @@ std::string why_not_joined(const membership_snapshot& now, const std::string& re
   return now.seeds_missing + (refusal.empty() ? "" : "; " + refusal);
 }
 
-std::optional<hindrance> why_not_ready(const readiness_facts& what) {
+std::optional<not_ready_reason> why_not_ready(const readiness_facts& what) {
   if (what.now.mode == node_mode::stopped)
-    return hindrance{"this node is stopped", "start the node, or restart its process"};
+    return not_ready_reason{"this node is stopped", "start the node, or restart its process"};
   const auto own = own_status(what.now);
   if (what.is_stopping || own == member_status::leaving)
-    return hindrance{"this node is leaving the cluster", "restart the process after it exits"};
+    return not_ready_reason{"this node is leaving the cluster",
+                            "restart the process after it exits"};
   if (what.now.mode == node_mode::member && !own)
-    return hindrance{"this node was declared dead by other members and has not rejoined yet",
-                     "wait; if this persists, check the network and the load on this host"};
+    return not_ready_reason{"this node was declared dead by other members and has not rejoined yet",
+                            "wait; if this persists, check the network and the load on this host"};
   if (!what.now.joined)
-    return hindrance{
+    return not_ready_reason{
         "this node has not joined a cluster: " + why_not_joined(what.now, what.refusal),
         what.now.seeds_missing.empty()
             ? "check that a node in gossip.seeds is running, is reachable, and has the same keys"
             : "check gossip.seeds and this host's DNS"};
   if (what.now.is_cut_off)
-    return hindrance{"this node cannot reach any other member",
-                     "check this host's network, and its firewall for UDP and TCP; if the other "
-                     "members are permanently down, set gossip.ready-when-cut-off"};
+    return not_ready_reason{
+        "this node cannot reach any other member",
+        "check this host's network, and its firewall for UDP and TCP; if the other "
+        "members are permanently down, set gossip.ready-when-cut-off"};
   if (!what.has_state)
-    return hindrance{"this node has joined, " + missing_state(what),
-                     "wait; if this persists, check the load on the other members"};
+    return not_ready_reason{"this node has joined, " + missing_state(what),
+                            "wait; if this persists, check the load on the other members"};
   return std::nullopt;
 }
 

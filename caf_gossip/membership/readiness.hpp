@@ -29,13 +29,12 @@ struct readiness_facts {
 };
 
 /// Why a node should get no work.
-struct hindrance {
+struct not_ready_reason {
   /// A clause about "this node".
   std::string what;
   /// What people can do about it.
   std::string advice;
 };
-using not_ready_reason = hindrance;
 
 /// Why nobody has let this node in since its start, as the events of its membership say it.
 class join_failures {
@@ -56,6 +55,6 @@ private:
                                          const std::string& refusal);
 
 /// Returns the first reason; nothing if the node is ready.
-[[nodiscard]] std::optional<hindrance> why_not_ready(const readiness_facts& what);
+[[nodiscard]] std::optional<not_ready_reason> why_not_ready(const readiness_facts& what);
 
 } // namespace caf_gossip

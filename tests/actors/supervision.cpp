@@ -71,7 +71,7 @@ struct supervised_nodes : standard_error, entity_fixture {
                == errc::none);
     world.advance(30s);
     BOOST_TEST(!compat::is_terminated(*caf::actor_cast<caf::abstract_actor*>(target)));
-    BOOST_TEST(sut.why_not_ready().value_or(hindrance{}).what == "");
+    BOOST_TEST(sut.why_not_ready().value_or(not_ready_reason{}).what == "");
     BOOST_TEST(seen(1, "a", "key") == "value");
     BOOST_TEST(facade(1).members().size() == 3U);
     BOOST_TEST(add(0, "alice") == 1);
@@ -86,7 +86,7 @@ struct supervised_nodes : standard_error, entity_fixture {
 
   void check_has_failed(const std::string& name) {
     world.settle();
-    const auto reason = sut.why_not_ready().value_or(hindrance{}).what;
+    const auto reason = sut.why_not_ready().value_or(not_ready_reason{}).what;
     BOOST_TEST((reason.starts_with(failure_prefix) && contains(reason, name)), reason);
     BOOST_TEST(contains(output.text(), "caf_gossip: " + reason + '\n'), output.text());
     if (name != "event stream") {
@@ -108,7 +108,7 @@ struct supervised_nodes : standard_error, entity_fixture {
       BOOST_TEST((restart.code() == errc::invalid_state && restart.text() == reason));
     for (const auto& result : {sut.start(), sut.change_labels({{"key", "value"}})})
       BOOST_TEST((!result && result.error().text == reason));
-    BOOST_TEST(sut.why_not_ready().value_or(hindrance{}).what == reason);
+    BOOST_TEST(sut.why_not_ready().value_or(not_ready_reason{}).what == reason);
   }
 };
 

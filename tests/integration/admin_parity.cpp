@@ -127,12 +127,33 @@ const names for_programs{"start",
                          "unsubscribe_state",
                          "unsubscribe_key",
                          "unsubscribe_prefix",
+                         "publish",
+                         "withdraw",
+                         "find",
+                         "find_all",
+                         "await",
+                         "await_actors",
+                         "watch",
+                         "unwatch",
+                         "monitor_node",
+                         "topic",
+                         "router",
+                         "ask_all",
+                         "collector",
+                         "singleton",
+                         "entities",
+                         "owner",
+                         "entities_of",
+                         "choose_member",
+                         "spawn_on",
+                         "actor_metrics",
+                         "directory",
                          "of"};
 
 /// The functions that the public part of a header declares.
 names functions_in(const std::string& header) {
   std::ifstream in{CAF_GOSSIP_SOURCE_DIR "/actors/include/caf_gossip/" + header};
-  const std::regex declaration{R"(^  (?!\s|//|return|using).*?\b([a-z_]+)\()"};
+  const std::regex declaration{R"(^  (?!\s|//|return|using|requires).*?\b([a-z_]+)\()"};
   names result;
   bool is_public = false;
   for (std::string line; std::getline(in, line);) {

@@ -257,8 +257,8 @@ std::vector<finding> diagnose(const member_access& node, const config& cfg, cons
                               doctor_window<net::transport_stats>& window, bool is_poll) {
   findings result;
   const auto now = node.snapshot();
-  if (auto hindrance = node.why_not_ready())
-    result.push_back({std::move(hindrance->what), std::move(hindrance->advice)});
+  if (auto reason = node.why_not_ready())
+    result.push_back({std::move(reason->what), std::move(reason->advice)});
   for (const auto& some :
        {told_by_events(*now, events), wrong_clocks(*now), bootstrap_findings(*now, cfg)})
     result.insert(result.end(), some.begin(), some.end());

@@ -40,7 +40,7 @@ void supervisor::stop() {
   released.swap(handler_);
 }
 
-std::optional<hindrance> supervisor::failure() const {
+std::optional<not_ready_reason> supervisor::failure() const {
   const std::lock_guard guard{mutex_};
   return failure_;
 }

@@ -30,7 +30,7 @@ public:
   /// The same for all actors, also for later ones.
   void stop();
 
-  [[nodiscard]] std::optional<hindrance> failure() const;
+  [[nodiscard]] std::optional<not_ready_reason> failure() const;
 
 private:
   void terminated(caf::actor_id actor, const std::string& reason);
@@ -38,7 +38,7 @@ private:
   mutable std::mutex mutex_;
   failure_handler handler_;
   std::set<caf::actor_id> watched_;
-  std::optional<hindrance> failure_;
+  std::optional<not_ready_reason> failure_;
   bool is_stopped_ = false;
 };
 

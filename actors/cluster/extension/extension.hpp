@@ -41,7 +41,7 @@ public:
   virtual void keys_reloaded(bool /*has_removed_keys*/) {}
   [[nodiscard]] virtual bool is_leaving() const { return false; }
   /// For a node that the cluster layer considers ready.
-  [[nodiscard]] virtual std::optional<hindrance> why_not_ready() const { return {}; }
+  [[nodiscard]] virtual std::optional<not_ready_reason> why_not_ready() const { return {}; }
 
   /// The endpoint keeps the routes until it closes, which is before `stop_phase::network_stopped`.
   [[nodiscard]] virtual std::vector<admin_route> routes() { return {}; }

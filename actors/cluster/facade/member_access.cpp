@@ -215,9 +215,9 @@ bool member_access::is_joined() const {
   return owner() != nullptr && owner()->view()->summary().joined && shared()->is_whole();
 }
 
-std::optional<hindrance> member_access::why_not_ready() const {
+std::optional<not_ready_reason> member_access::why_not_ready() const {
   if (auto loaded = require_module(); !loaded)
-    return hindrance{loaded.error().text, "correct the configuration"};
+    return not_ready_reason{loaded.error().text, "correct the configuration"};
   if (auto failure = owner()->supervision().failure())
     return failure;
   const auto now = snapshot();

@@ -104,7 +104,7 @@ std::string shared_view::last_refusal() const {
   return failures_.last();
 }
 
-std::optional<hindrance> shared_view::id_conflict() const {
+std::optional<not_ready_reason> shared_view::id_conflict() const {
   const std::lock_guard guard{mutex_};
   return id_conflict_.current();
 }

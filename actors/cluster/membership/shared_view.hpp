@@ -74,7 +74,7 @@ public:
   [[nodiscard]] std::string last_refusal() const;
 
   /// Names the process that has taken this node's id, until this node is up or starts again.
-  [[nodiscard]] std::optional<hindrance> id_conflict() const;
+  [[nodiscard]] std::optional<not_ready_reason> id_conflict() const;
 
   /// Returns the applied topology.
   [[nodiscard]] topology applied() const;

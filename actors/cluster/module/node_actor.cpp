@@ -218,7 +218,7 @@ private:
     const auto [holders, peers] = facade_.state_holders();
     return {facade_.self(),
             facade_.is_joined(),
-            facade_.why_not_ready().value_or(hindrance{}).what,
+            facade_.why_not_ready().value_or(not_ready_reason{}).what,
             facade_.admin_address().value_or(""),
             facade_.own_sequence(),
             holders,

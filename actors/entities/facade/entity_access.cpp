@@ -56,9 +56,8 @@ expected<inbox_response> ask_about_inboxes(const expected<entity_services*>& ser
 
 } // namespace
 
-expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& kind,
-                                                           entity_kind_type type,
-                                                           const entity_options& how) {
+expected<caf::strong_actor_ptr>
+cluster::add_entities(const std::string& kind, entity_kind_type type, const entity_options& how) {
   return require_entities(require_module(), owner()).and_then([&](entity_services* services) {
     const auto& all = services->directory();
     if (how.needs_majority)
@@ -74,8 +73,7 @@ expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& ki
   });
 }
 
-expected<node_id> actor_access::owner_of(const std::string& kind,
-                                         const caf::message& letter) const {
+expected<node_id> cluster::owner_of(const std::string& kind, const caf::message& letter) const {
   return require_entities(require_module(), owner())
       .and_then([&](entity_services* services) -> expected<node_id> {
         const auto known = services->entities().find(kind);
@@ -91,7 +89,7 @@ expected<node_id> actor_access::owner_of(const std::string& kind,
       });
 }
 
-expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
+expected<std::vector<entity_census>> cluster::entities_of(std::string_view kind) const {
   return require_entities(require_module(), owner()).and_then([&](entity_services* services) {
     return services->entities().stats().read(system(), kind);
   });

@@ -48,7 +48,7 @@ public:
   [[nodiscard]] std::vector<entity_stats> local() const;
   [[nodiscard]] stats_response respond() const;
 
-  /// As `actor_access::entities_of`.
+  /// As `cluster::entities_of`.
   [[nodiscard]] expected<std::vector<entity_stats>> read(caf::actor_system& sys,
                                                          std::string_view type);
   /// Do the statistics of another host satisfy the condition? In a large cluster a call asks one

@@ -71,7 +71,7 @@ void entity_services::stop(stop_phase phase) {
   }
 }
 
-std::optional<hindrance> entity_services::why_not_ready() const {
+std::optional<not_ready_reason> entity_services::why_not_ready() const {
   return types_->why_not_ready(cluster::of(owner_.system()));
 }
 

@@ -95,7 +95,7 @@ void publish_report_format(state_access& node);
 void publish_entity_stats(state_access& node, const entity_stats& stats);
 
 /// Returns the gossiped statistics of `type`, or of all types if it is empty. In a large cluster
-/// they are old or missing; `actor_access::entities_of` has the current ones. Sorted by type and
+/// they are old or missing; `cluster::entities_of` has the current ones. Sorted by type and
 /// member. Errors: not_started.
 [[nodiscard]] expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
                                                                          std::string_view type);

@@ -51,7 +51,7 @@ public:
 
   entity_types();
 
-  /// Returns the proxy. Errors: those of `actor_access::entities`.
+  /// Returns the proxy. Errors: those of `cluster::entities`.
   expected<caf::strong_actor_ptr> add(caf::actor_system& sys, const std::string& name,
                                       entity_kind_type type, const entity_options& options);
   /// Returns nullptr if there is none.

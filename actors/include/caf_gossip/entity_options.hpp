@@ -1,4 +1,4 @@
-/// What `entities` (actor_access.hpp) needs to know. Programs whose nodes run entities also include
+/// What `entities` (cluster.hpp) needs to know. Programs whose nodes run entities also include
 /// entities.hpp.
 #pragma once
 

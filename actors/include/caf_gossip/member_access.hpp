@@ -213,7 +213,7 @@ public:
   /// and until it begins to leave.
   [[nodiscard]] bool is_ready() const { return !why_not_ready(); }
   /// Returns the reason and what to do, for people; nothing if the node is ready.
-  [[nodiscard]] std::optional<hindrance> why_not_ready() const;
+  [[nodiscard]] std::optional<not_ready_reason> why_not_ready() const;
   [[nodiscard]] gossip_phase phase() const;
   [[nodiscard]] expected<gossiper_status> status() const;
   /// Where operators reach this node by HTTP, as "HOST:PORT" or "unix:PATH"

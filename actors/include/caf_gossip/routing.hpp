@@ -1,4 +1,4 @@
-/// Which of the actors with one name gets a message, for `router` (actor_access.hpp).
+/// Which of the actors with one name gets a message, for `router` (cluster.hpp).
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-/// An actor that runs once in the whole cluster, for `singleton` (actor_access.hpp).
+/// An actor that runs once in the whole cluster, for `singleton` (cluster.hpp).
 #pragma once
 
 #include <chrono>

@@ -55,7 +55,7 @@ public:
   friend bool operator==(const topic_handle&, const topic_handle&) = default;
 
 private:
-  friend class actor_access;
+  friend class cluster;
 
   explicit topic_handle(std::shared_ptr<topic_channel> channel) : channel_(std::move(channel)) {}
 

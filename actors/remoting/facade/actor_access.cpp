@@ -1,4 +1,5 @@
-#include "caf_gossip/actor_access.hpp"
+// The calls of `cluster` for actors on all nodes.
+#include "caf_gossip/cluster.hpp"
 
 #include <variant>
 
@@ -19,7 +20,6 @@
 #include "actors/remoting/singleton/singleton_manager.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
-#include "caf_gossip/cluster.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "seam/sending.hpp"
@@ -44,38 +44,36 @@ expected<actor_directory*> directory_of(const expected<void>& loaded, const clus
 
 } // namespace
 
-expected<void> actor_access::publish_actor(const std::string& name,
-                                           const caf::strong_actor_ptr& who,
-                                           const actor_interface& interface) {
+expected<void> cluster::publish_actor(const std::string& name, const caf::strong_actor_ptr& who,
+                                      const actor_interface& interface) {
   return directory_of(require_module(), owner()).and_then([&](auto* all) {
     return all->publish(name, who, interface);
   });
 }
 
-expected<void> actor_access::withdraw_actor(std::string_view name,
-                                            const caf::strong_actor_ptr& who) {
+expected<void> cluster::withdraw_actor(std::string_view name, const caf::strong_actor_ptr& who) {
   return directory_of(require_module(), owner()).and_then([&](auto* all) {
     return all->withdraw(name, who);
   });
 }
 
-expected<caf::strong_actor_ptr> actor_access::find_actor(std::string_view name,
-                                                         const actor_interface& interface) const {
+expected<caf::strong_actor_ptr> cluster::find_actor(std::string_view name,
+                                                    const actor_interface& interface) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) {
     return all->find(name, interface);
   });
 }
 
 expected<std::vector<caf::strong_actor_ptr>>
-actor_access::find_actors(std::string_view name, const actor_interface& interface) const {
+cluster::find_actors(std::string_view name, const actor_interface& interface) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) {
     return all->find_all(name, interface);
   });
 }
 
-expected<caf::strong_actor_ptr>
-actor_access::wait_for_actor(std::string_view name, const actor_interface& interface,
-                             std::chrono::milliseconds limit) const {
+expected<caf::strong_actor_ptr> cluster::wait_for_actor(std::string_view name,
+                                                        const actor_interface& interface,
+                                                        std::chrono::milliseconds limit) const {
   auto found = find_actor(name, interface);
   if (found || found.error().code != errc::actor_not_found)
     return found;
@@ -89,8 +87,8 @@ actor_access::wait_for_actor(std::string_view name, const actor_interface& inter
       remoting_of(owner()).directory()->not_published(errc::timeout, name, limit)};
 }
 
-expected<void> actor_access::await_actors(std::string_view name, std::size_t count,
-                                          detail::any_duration limit) const {
+expected<void> cluster::await_actors(std::string_view name, std::size_t count,
+                                     detail::any_duration limit) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) -> expected<void> {
     const auto& index = all->index();
     if (index.wait_until([&] { return index.find(name)->size() >= count; }, deadline_after(limit)))
@@ -103,18 +101,18 @@ expected<void> actor_access::await_actors(std::string_view name, std::size_t cou
   });
 }
 
-expected<void> actor_access::watch(const std::string& name, const any_actor& who) const {
+expected<void> cluster::watch(const std::string& name, const any_actor& who) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) {
     return all->watch(name, who.get());
   });
 }
 
-void actor_access::unwatch(const any_actor& who) const {
+void cluster::unwatch(const any_actor& who) const {
   if (const auto all = directory_of(require_module(), owner()))
     (*all)->unwatch(caf::actor_cast<caf::actor_addr>(who.get()));
 }
 
-expected<void> actor_access::monitor_node(const any_actor& who, const node_id& member) const {
+expected<void> cluster::monitor_node(const any_actor& who, const node_id& member) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) {
     // The actor that follows the members answers, because it knows them in order.
     return all->monitors().check(who.get()).map([&] {
@@ -123,20 +121,20 @@ expected<void> actor_access::monitor_node(const any_actor& who, const node_id& m
   });
 }
 
-expected<topic_handle> actor_access::topic(const std::string& name) const {
+expected<topic_handle> cluster::topic(const std::string& name) const {
   return directory_of(require_module(), owner())
       .and_then([](auto* directory) { return directory->require_enabled(); })
       .and_then([&] { return remoting_of(owner()).topics()->channel(name); })
       .map([](auto channel) { return topic_handle{std::move(channel)}; });
 }
 
-expected<caf::actor> actor_access::router(const std::string& name, routing_policy how,
-                                          const routing_limits& limits) const {
+expected<caf::actor> cluster::router(const std::string& name, routing_policy how,
+                                     const routing_limits& limits) const {
   return make_router(name, {{}, std::move(how)}, limits);
 }
 
-expected<caf::actor> actor_access::collector(const actor_selection& actors,
-                                             detail::any_duration timeout) const {
+expected<caf::actor> cluster::collector(const actor_selection& actors,
+                                        detail::any_duration timeout) const {
   return directory_of(require_module(), owner())
       .and_then([](auto* all) { return all->require_enabled(); })
       .and_then([&] { return check_actor_name(actors.name); })
@@ -147,9 +145,9 @@ expected<caf::actor> actor_access::collector(const actor_selection& actors,
       });
 }
 
-expected<collected_responses> actor_access::collect(const actor_selection& actors,
-                                                    std::chrono::milliseconds timeout,
-                                                    caf::message request) const {
+expected<collected_responses> cluster::collect(const actor_selection& actors,
+                                               std::chrono::milliseconds timeout,
+                                               caf::message request) const {
   collected_responses result;
   const auto take = [&](collected_responses& all) { result = std::move(all); };
   return collector(actors, timeout)
@@ -161,9 +159,9 @@ expected<collected_responses> actor_access::collect(const actor_selection& actor
       .map([&] { return std::move(result); });
 }
 
-expected<caf::actor> actor_access::make_router(const std::string& name, with_labels selection,
-                                               const routing_limits& limits,
-                                               const actor_interface& interface) const {
+expected<caf::actor> cluster::make_router(const std::string& name, with_labels selection,
+                                          const routing_limits& limits,
+                                          const actor_interface& interface) const {
   auto& policy = selection.policy;
   const bool prefers_zone = selection.prefers_zone;
   return directory_of(require_module(), owner())
@@ -188,19 +186,18 @@ expected<caf::actor> actor_access::make_router(const std::string& name, with_lab
       });
 }
 
-expected<caf::actor> actor_access::singleton(const std::string& name, singleton_factory make,
-                                             const singleton_options& how) {
+expected<caf::actor> cluster::singleton(const std::string& name, singleton_factory make,
+                                        const singleton_options& how) {
   auto without_token = [make = std::move(make)](caf::actor_system& sys, fencing_token) {
     return make(sys);
   };
   return add_singleton(name, std::move(without_token), how, false);
 }
 
-expected<caf::actor> actor_access::add_singleton(const std::string& name,
-                                                 fenced_singleton_factory make,
-                                                 const singleton_options& options, bool needs_token,
-                                                 const actor_interface& published,
-                                                 const actor_interface& required) {
+expected<caf::actor> cluster::add_singleton(const std::string& name, fenced_singleton_factory make,
+                                            const singleton_options& options, bool needs_token,
+                                            const actor_interface& published,
+                                            const actor_interface& required) {
   return directory_of(require_module(), owner())
       .and_then([](auto* all) { return all->require_member("run a singleton"); })
       .and_then([&] { return check_singleton_name(name); })
@@ -227,7 +224,7 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
       });
 }
 
-expected<node_id> actor_access::choose_member(routing_policy how) const {
+expected<node_id> cluster::choose_member(routing_policy how) const {
   return directory_of(require_module(), owner())
       .and_then([](auto* all) { return all->require_enabled(); })
       .and_then([&]() -> expected<node_id> {
@@ -241,15 +238,15 @@ expected<node_id> actor_access::choose_member(routing_policy how) const {
       });
 }
 
-caf_gossip::actor_metrics actor_access::actor_metrics() const {
+caf_gossip::actor_metrics cluster::actor_metrics() const {
   return directory_of(require_module(), owner()) ? remoting_of(owner()).metrics()
                                                  : caf_gossip::actor_metrics{};
 }
 
 expected<caf::strong_actor_ptr>
-actor_access::spawn_remotely(const node_id& member, const std::string& type, caf::message arguments,
-                             const std::string& name, std::chrono::milliseconds limit,
-                             const actor_interface& interface) const {
+cluster::spawn_remotely(const node_id& member, const std::string& type, caf::message arguments,
+                        const std::string& name, std::chrono::milliseconds limit,
+                        const actor_interface& interface) const {
   if (auto enabled = directory_of(require_module(), owner()).and_then([](auto* all) {
         return all->require_enabled();
       });
@@ -272,7 +269,7 @@ actor_access::spawn_remotely(const node_id& member, const std::string& type, caf
   return result;
 }
 
-actor_directory_handle actor_access::directory() const {
+actor_directory_handle cluster::directory() const {
   const auto* layer = owner() == nullptr ? nullptr : owner()->find<remoting_extension>();
   return layer == nullptr ? actor_directory_handle{}
                           : actor_directory_handle{layer->directory_actor()};

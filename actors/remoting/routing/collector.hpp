@@ -1,4 +1,4 @@
-/// The actor behind `actor_access::collector`.
+/// The actor behind `cluster::collector`.
 #pragma once
 
 #include <chrono>
