@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/entities/placement/placement_member.hpp"
-#include "caf_gossip/fields.hpp"
 #include "caf_gossip/state_access.hpp"
 
 namespace caf_gossip::detail {

@@ -10,7 +10,7 @@
 
 #include "actors/stores/effect_queries.hpp"
 #include "actors/stores/monitored_call.hpp"
-#include "caf_gossip/batching_support.hpp"
+#include "caf_gossip/detail/batching_support.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 
 namespace caf_gossip {

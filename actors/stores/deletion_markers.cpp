@@ -12,10 +12,10 @@
 
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/stores/monitored_call.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/work_report.hpp"
-#include "caf_gossip/group_support.hpp"
 
 namespace caf_gossip::detail {
 

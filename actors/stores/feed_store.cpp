@@ -7,7 +7,7 @@
 #include "actors/stores/feed_slice.hpp"
 #include "actors/stores/feed_tables.hpp"
 #include "actors/stores/follower_table.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 
 namespace caf_gossip::detail {

@@ -1,4 +1,4 @@
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 
 #include "caf_gossip/net/keys/sha256.hpp"
 

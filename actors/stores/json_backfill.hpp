@@ -11,7 +11,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/conditional_store.hpp"
-#include "caf_gossip/json_store.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 
 namespace caf_gossip::detail {
 

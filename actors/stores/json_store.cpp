@@ -1,4 +1,4 @@
-#include "caf_gossip/json_store.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 
 namespace caf_gossip::detail {
 

@@ -19,9 +19,9 @@
 #include "actors/stores/renamed_types.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "actors/stores/stored_tokens.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/entities/event_format.hpp"
-#include "caf_gossip/group_support.hpp"
 
 namespace caf_gossip {
 

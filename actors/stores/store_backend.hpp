@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "actors/stores/store_monitor.hpp"
-#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/entities/store_port.hpp"
 #include "caf_gossip/entity_store.hpp"
-#include "caf_gossip/json_store.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {

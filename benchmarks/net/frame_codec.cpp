@@ -13,7 +13,7 @@
 
 #include "benchmarks/comparison.hpp"
 #include "benchmarks/samples.hpp"
-#include "caf_gossip/inspect.hpp"
+#include "caf_gossip/detail/inspect.hpp"
 #include "caf_gossip/wire/codec.hpp"
 
 namespace caf_gossip::benchmarks {

@@ -1,5 +1,5 @@
 // Every message survives CAF's serializer, as between two systems.
-#include "caf_gossip/inspect.hpp"
+#include "caf_gossip/detail/inspect.hpp"
 
 #include <boost/test/unit_test.hpp>
 #include <caf/binary_deserializer.hpp>

@@ -5,8 +5,8 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/entities.hpp"
-#include "caf_gossip/fields.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "tests/actors/started_nodes.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "caf_gossip/json_store.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"

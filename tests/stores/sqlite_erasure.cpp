@@ -13,7 +13,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/stores/deletion_markers.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/erasure_checks.hpp"

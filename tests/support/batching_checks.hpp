@@ -10,8 +10,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"
 

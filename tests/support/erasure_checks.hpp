@@ -12,7 +12,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/stores/deletion_markers.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"
 

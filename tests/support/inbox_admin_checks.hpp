@@ -10,7 +10,7 @@
 
 #include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/store_backend.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"

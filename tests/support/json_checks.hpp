@@ -14,7 +14,7 @@
 
 #include "actors/entities/serialization/json_builder.hpp"
 #include "actors/stores/json_backfill.hpp"
-#include "caf_gossip/json_store.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {

@@ -4,7 +4,7 @@
 #include <caf/async/batch.hpp>
 #include <caf/type_id.hpp>
 
-#include "caf_gossip/type_ids.hpp"
+#include "caf_gossip/detail/type_ids.hpp"
 
 namespace caf_gossip {
 

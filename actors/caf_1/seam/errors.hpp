@@ -13,7 +13,7 @@
 #include <caf/typed_response_promise.hpp>
 
 #include "actors/cluster/common/error_number.hpp"
-#include "caf_gossip/type_ids.hpp"
+#include "caf_gossip/detail/type_ids.hpp"
 
 namespace caf_gossip::compat {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "caf_gossip/inspect.hpp"
+#include "caf_gossip/detail/inspect.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {

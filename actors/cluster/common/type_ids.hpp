@@ -5,8 +5,8 @@
 #include <caf/type_id.hpp>
 
 #include "actors/cluster/common/messages.hpp"
+#include "caf_gossip/detail/type_ids.hpp"
 #include "caf_gossip/transport_actor.hpp"
-#include "caf_gossip/type_ids.hpp"
 
 namespace caf_gossip {
 

@@ -20,8 +20,8 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip {

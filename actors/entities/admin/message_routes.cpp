@@ -17,8 +17,8 @@
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/detail/transaction_support.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
-#include "caf_gossip/transaction_support.hpp"
 
 namespace caf_gossip::message_routes {
 

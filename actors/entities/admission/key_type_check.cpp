@@ -16,7 +16,7 @@
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/placement/host_profile.hpp"
 #include "seam/sending.hpp"
 

@@ -15,8 +15,8 @@
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/messages/call_messages.hpp"
 #include "actors/entities/spans/entity_span.hpp"
+#include "caf_gossip/detail/transaction_support.hpp"
 #include "caf_gossip/entities/calls/transaction_batch.hpp"
-#include "caf_gossip/transaction_support.hpp"
 
 namespace caf_gossip {
 

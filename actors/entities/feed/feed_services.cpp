@@ -10,9 +10,9 @@
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/stores/follower_table.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/detail/transaction_support.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
-#include "caf_gossip/transaction_support.hpp"
 
 namespace caf_gossip::detail {
 

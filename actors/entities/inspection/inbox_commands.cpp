@@ -14,7 +14,7 @@
 #include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 
 namespace caf_gossip::detail {

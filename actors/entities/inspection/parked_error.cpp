@@ -5,7 +5,7 @@
 
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/stores/inbox_admin.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::detail {

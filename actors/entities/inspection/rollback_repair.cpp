@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "actors/entities/region/shard_region.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/message_kind.hpp"
 
 namespace caf_gossip::detail {

@@ -17,8 +17,8 @@
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/stores/inbox_admin.hpp"
-#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip::detail {

@@ -9,8 +9,8 @@
 
 #include "actors/stores/json_backfill.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/entity_options.hpp"
-#include "caf_gossip/json_store.hpp"
 
 namespace caf_gossip {
 class shard_region;

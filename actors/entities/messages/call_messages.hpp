@@ -5,9 +5,9 @@
 #include <string>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/entities/entity_notice.hpp"
 #include "caf_gossip/entities/keyed_call.hpp"
-#include "caf_gossip/fields.hpp"
 
 namespace caf_gossip {
 

@@ -15,11 +15,11 @@
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/placement/host_profile.hpp"
 #include "caf_gossip/entities/shard.hpp"
-#include "caf_gossip/fields.hpp"
 #include "seam/messages/inspection.hpp"
 
 namespace caf_gossip {

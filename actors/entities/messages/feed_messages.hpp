@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/feed_event.hpp"
-#include "caf_gossip/fields.hpp"
 
 namespace caf_gossip {
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "caf_gossip/dead_letters.hpp"
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/entities/call_attempt.hpp"
 #include "caf_gossip/entities/services/call_report.hpp"
-#include "caf_gossip/fields.hpp"
 
 namespace caf_gossip {
 

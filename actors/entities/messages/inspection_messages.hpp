@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entity_inspection.hpp"
-#include "caf_gossip/fields.hpp"
 #include "caf_gossip/host_status.hpp"
 
 namespace caf_gossip {

@@ -9,7 +9,7 @@
 #include "actors/entities/serialization/state_codec.hpp"
 #include "caf_gossip/added_field.hpp"
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/state_class.hpp"
+#include "caf_gossip/detail/state_class.hpp"
 
 namespace caf_gossip {
 

@@ -13,9 +13,9 @@
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/entities/serialization/state_format.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/detail/state_class.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entity_options.hpp"
-#include "caf_gossip/state_class.hpp"
 #include "caf_gossip/state_conversion.hpp"
 
 namespace caf_gossip {

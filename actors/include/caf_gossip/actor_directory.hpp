@@ -12,10 +12,10 @@
 
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/fields.hpp"
-#include "caf_gossip/inspect.hpp"
+#include "caf_gossip/detail/fields.hpp"
+#include "caf_gossip/detail/inspect.hpp"
+#include "caf_gossip/detail/pointer_view.hpp"
 #include "caf_gossip/membership/members/cause.hpp"
-#include "caf_gossip/pointer_view.hpp"
 
 namespace caf_gossip {
 

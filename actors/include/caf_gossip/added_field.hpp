@@ -12,8 +12,8 @@
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/number_lists.hpp"
-#include "caf_gossip/state_class.hpp"
+#include "caf_gossip/detail/number_lists.hpp"
+#include "caf_gossip/detail/state_class.hpp"
 
 namespace caf_gossip {
 

@@ -11,7 +11,7 @@
 
 #include "caf_gossip/base/labels.hpp"
 #include "caf_gossip/caf_error.hpp"
-#include "caf_gossip/inspect.hpp"
+#include "caf_gossip/detail/inspect.hpp"
 
 namespace caf_gossip {
 

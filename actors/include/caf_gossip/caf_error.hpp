@@ -7,7 +7,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/detail/fields.hpp"
 
 #if CAF_GOSSIP_CAF_1
 CAF_ERROR_CODE_ENUM(caf_gossip::errc)

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/entity_inspection.hpp"
-#include "caf_gossip/fields.hpp"
 
 namespace caf_gossip {
 

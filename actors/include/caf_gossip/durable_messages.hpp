@@ -11,8 +11,8 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/detail/type_ids.hpp"
 #include "caf_gossip/entity_options.hpp"
-#include "caf_gossip/type_ids.hpp"
 
 namespace caf_gossip {
 

@@ -18,11 +18,11 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/detail/fields.hpp"
+#include "caf_gossip/detail/pointer_view.hpp"
+#include "caf_gossip/detail/type_ids.hpp"
 #include "caf_gossip/durable_messages.hpp"
-#include "caf_gossip/fields.hpp"
-#include "caf_gossip/pointer_view.hpp"
 #include "caf_gossip/refused.hpp"
-#include "caf_gossip/type_ids.hpp"
 
 namespace caf_gossip {
 

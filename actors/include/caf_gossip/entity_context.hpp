@@ -12,9 +12,9 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/detail/pointer_view.hpp"
 #include "caf_gossip/durations.hpp"
 #include "caf_gossip/entities.hpp"
-#include "caf_gossip/pointer_view.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/topic.hpp"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "caf_gossip/base/member_ref.hpp"
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/detail/fields.hpp"
 
 namespace caf_gossip {
 

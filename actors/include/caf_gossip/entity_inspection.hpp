@@ -15,9 +15,9 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/entity_info.hpp"
 #include "caf_gossip/entity_options.hpp"
-#include "caf_gossip/fields.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {

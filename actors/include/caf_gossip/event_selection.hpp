@@ -6,7 +6,7 @@
 #include <type_traits>
 #include <variant>
 
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/member_events.hpp"
 #include "caf_gossip/state/event.hpp"

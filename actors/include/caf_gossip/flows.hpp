@@ -31,7 +31,7 @@
 
 #  include "caf_gossip/caf_error.hpp"
 #  include "caf_gossip/cluster.hpp"
-#  include "caf_gossip/pointer_view.hpp"
+#  include "caf_gossip/detail/pointer_view.hpp"
 
 namespace caf_gossip {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/detail/fields.hpp"
 
 namespace caf_gossip {
 

@@ -12,8 +12,8 @@
 #include <caf/message.hpp>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/serializable.hpp"
-#include "caf_gossip/state_class.hpp"
+#include "caf_gossip/detail/serializable.hpp"
+#include "caf_gossip/detail/state_class.hpp"
 #include "caf_gossip/state_conversion.hpp"
 #include "caf_gossip/state_versions.hpp"
 

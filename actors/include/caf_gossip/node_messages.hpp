@@ -13,7 +13,7 @@
 
 #include "caf_gossip/actor_handles.hpp"
 #include "caf_gossip/base/labels.hpp"
-#include "caf_gossip/inspect.hpp"
+#include "caf_gossip/detail/inspect.hpp"
 
 // No released type gets a type id or an `inspect` here, because programs may have added their own.
 

@@ -18,7 +18,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/number_lists.hpp"
+#include "caf_gossip/detail/number_lists.hpp"
 
 #if CAF_GOSSIP_CAF_1
 #  include <caf/init_global_meta_objects.hpp>

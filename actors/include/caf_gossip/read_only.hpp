@@ -10,7 +10,7 @@
 #include <caf/stateful_actor.hpp>
 
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/pointer_view.hpp"
+#include "caf_gossip/detail/pointer_view.hpp"
 
 namespace caf_gossip {
 

@@ -7,7 +7,7 @@
 
 #include <caf/error.hpp>
 
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/detail/fields.hpp"
 
 namespace caf_gossip {
 

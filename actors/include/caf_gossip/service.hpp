@@ -19,10 +19,10 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/detail/transaction_support.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/refused.hpp"
 #include "caf_gossip/retry_after.hpp"
-#include "caf_gossip/transaction_support.hpp"
 #include "caf_gossip/withdrawal.hpp"
 
 namespace caf_gossip {

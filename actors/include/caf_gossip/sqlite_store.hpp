@@ -16,12 +16,12 @@
 #include <sqlite3.h>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_store.hpp"
-#include "caf_gossip/json_store.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {

@@ -10,10 +10,10 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/detail/serializable.hpp"
+#include "caf_gossip/detail/state_class.hpp"
+#include "caf_gossip/detail/std_optional.hpp"
 #include "caf_gossip/entity_options.hpp"
-#include "caf_gossip/serializable.hpp"
-#include "caf_gossip/state_class.hpp"
-#include "caf_gossip/std_optional.hpp"
 
 namespace caf_gossip {
 

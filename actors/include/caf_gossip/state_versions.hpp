@@ -9,8 +9,8 @@
 
 #include "caf_gossip/added_field.hpp"
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/serializable.hpp"
-#include "caf_gossip/state_class.hpp"
+#include "caf_gossip/detail/serializable.hpp"
+#include "caf_gossip/detail/state_class.hpp"
 #include "caf_gossip/state_conversion.hpp"
 
 namespace caf_gossip {

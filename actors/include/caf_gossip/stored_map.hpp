@@ -12,9 +12,9 @@
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/detail/serializable.hpp"
+#include "caf_gossip/detail/state_class.hpp"
 #include "caf_gossip/entity_options.hpp"
-#include "caf_gossip/serializable.hpp"
-#include "caf_gossip/state_class.hpp"
 #include "caf_gossip/state_versions.hpp"
 
 namespace caf_gossip {

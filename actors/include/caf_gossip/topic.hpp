@@ -10,7 +10,7 @@
 
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/pointer_view.hpp"
+#include "caf_gossip/detail/pointer_view.hpp"
 
 namespace caf_gossip {
 

@@ -12,9 +12,9 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/detail/transaction_support.hpp"
 #include "caf_gossip/once.hpp"
 #include "caf_gossip/participant.hpp"
-#include "caf_gossip/transaction_support.hpp"
 
 namespace caf_gossip {
 

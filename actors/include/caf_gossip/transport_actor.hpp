@@ -15,9 +15,9 @@
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/caf_error.hpp"
+#include "caf_gossip/detail/type_ids.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/net/transport.hpp"
-#include "caf_gossip/type_ids.hpp"
 #include "caf_gossip/wire/frame.hpp"
 
 namespace caf_gossip {

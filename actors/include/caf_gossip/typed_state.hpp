@@ -15,15 +15,15 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/fields.hpp"
-#include "caf_gossip/serializable.hpp"
+#include "caf_gossip/detail/fields.hpp"
+#include "caf_gossip/detail/serializable.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/state/message.hpp"
 
 #if CAF_GOSSIP_CAF_1
-#  include "caf_gossip/caf_enums.hpp"
-#  include "caf_gossip/caf_fallbacks.hpp"
-#  include "caf_gossip/std_optional.hpp"
+#  include "caf_gossip/detail/caf_enums.hpp"
+#  include "caf_gossip/detail/caf_fallbacks.hpp"
+#  include "caf_gossip/detail/std_optional.hpp"
 #endif
 
 namespace caf_gossip {

@@ -7,7 +7,7 @@
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/detail/fields.hpp"
 
 namespace caf_gossip {
 

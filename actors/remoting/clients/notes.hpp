@@ -1,8 +1,8 @@
 /// How CAF writes the notes between a client and a member.
 #pragma once
 
-#include "caf_gossip/fields.hpp"
-#include "caf_gossip/inspect.hpp"
+#include "caf_gossip/detail/fields.hpp"
+#include "caf_gossip/detail/inspect.hpp"
 #include "caf_gossip/planes/client_notes.hpp"
 #include "caf_gossip/state/message.hpp"
 #include "caf_gossip/state/mirror/state_mirror.hpp"

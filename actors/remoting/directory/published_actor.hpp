@@ -8,7 +8,7 @@
 #include <caf/error.hpp>
 
 #include "caf_gossip/actor_directory.hpp"
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/detail/fields.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {

@@ -10,7 +10,7 @@
 #include <caf/message.hpp>
 
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/detail/fields.hpp"
 
 namespace caf_gossip {
 

@@ -13,7 +13,7 @@
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/ask_all.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
-#include "caf_gossip/type_ids.hpp"
+#include "caf_gossip/detail/type_ids.hpp"
 #include "seam/actors.hpp"
 #include "seam/mailbox.hpp"
 

@@ -12,7 +12,7 @@
 #include "actors/stores/postgres/connection.hpp"
 #include "actors/stores/postgres/inbox_statements.hpp"
 #include "actors/stores/postgres/single_commit.hpp"
-#include "caf_gossip/json_store.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 
 namespace caf_gossip::postgres {
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "actors/stores/postgres/schema.hpp"
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 
 namespace caf_gossip::postgres {
 

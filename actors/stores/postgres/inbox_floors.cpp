@@ -4,7 +4,7 @@
 #include <cassert>
 #include <utility>
 
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 
 namespace caf_gossip::postgres {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "actors/stores/postgres/binary_format.hpp"
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 
 namespace caf_gossip::postgres {
 

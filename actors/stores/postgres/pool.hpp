@@ -24,8 +24,8 @@
 #include "actors/stores/postgres/statements.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/random.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/entities/storage/outage_backoff.hpp"
-#include "caf_gossip/json_store.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip::postgres {

@@ -18,7 +18,7 @@
 #include "actors/stores/postgres/schema.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
 #include "actors/stores/purge_run.hpp"
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip {

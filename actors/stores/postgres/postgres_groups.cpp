@@ -13,7 +13,7 @@
 #include "actors/stores/postgres/effect_statements.hpp"
 #include "actors/stores/postgres/group_tables.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip {

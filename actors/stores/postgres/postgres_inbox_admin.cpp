@@ -22,9 +22,9 @@
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
 #include "actors/stores/renamed_types.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/entities/event_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
-#include "caf_gossip/group_support.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip {

@@ -13,7 +13,7 @@
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
 #include "actors/stores/postgres/statements.hpp"
-#include "caf_gossip/json_store.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip {

@@ -9,7 +9,7 @@
 #include "actors/stores/postgres/optional_migrations.hpp"
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/statements.hpp"
-#include "caf_gossip/batching_support.hpp"
+#include "caf_gossip/detail/batching_support.hpp"
 
 namespace caf_gossip {
 

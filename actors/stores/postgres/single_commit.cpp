@@ -8,7 +8,7 @@
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/commit_statement.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 
 namespace caf_gossip::postgres {
 

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "actors/stores/postgres/connection.hpp"
-#include "caf_gossip/batching_store.hpp"
-#include "caf_gossip/batching_support.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
+#include "caf_gossip/detail/batching_support.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "caf_gossip/json_store.hpp"
 
 namespace caf_gossip::postgres {
 

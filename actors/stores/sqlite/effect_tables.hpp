@@ -12,10 +12,10 @@
 #include <tl/expected.hpp>
 
 #include "actors/stores/sqlite/connection.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "caf_gossip/group_support.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

@@ -11,7 +11,7 @@
 #include "actors/stores/sqlite/effect_tables.hpp"
 #include "actors/stores/sqlite/entity_rows.hpp"
 #include "actors/stores/sqlite/json_rows.hpp"
-#include "caf_gossip/batching_support.hpp"
+#include "caf_gossip/detail/batching_support.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 

@@ -12,10 +12,10 @@
 
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/entity_rows.hpp"
-#include "caf_gossip/batching_support.hpp"
+#include "caf_gossip/detail/batching_support.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "caf_gossip/json_store.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

@@ -9,9 +9,9 @@
 #include <string_view>
 
 #include "actors/stores/sqlite/connection.hpp"
-#include "caf_gossip/batching_store.hpp"
-#include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
+#include "caf_gossip/detail/batching_support.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

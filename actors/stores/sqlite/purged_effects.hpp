@@ -12,7 +12,7 @@
 
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/tombstones.hpp"
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

@@ -19,8 +19,8 @@
 #include "actors/stores/sqlite/fenced_writer.hpp"
 #include "actors/stores/sqlite/json_rows.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "caf_gossip/json_store.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

@@ -15,7 +15,7 @@
 #include "actors/stores/sqlite/purged_effects.hpp"
 #include "actors/stores/sqlite/session.hpp"
 #include "actors/stores/sqlite/tombstones.hpp"
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 
 namespace caf_gossip {

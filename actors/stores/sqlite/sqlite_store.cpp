@@ -11,8 +11,8 @@
 #include "actors/stores/sqlite/leases.hpp"
 #include "actors/stores/sqlite/path_check.hpp"
 #include "actors/stores/sqlite/session.hpp"
-#include "caf_gossip/batching_support.hpp"
-#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/detail/batching_support.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 
 namespace caf_gossip {
 

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "actors/stores/sqlite/connection.hpp"
+#include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/entities/effects/erasure_search.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "caf_gossip/group_support.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

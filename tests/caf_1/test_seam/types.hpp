@@ -11,7 +11,7 @@
 #include <caf/detail/meta_object.hpp>
 #include <caf/type_id.hpp>
 
-#include "caf_gossip/type_ids.hpp"
+#include "caf_gossip/detail/type_ids.hpp"
 #include "test_seam/virtual_system.hpp"
 
 #define CAF_GOSSIP_TEST_FIELDS(type, ...)                                                          \

@@ -15,8 +15,8 @@
 #include <caf/sec.hpp>
 
 #include "actors/cluster/common/serialization/content.hpp"
-#include "caf_gossip/for_each_value.hpp"
-#include "caf_gossip/number_lists.hpp"
+#include "caf_gossip/detail/for_each_value.hpp"
+#include "caf_gossip/detail/number_lists.hpp"
 
 namespace caf_gossip {
 

@@ -9,9 +9,9 @@
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/base/text/thrown.hpp"
-#include "caf_gossip/for_each_value.hpp"
+#include "caf_gossip/detail/for_each_value.hpp"
+#include "caf_gossip/detail/number_lists.hpp"
 #include "caf_gossip/net/stack_end.hpp"
-#include "caf_gossip/number_lists.hpp"
 
 namespace caf_gossip {
 

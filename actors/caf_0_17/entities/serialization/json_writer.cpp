@@ -15,8 +15,8 @@
 #include "actors/entities/serialization/json_builder.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/entities/serialization/unordered_hash.hpp"
-#include "caf_gossip/for_each_value.hpp"
-#include "caf_gossip/std_optional.hpp"
+#include "caf_gossip/detail/for_each_value.hpp"
+#include "caf_gossip/detail/std_optional.hpp"
 #include "seam/errors.hpp"
 #include "seam/messages.hpp"
 

@@ -12,7 +12,7 @@
 #include "actors/caf_1/cluster/stream_items.hpp"
 #include "actors/cluster/common/serialization/content.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/caf_typed_streams.hpp"
+#include "caf_gossip/detail/caf_typed_streams.hpp"
 
 namespace caf_gossip {
 

@@ -7,8 +7,8 @@
 
 #include "actors/caf_1/cluster/stream_items.hpp"
 #include "actors/cluster/common/serialization/content.hpp"
-#include "caf_gossip/caf_fallbacks.hpp"
-#include "caf_gossip/caf_typed_streams.hpp"
+#include "caf_gossip/detail/caf_fallbacks.hpp"
+#include "caf_gossip/detail/caf_typed_streams.hpp"
 
 namespace caf_gossip {
 

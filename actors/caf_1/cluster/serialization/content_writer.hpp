@@ -15,7 +15,7 @@
 #include "actors/cluster/common/serialization/content_bytes.hpp"
 #include "actors/cluster/common/serialization/message_types.hpp"
 #include "actors/cluster/common/serialization/node_identity.hpp"
-#include "caf_gossip/number_lists.hpp"
+#include "caf_gossip/detail/number_lists.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {

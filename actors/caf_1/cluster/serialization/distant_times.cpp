@@ -3,7 +3,7 @@
 #include <cstdio>
 #include <string>
 
-#include "caf_gossip/caf_distant_times.hpp"
+#include "caf_gossip/detail/caf_distant_times.hpp"
 
 bool caf_gossip::detail::append_distant_time(
     std::string& text, std::chrono::sys_time<std::chrono::duration<long double>> time) {

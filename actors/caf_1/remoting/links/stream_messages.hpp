@@ -10,8 +10,8 @@
 
 #include "actors/caf_1/cluster/stream_items.hpp"
 #include "actors/remoting/links/stream_window.hpp"
-#include "caf_gossip/fields.hpp"
-#include "caf_gossip/type_ids.hpp"
+#include "caf_gossip/detail/fields.hpp"
+#include "caf_gossip/detail/type_ids.hpp"
 
 namespace caf_gossip {
 

@@ -18,7 +18,7 @@
 
 #include "actors/cluster/common/serialization/content.hpp"
 #include "actors/cluster/common/serialization/node_identity.hpp"
-#include "caf_gossip/std_optional.hpp"
+#include "caf_gossip/detail/std_optional.hpp"
 #include "test_seam/inspection.hpp"
 
 namespace caf_gossip::test {

@@ -14,7 +14,7 @@
 
 #include "actors/entities/serialization/json_builder.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/std_optional.hpp"
+#include "caf_gossip/detail/std_optional.hpp"
 #include "test_seam/types.hpp"
 
 namespace caf_gossip::test {

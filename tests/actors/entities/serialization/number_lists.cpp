@@ -12,8 +12,8 @@
 
 #include "actors/cluster/common/serialization/content.hpp"
 #include "caf_gossip/added_field.hpp"
+#include "caf_gossip/detail/state_class.hpp"
 #include "caf_gossip/portable.hpp"
-#include "caf_gossip/state_class.hpp"
 #include "test_seam/types.hpp"
 
 namespace caf_gossip::test {

@@ -14,11 +14,11 @@
 #include <caf/sec.hpp>
 #include <caf/serializer.hpp>
 
-#include "caf_gossip/bit_vector_reader.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/number_lists.hpp"
-#include "caf_gossip/serializable.hpp"
-#include "caf_gossip/std_optional.hpp"
+#include "caf_gossip/detail/bit_vector_reader.hpp"
+#include "caf_gossip/detail/number_lists.hpp"
+#include "caf_gossip/detail/serializable.hpp"
+#include "caf_gossip/detail/std_optional.hpp"
 
 namespace caf_gossip {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "caf_gossip/conformance/group_probe.hpp"
-#include "caf_gossip/conformance/store_probe.hpp"
+#include "caf_gossip/detail/conformance/group_probe.hpp"
+#include "caf_gossip/detail/conformance/store_probe.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 

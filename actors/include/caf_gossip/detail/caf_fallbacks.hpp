@@ -21,7 +21,7 @@
 #  include <caf/sec.hpp>
 #  include <caf/serializer.hpp>
 
-#  include "caf_gossip/caf_distant_times.hpp"
+#  include "caf_gossip/detail/caf_distant_times.hpp"
 
 namespace caf_gossip::detail {
 

@@ -14,7 +14,7 @@
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/serializable.hpp"
+#include "caf_gossip/detail/serializable.hpp"
 
 namespace caf_gossip::detail {
 

@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "caf_gossip/conditional_store.hpp"
-#include "caf_gossip/conformance/store_probe.hpp"
+#include "caf_gossip/detail/conformance/store_probe.hpp"
 
 namespace caf_gossip::conformance {
 

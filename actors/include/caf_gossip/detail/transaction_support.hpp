@@ -18,10 +18,10 @@
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/detail/state_class.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/participant.hpp"
 #include "caf_gossip/state_access.hpp"
-#include "caf_gossip/state_class.hpp"
 
 namespace caf_gossip::detail {
 

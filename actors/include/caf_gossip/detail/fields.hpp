@@ -17,7 +17,7 @@
 #if CAF_GOSSIP_CAF_1
 #  include <caf/inspector_access.hpp>
 
-#  include "caf_gossip/type_ids.hpp"
+#  include "caf_gossip/detail/type_ids.hpp"
 #else
 #  include <caf/meta/load_callback.hpp>
 #endif

@@ -7,7 +7,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/member_events.hpp"
 #include "caf_gossip/membership/snapshot.hpp"

@@ -43,7 +43,7 @@ struct inspector_access<std::optional<std::optional<T>>>
 #  include <caf/error.hpp>
 #  include <caf/serializer.hpp>
 
-#  include "caf_gossip/serializable.hpp"
+#  include "caf_gossip/detail/serializable.hpp"
 
 namespace caf_gossip {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "caf_gossip/conformance/row_checks.hpp"
-#include "caf_gossip/conformance/store_probe.hpp"
+#include "caf_gossip/detail/conformance/row_checks.hpp"
+#include "caf_gossip/detail/conformance/store_probe.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/store_records.hpp"

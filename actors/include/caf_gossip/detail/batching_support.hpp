@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip::detail {

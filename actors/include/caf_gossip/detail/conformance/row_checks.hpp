@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "caf_gossip/conformance/store_probe.hpp"
+#include "caf_gossip/detail/conformance/store_probe.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip::conformance {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/conformance/store_probe.hpp"
+#include "caf_gossip/detail/conformance/store_probe.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/transactional_store.hpp"

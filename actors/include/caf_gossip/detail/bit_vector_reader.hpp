@@ -18,7 +18,7 @@
 #  include <caf/deserializer.hpp>
 #  include <caf/error.hpp>
 
-#  include "caf_gossip/for_each_value.hpp"
+#  include "caf_gossip/detail/for_each_value.hpp"
 
 namespace caf_gossip {
 
