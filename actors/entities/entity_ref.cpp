@@ -30,7 +30,7 @@ public:
   }
 
 private:
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) override {
     if (element->content().match_elements<caf::exit_msg>())
       return; // An entity outlives the actors that are linked to its handle.
     const bool is_seen = may_be_seen(*element);

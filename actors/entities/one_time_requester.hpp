@@ -32,7 +32,7 @@ public:
   }
 
 private:
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit*) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit*) override {
     if (!element->mid.is_response() || has_response_.exchange(true))
       return;
     on_response_(compat::take_content(*element));

@@ -95,7 +95,7 @@ public:
   }
 
 private:
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit*) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit*) override {
     receive_(*element);
   }
 

@@ -15,7 +15,7 @@ class task final : public compat::job {
 public:
   explicit task(std::function<void()> what) : what_(std::move(what)) {}
 
-  resume_result resume(compat::execution_unit*, std::size_t) override {
+  resume_result resume(detail::execution_unit*, std::size_t) override {
     what_();
     return awaiting_message;
   }

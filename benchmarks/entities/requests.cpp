@@ -47,7 +47,7 @@ struct party {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, party& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, party& x) {
   return compat::fields(f, x, "steps", x.steps, "caller", x.caller);
 }
 

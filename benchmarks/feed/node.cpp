@@ -76,7 +76,7 @@ struct totals {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, totals& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, totals& x) {
   return compat::fields(f, x, "count", x.count, "next_index", x.next_index);
 }
 

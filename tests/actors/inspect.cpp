@@ -203,7 +203,7 @@ struct serializing_fixture {
   buffer write(T value) {
     buffer result;
     caf::binary_serializer sink{node.sys(), result};
-    BOOST_TEST(!compat::apply(sink, value));
+    BOOST_TEST(!detail::apply(sink, value));
     return result;
   }
 
@@ -211,7 +211,7 @@ struct serializing_fixture {
   T read(const buffer& bytes) {
     T result;
     caf::binary_deserializer source{node.sys(), bytes};
-    BOOST_TEST(!compat::apply(source, result));
+    BOOST_TEST(!detail::apply(source, result));
     BOOST_TEST(source.remaining() == 0U);
     return result;
   }
@@ -287,7 +287,7 @@ BOOST_FIXTURE_TEST_CASE(refuses_what_is_cut_off, serializing_fixture) {
     const buffer part(whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(length));
     member_status_changed result;
     caf::binary_deserializer source{node.sys(), part};
-    BOOST_TEST(!!compat::apply(source, result), "after " << length << " bytes");
+    BOOST_TEST(!!detail::apply(source, result), "after " << length << " bytes");
   }
 }
 

@@ -20,7 +20,7 @@ struct fragile {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, fragile& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, fragile& x) {
   if (x.number < 0)
     throw x.number;
   return inspect_fields(f, "fragile", "number", x.number);
@@ -34,7 +34,7 @@ struct unreadable {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, unreadable& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, unreadable& x) {
   auto result = inspect_fields(f, "unreadable", "number", x.number);
   if (x.number != 0)
     throw x.number;

@@ -39,7 +39,7 @@ template <class Inspector>
 auto inspect(Inspector& f, samples& x) {
   auto result = compat::fields(f, x, "values", x.values, added_in<1>("added", x.added, {}));
   if (std::string other(100, 'x'); samples::saves_another_state)
-    BOOST_REQUIRE(save_state([&](caf::serializer& sink) { return compat::apply(sink, other); }));
+    BOOST_REQUIRE(save_state([&](caf::serializer& sink) { return detail::apply(sink, other); }));
   if (std::exchange(samples::throws, false))
     throw std::runtime_error{"broken"};
   return result;

@@ -24,10 +24,10 @@ namespace {
 
 struct silent_actor final : compat::proxy_base {
   using compat::proxy_base::proxy_base;
-  void on_enqueue(caf::mailbox_element_ptr, compat::execution_unit*) override {}
+  void on_enqueue(caf::mailbox_element_ptr, detail::execution_unit*) override {}
   void on_attach() override {}
   [[nodiscard]] const char* name() const override { return "silent_actor"; }
-  void kill_proxy(compat::execution_unit*, caf::error) override {}
+  void kill_proxy(detail::execution_unit*, caf::error) override {}
 };
 
 /// A node with two actors. The sender knows the number of one, and the id of the other.

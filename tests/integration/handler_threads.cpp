@@ -276,7 +276,7 @@ BOOST_AUTO_TEST_CASE(follow_the_settings) {
 
 BOOST_AUTO_TEST_CASE(give_an_actor_no_more_than_max_throughput_in_a_turn) {
   struct recording_job final : compat::job {
-    resume_result resume(compat::execution_unit*, std::size_t messages) override {
+    resume_result resume(detail::execution_unit*, std::size_t messages) override {
       granted = messages;
       return awaiting_message;
     }

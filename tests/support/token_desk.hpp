@@ -24,7 +24,7 @@ struct desk_state {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, desk_state& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, desk_state& x) {
   return compat::fields(f, x, "note", x.note, "held", x.held);
 }
 

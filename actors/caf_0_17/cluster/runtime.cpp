@@ -20,7 +20,7 @@ void thread_started(caf::actor_system& sys) {
 std::optional<caf::actor_factory_result> spawn_by_name(caf::actor_system& sys,
                                                        const std::string& name,
                                                        caf::message& arguments,
-                                                       execution_unit* ctx) {
+                                                       detail::execution_unit* ctx) {
   const auto& factories = sys.config().actor_factories;
   const auto factory = factories.find(name);
   if (factory == factories.end())

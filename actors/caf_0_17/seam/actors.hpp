@@ -25,12 +25,12 @@ public:
   explicit intercepting(caf::actor_config& cfg) : Base(cfg) {}
 
   using Base::enqueue;
-  void enqueue(caf::mailbox_element_ptr element, execution_unit* ctx) final {
+  void enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) final {
     on_enqueue(std::move(element), ctx);
   }
 
 protected:
-  virtual void on_enqueue(caf::mailbox_element_ptr element, execution_unit* ctx) = 0;
+  virtual void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) = 0;
 };
 
 /// An actor without a mailbox. It may override `on_destroy`, which runs when the last handle is

@@ -47,7 +47,7 @@ make_element(caf::strong_actor_ptr sender, caf::message_id id, caf::message cont
 /// Sends without a check of the types. `receiver` is any handle, or a pointer to an actor.
 template <class Handle>
 void enqueue(const Handle& receiver, caf::strong_actor_ptr sender, caf::message_id id,
-             caf::message content, execution_unit* ctx) {
+             caf::message content, detail::execution_unit* ctx) {
   receiver->enqueue(std::move(sender), id, std::move(content), ctx);
 }
 
@@ -151,10 +151,10 @@ protected:
   /// The `sender` that the request had before this stage.
   [[nodiscard]] const caf::strong_actor_ptr& requester() const { return requester_; }
   /// The element has the `sender`, `mid` and stages that the request had before this stage.
-  virtual void on_response(caf::mailbox_element_ptr response, execution_unit* ctx) = 0;
+  virtual void on_response(caf::mailbox_element_ptr response, detail::execution_unit* ctx) = 0;
 
 private:
-  void on_enqueue(caf::mailbox_element_ptr response, execution_unit* ctx) final {
+  void on_enqueue(caf::mailbox_element_ptr response, detail::execution_unit* ctx) final {
     on_response(std::move(response), ctx);
   }
 
@@ -198,7 +198,7 @@ caf::strong_actor_ptr push_stage(caf::actor_system& sys, caf::mailbox_element& r
 
 /// Sends the error for an exception to the sender of a one-way message, if CAF would.
 inline void report_exception(const caf::strong_actor_ptr& /*stage*/, const caf::error&,
-                             execution_unit*) {}
+                             detail::execution_unit*) {}
 
 /// Gives one actor the same `current_sender()` for all messages of a sender, whatever their stages.
 /// Only for that actor's thread.
@@ -219,7 +219,7 @@ inline void poll_stages(const caf::actor_system&) {}
 /// Sends a response to the last of `stages`. Returns false, and does nothing, if there is none.
 [[nodiscard]] inline bool pass_to_stage(const caf::strong_actor_ptr& requester,
                                         caf::message_id request, stage_list& stages,
-                                        caf::message& content, execution_unit* ctx) {
+                                        caf::message& content, detail::execution_unit* ctx) {
   if (stages.empty())
     return false;
   const auto next = std::move(stages.back());

@@ -40,11 +40,12 @@ class job : public caf::resumable, public caf::ref_counted {
 inline void schedule(caf::actor_system& sys, caf::resumable* work) {
   sys.scheduler().enqueue(work);
 }
-inline void run_later(execution_unit& unit, caf::resumable* work) {
+inline void run_later(detail::execution_unit& unit, caf::resumable* work) {
   unit.exec_later(work);
 }
 
-[[nodiscard]] inline bool belongs_to(const execution_unit& unit, const caf::actor_system& sys) {
+[[nodiscard]] inline bool belongs_to(const detail::execution_unit& unit,
+                                     const caf::actor_system& sys) {
   return &unit.system() == &sys;
 }
 
@@ -82,7 +83,7 @@ void thread_started(caf::actor_system& sys);
 [[nodiscard]] std::optional<caf::actor_factory_result> spawn_by_name(caf::actor_system& sys,
                                                                      const std::string& name,
                                                                      caf::message& arguments,
-                                                                     execution_unit* ctx);
+                                                                     detail::execution_unit* ctx);
 
 /// One pointer for each actor system, null at first.
 [[nodiscard]] void* module_address(caf::actor_system& sys);

@@ -51,7 +51,7 @@ public:
 
   explicit requester_monitor(caf::actor_control_block* stand_in) : stand_in_(stand_in) {}
 
-  void actor_exited(const caf::error& reason, execution_unit* ctx) override {
+  void actor_exited(const caf::error& reason, detail::execution_unit* ctx) override {
     if (const auto stand_in = stand_in_.lock())
       stand_in->get()->cleanup(caf::error{reason}, ctx);
   }
@@ -69,7 +69,7 @@ public:
   using response_stage::response_stage;
 
 private:
-  void on_response(caf::mailbox_element_ptr, execution_unit*) override {}
+  void on_response(caf::mailbox_element_ptr, detail::execution_unit*) override {}
 };
 
 } // namespace
@@ -98,7 +98,7 @@ caf::strong_actor_ptr response_stage::take_later_stage(caf::message_id id) {
 }
 
 /// The result of a handler for an anonymous message is no response for CAF.
-void response_stage::on_enqueue(caf::mailbox_element_ptr element, execution_unit* ctx) {
+void response_stage::on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) {
   const auto id = element->mid;
   if (const auto later = id.is_response() ? take_later_stage(id) : nullptr) {
     later->enqueue(std::move(element), ctx);
@@ -152,7 +152,7 @@ void response_stage::on_unreachable() {
 }
 
 void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
-                      execution_unit* ctx) {
+                      detail::execution_unit* ctx) {
   if (const auto& source = *response_stage::of(stage); !source.request_.is_request())
     enqueue(source.previous_, nullptr, caf::make_message_id(), caf::make_message(reason), ctx);
 }

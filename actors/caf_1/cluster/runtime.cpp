@@ -54,7 +54,7 @@ void thread_started(caf::actor_system& sys) {
 std::optional<caf::actor_factory_result> spawn_by_name(caf::actor_system& sys,
                                                        const std::string& name,
                                                        caf::message& arguments,
-                                                       execution_unit* ctx) {
+                                                       detail::execution_unit* ctx) {
   auto actor = sys.spawn<caf::strong_actor_ptr>(name, arguments, ctx, false);
   if (!actor && actor.error() == caf::sec::cannot_spawn_actor_from_arguments)
     return caf::actor_factory_result{};

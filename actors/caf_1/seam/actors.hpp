@@ -24,13 +24,13 @@ class intercepting : public Base {
 public:
   explicit intercepting(caf::actor_config& cfg) : Base(cfg) {}
 
-  bool enqueue(caf::mailbox_element_ptr element, execution_unit* ctx) final {
+  bool enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) final {
     on_enqueue(std::move(element), ctx);
     return true;
   }
 
 protected:
-  virtual void on_enqueue(caf::mailbox_element_ptr element, execution_unit* ctx) = 0;
+  virtual void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) = 0;
 };
 
 /// Is the actor system past the `stop` of the module? Then CAF clears its registry under a lock. An
@@ -50,7 +50,8 @@ public:
 protected:
   virtual void on_destroy() {}
 
-  bool handle_system_message(caf::mailbox_element& element, execution_unit* ctx, bool traps_exit) {
+  bool handle_system_message(caf::mailbox_element& element, detail::execution_unit* ctx,
+                             bool traps_exit) {
     if (traps_exit || !element.content().match_elements<caf::exit_msg>())
       return false;
     if (auto reason = element.content().get_as<caf::exit_msg>(0).reason)

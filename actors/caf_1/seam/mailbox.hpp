@@ -30,7 +30,7 @@ make_element(caf::strong_actor_ptr sender, caf::message_id id, caf::message cont
 
 template <class Handle>
 void enqueue(const Handle& receiver, caf::strong_actor_ptr sender, caf::message_id id,
-             caf::message content, execution_unit* ctx) {
+             caf::message content, detail::execution_unit* ctx) {
   receiver->enqueue(make_element(std::move(sender), id, std::move(content)), ctx);
 }
 
@@ -129,19 +129,19 @@ public:
 
 protected:
   [[nodiscard]] const caf::strong_actor_ptr& requester() const { return previous_; }
-  virtual void on_response(caf::mailbox_element_ptr response, execution_unit* ctx) = 0;
+  virtual void on_response(caf::mailbox_element_ptr response, detail::execution_unit* ctx) = 0;
 
 private:
   friend class sender_table;
   friend bool pop_stage(caf::mailbox_element& request, const caf::strong_actor_ptr& stage);
   friend void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
-                               execution_unit* ctx);
+                               detail::execution_unit* ctx);
   friend void poll_stages(const caf::actor_system& sys);
 
   /// CAF's own flags are in the lower bits.
   static constexpr int is_stage_flag = 1 << 29;
 
-  void on_enqueue(caf::mailbox_element_ptr element, execution_unit* ctx) final;
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) final;
   void on_unreachable() final;
   void force_close_mailbox() final { is_unreachable_ = true; }
   bool add_backlink(caf::abstract_actor* other) final;
@@ -225,7 +225,7 @@ inline bool pop_stage(caf::mailbox_element& request, const caf::strong_actor_ptr
 }
 
 void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
-                      execution_unit* ctx);
+                      detail::execution_unit* ctx);
 
 class sender_table {
 public:
@@ -245,7 +245,7 @@ private:
 void poll_stages(const caf::actor_system& sys);
 
 [[nodiscard]] inline bool pass_to_stage(const caf::strong_actor_ptr&, caf::message_id, stage_list&,
-                                        caf::message&, execution_unit*) {
+                                        caf::message&, detail::execution_unit*) {
   return false;
 }
 

@@ -52,12 +52,12 @@ class job : public caf::resumable, public caf::ref_counted {
 inline void schedule(caf::actor_system& sys, caf::resumable* work) {
   sys.scheduler().schedule(work);
 }
-inline void run_later(execution_unit& unit, caf::resumable* work) {
+inline void run_later(detail::execution_unit& unit, caf::resumable* work) {
   unit.delay(work);
 }
 
 /// A scheduler does not name its system. Any scheduler can run a job of the library.
-[[nodiscard]] inline bool belongs_to(const execution_unit&, const caf::actor_system&) {
+[[nodiscard]] inline bool belongs_to(const detail::execution_unit&, const caf::actor_system&) {
   return true;
 }
 
@@ -82,7 +82,7 @@ void thread_started(caf::actor_system& sys);
 [[nodiscard]] std::optional<caf::actor_factory_result> spawn_by_name(caf::actor_system& sys,
                                                                      const std::string& name,
                                                                      caf::message& arguments,
-                                                                     execution_unit* ctx);
+                                                                     detail::execution_unit* ctx);
 
 [[nodiscard]] void* module_address(caf::actor_system& sys);
 void set_module_address(caf::actor_system& sys, void* address);

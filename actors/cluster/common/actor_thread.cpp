@@ -16,9 +16,9 @@ namespace caf_gossip {
 
 namespace {
 
-thread_local compat::execution_unit* working_entrance = nullptr;
+thread_local detail::execution_unit* working_entrance = nullptr;
 
-void terminate_after_exception(caf::resumable& job, compat::execution_unit& unit,
+void terminate_after_exception(caf::resumable& job, detail::execution_unit& unit,
                                const std::string& text) {
   auto* const actor = dynamic_cast<caf::local_actor*>(&job);
   if (actor != nullptr && !compat::is_terminated(*actor))
@@ -29,7 +29,7 @@ void terminate_after_exception(caf::resumable& job, compat::execution_unit& unit
 
 } // namespace
 
-bool run_for_a_while(caf::resumable& job, compat::execution_unit& unit, std::size_t messages_max) {
+bool run_for_a_while(caf::resumable& job, detail::execution_unit& unit, std::size_t messages_max) {
   auto result = caf::resumable::done;
   if (const auto thrown = thrown_by([&] { result = job.resume(&unit, messages_max); }))
     terminate_after_exception(job, unit, *thrown);
@@ -55,7 +55,7 @@ actor_thread::~actor_thread() {
   stop();
 }
 
-compat::execution_unit* actor_thread::current_entrance() {
+detail::execution_unit* actor_thread::current_entrance() {
   return working_entrance;
 }
 

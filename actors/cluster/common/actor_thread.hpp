@@ -35,7 +35,7 @@ inline constexpr std::size_t messages_per_turn_max = 64;
 
 /// Lets an actor take some messages. Returns whether it has more to do; if not, it is released.
 /// An exception that CAF lets escape, as from `on_exit`, terminates only the actor.
-[[nodiscard]] bool run_for_a_while(caf::resumable& job, compat::execution_unit& unit,
+[[nodiscard]] bool run_for_a_while(caf::resumable& job, detail::execution_unit& unit,
                                    std::size_t messages_max = messages_per_turn_max);
 
 /// Calls `body` between the system's thread hooks and with its logger, as CAF's own threads do.
@@ -54,10 +54,10 @@ public:
   void stop();
 
   /// An actor that gets its messages with this unit runs here.
-  [[nodiscard]] compat::execution_unit* entrance() { return &entrance_; }
+  [[nodiscard]] detail::execution_unit* entrance() { return &entrance_; }
 
   /// Returns the entrance of the thread on which the calling actor runs; nullptr on other threads.
-  [[nodiscard]] static compat::execution_unit* current_entrance();
+  [[nodiscard]] static detail::execution_unit* current_entrance();
 
   /// Calls `what` at that time, in place of the last alarm of the same actor. `never` = not at all.
   void set_alarm(caf::actor_id whose, time_point when, std::function<void()> what);
@@ -119,14 +119,14 @@ public:
         thread_(std::move(thread)),
         follows_links_(follows_links) {}
 
-  void launch(compat::execution_unit* ctx, bool lazy, bool hide) override {
+  void launch(detail::execution_unit* ctx, bool lazy, bool hide) override {
     Base::launch(thread_ ? thread_->entrance() : ctx, lazy, hide);
   }
 
 protected:
   [[nodiscard]] actor_thread* own_thread() const { return thread_.get(); }
 
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) override {
     if (const auto& content = element->content();
         !follows_links_ && compat::holds_only<caf::exit_msg>(content))
       if (const auto& signal = content.template get_as<caf::exit_msg>(0);

@@ -192,7 +192,7 @@ caf::message as_delivered(caf::message answer) {
 }
 
 void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
-                  const caf::error& why, compat::execution_unit* ctx) {
+                  const caf::error& why, detail::execution_unit* ctx) {
   if (!asker || !request.is_request())
     return;
   auto content = caf::make_message(why);

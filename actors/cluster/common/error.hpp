@@ -63,7 +63,7 @@ using compat::fulfil;
 /// Tells whoever asked that no answer will come, and why. Nothing happens for messages that are no
 /// requests.
 void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
-                  const caf::error& why, compat::execution_unit* ctx = nullptr);
+                  const caf::error& why, detail::execution_unit* ctx = nullptr);
 
 /// Like `sys.render`, but a renderer of the user may throw.
 [[nodiscard]] std::string render_error(const caf::actor_system& sys, const caf::error& reason);

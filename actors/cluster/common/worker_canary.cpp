@@ -14,7 +14,7 @@ class worker_canary::job final : public compat::job {
 public:
   explicit job(std::shared_ptr<signals> target) : signals_(std::move(target)) {}
 
-  resume_result resume(compat::execution_unit*, std::size_t) override {
+  resume_result resume(detail::execution_unit*, std::size_t) override {
     signals_of_this_worker() = signals_;
     --signals_->waiting;
     note_progress();

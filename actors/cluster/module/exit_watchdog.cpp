@@ -34,7 +34,7 @@ class worker_probe_job final : public compat::job {
 public:
   explicit worker_probe_job(std::shared_ptr<void> token) : token_(std::move(token)) {}
 
-  resume_result resume(compat::execution_unit*, std::size_t) override {
+  resume_result resume(detail::execution_unit*, std::size_t) override {
     token_.reset();
     return awaiting_message;
   }

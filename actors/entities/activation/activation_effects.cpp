@@ -70,7 +70,7 @@ void entity_activation::handle_durable(entity_body& body, caf::mailbox_element& 
 }
 
 bool entity_activation::consume_without_actor(const inbox_message& message,
-                                              compat::execution_unit* ctx) {
+                                              detail::execution_unit* ctx) {
   if (!turn().committed().empty() || !detail::needs_no_handler({}, message.payload))
     return false;
   detail::consume_without_handler(turn(), message);

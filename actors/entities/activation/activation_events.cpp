@@ -43,7 +43,7 @@ bool entity_activation::admit_event(const detail::durable_delivery& delivery, in
 }
 
 /// `follow` retries the delayed events, but this event was not delayed before its turn's end.
-void entity_activation::retry_if_followed(const inbox_message& event, compat::execution_unit* ctx) {
+void entity_activation::retry_if_followed(const inbox_message& event, detail::execution_unit* ctx) {
   if (follows_of(*region_).before_handler({region_->name(), key_}, event)
       != detail::event_action::wait)
     drive(ctx, [this](entity_core& core, time_point now) { core.reread_inbox(key_, now); });

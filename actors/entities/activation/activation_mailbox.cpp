@@ -23,7 +23,7 @@
 namespace caf_gossip {
 
 void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_message&& message,
-                                compat::execution_unit* ctx) {
+                                detail::execution_unit* ctx) {
   prefetch(*this);
   auto& envelope = static_cast<entity_envelope&>(*message.payload);
   const auto load = mailbox_.load();
@@ -148,7 +148,7 @@ bool entity_activation::report_unhandled() {
   return true;
 }
 
-void entity_activation::execute_without_actor(entity_message command, compat::execution_unit* ctx) {
+void entity_activation::execute_without_actor(entity_message command, detail::execution_unit* ctx) {
   const auto element =
       entity_envelope::address(entity_envelope::addressee::activation, std::move(command));
   const bool deletes = execute(entity_envelope::in(*element)->element(), nullptr, ctx);
@@ -158,7 +158,7 @@ void entity_activation::execute_without_actor(entity_message command, compat::ex
 }
 
 bool entity_activation::execute(caf::mailbox_element& command, entity_body* active,
-                                compat::execution_unit* ctx) {
+                                detail::execution_unit* ctx) {
   machine_.passivation().note_delivery();
   if (auto response = command_response(command, *region_, key_, turn(), active))
     add_output({std::make_unique<held_response>(shared_from_this(), std::move(response))},

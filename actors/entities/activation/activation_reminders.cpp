@@ -38,7 +38,7 @@ public:
         key_(std::move(key)),
         name_(std::move(name)) {}
 
-  void on_response(caf::mailbox_element_ptr result, compat::execution_unit*) override {
+  void on_response(caf::mailbox_element_ptr result, detail::execution_unit*) override {
     if (!result->content().match_elements<caf::error>())
       return;
     const auto& failure = result->content().get_as<caf::error>(0);
@@ -64,7 +64,7 @@ private:
 
 } // namespace
 
-void entity_activation::announce_next_reminder(compat::execution_unit* ctx) {
+void entity_activation::announce_next_reminder(detail::execution_unit* ctx) {
   const auto now = std::chrono::floor<std::chrono::milliseconds>(region_->time_of_day()).count();
   if (const auto next = next_reminder_time(turn().header(), now);
       next != no_wake && due_reminder(turn().header(), now) != nullptr)
@@ -72,7 +72,7 @@ void entity_activation::announce_next_reminder(compat::execution_unit* ctx) {
 }
 
 void entity_activation::wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
-                             compat::execution_unit* ctx) {
+                             detail::execution_unit* ctx) {
   await_worker(ctx);
   compat::enqueue(actor, nullptr, caf::make_message_id(),
                   caf::make_message(
@@ -80,13 +80,13 @@ void entity_activation::wake(const caf::strong_actor_ptr& actor, entity_action::
                   ctx);
 }
 
-void entity_activation::await_worker(compat::execution_unit* ctx) {
+void entity_activation::await_worker(detail::execution_unit* ctx) {
   awaits_worker_ = true;
   if (handler_thread_ != std::thread::id{}) // It may keep that worker for long.
     note_worker(ctx);
 }
 
-void entity_activation::note_worker(compat::execution_unit* ctx) {
+void entity_activation::note_worker(detail::execution_unit* ctx) {
   if (awaits_worker_.load(std::memory_order_relaxed) && awaits_worker_.exchange(false))
     drive(ctx, [this](entity_core& core, time_point now) { core.wakeup_started(key_, now); });
 }

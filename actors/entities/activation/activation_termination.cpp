@@ -48,7 +48,7 @@ bool is_missed_silently(const caf::mailbox_element& element) {
 
 void entity_activation::passivate(const caf::strong_actor_ptr& actor,
                                   const entity_action::passivate& action,
-                                  compat::execution_unit* ctx) {
+                                  detail::execution_unit* ctx) {
   const bool drains = action.mode == passivation_mode::drain;
   if (machine_.request_passivation(action.mode, action.is_forgotten))
     compat::enqueue(
@@ -138,7 +138,7 @@ error entity_activation::abandonment_error() {
   return {errc::entity_failed, "its shard has migrated while it did not react"};
 }
 
-void entity_activation::abandon(bool is_leaving, compat::execution_unit* ctx) {
+void entity_activation::abandon(bool is_leaving, detail::execution_unit* ctx) {
   std::unique_lock guard{mutex_};
   const bool is_complete = turn().is_current() || region_->config().tracks_changes();
   if (turn().is_closed() || machine_.is_abandoned() || (!is_complete && !is_leaving))
@@ -219,7 +219,7 @@ bool entity_activation::is_unsubscribed(const entity_message& message) const {
 
 /// A publication that was under way must not bring a deleted entity back.
 bool entity_activation::close_if_unsubscribed(const entity_message& message,
-                                              compat::execution_unit* ctx) {
+                                              detail::execution_unit* ctx) {
   if (!is_unsubscribed(message) || !decode_record(turn().committed()))
     return false;
   is_absent_ = true;
@@ -227,19 +227,19 @@ bool entity_activation::close_if_unsubscribed(const entity_message& message,
   return true;
 }
 
-void entity_activation::close_without_actor(compat::execution_unit* ctx) {
+void entity_activation::close_without_actor(detail::execution_unit* ctx) {
   machine_.passivation().note_delivery(); // A successor can take the messages that come meanwhile.
   close(nullptr, {}, ctx);
 }
 
-void entity_activation::failed_to_spawn(const std::string& exception, compat::execution_unit* ctx) {
+void entity_activation::failed_to_spawn(const std::string& exception, detail::execution_unit* ctx) {
   const auto reason = "the constructor of its state has thrown: " + exception;
   region_->monitor().log_exception(key_, reason);
   close(nullptr, reason, ctx);
 }
 
 void entity_activation::close(caf::scheduled_actor* self, const std::string& reason,
-                              compat::execution_unit* ctx) {
+                              detail::execution_unit* ctx) {
   std::optional<error> rejection;
   if (!machine_.passivation().has_taken_input())
     rejection = detail::encode_failure(errc::invalid_state, detail::failure_cause::handler,

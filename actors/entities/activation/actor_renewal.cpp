@@ -49,7 +49,7 @@ bool sees_timers(caf::actor_control_block& self) {
 }
 
 /// Gives the actor an input that runs no handler.
-void send_empty_input(const caf::strong_actor_ptr& actor, compat::execution_unit* ctx) {
+void send_empty_input(const caf::strong_actor_ptr& actor, detail::execution_unit* ctx) {
   compat::enqueue(actor, nullptr, caf::make_message_id(), caf::make_message(wakeup_signal{no_wake}),
                   ctx);
 }

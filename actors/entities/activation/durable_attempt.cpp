@@ -121,7 +121,7 @@ void durable_attempt::respond(const caf::message* content) {
   activation_->post_result(work_, std::move(result));
 }
 
-void durable_attempt::on_response(caf::mailbox_element_ptr response, compat::execution_unit*) {
+void durable_attempt::on_response(caf::mailbox_element_ptr response, detail::execution_unit*) {
   if (has_result_.exchange(true))
     return;
   const auto content = compat::take_content(*response);

@@ -29,7 +29,7 @@ public:
                   std::shared_ptr<const inbox_message> message, detail::work_ref work);
 
 private:
-  void on_response(caf::mailbox_element_ptr response, compat::execution_unit*) override;
+  void on_response(caf::mailbox_element_ptr response, detail::execution_unit*) override;
   void on_destroy() override;
   /// For a durable request.
   void become_requester(caf::mailbox_element& request);

@@ -571,7 +571,7 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
 }
 
 turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
-                                      compat::execution_unit* ctx, response_interceptor* request) {
+                                      detail::execution_unit* ctx, response_interceptor* request) {
   if (turn().is_deleting() && region_->config().has_events)
     detail::add_deletion_event(*region_, key_, turn());
   conclude_tokens(*this);
@@ -620,7 +620,7 @@ turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
 }
 
 void entity_activation::submit(std::unique_lock<std::mutex>& guard, turn_result& result,
-                               compat::execution_unit* ctx) {
+                               detail::execution_unit* ctx) {
   if (machine_.is_abandoned()) {
     result.needs_core = false;
     for (auto& output : result.outputs)
@@ -638,7 +638,7 @@ void entity_activation::submit(std::unique_lock<std::mutex>& guard, turn_result&
   }
 }
 
-void entity_activation::drive(compat::execution_unit* ctx,
+void entity_activation::drive(detail::execution_unit* ctx,
                               const std::function<void(entity_core&, time_point)>& input) {
   region_->drive(ctx, [&](entity_core& core, time_point now) {
     if (!machine_.is_abandoned())
@@ -654,7 +654,7 @@ caf::strong_actor_ptr entity_activation::durability_barrier(caf::actor_system& s
 }
 
 void entity_activation::add_output(turn_output output, turn_number origin,
-                                   compat::execution_unit* ctx,
+                                   detail::execution_unit* ctx,
                                    const response_interceptor* source) {
   std::unique_lock guard{mutex_};
   if (source != nullptr && source->is_rolled_back)
@@ -668,7 +668,7 @@ void entity_activation::add_output(turn_output output, turn_number origin,
                     caf::make_message(wakeup_signal{no_wake}), ctx);
 }
 
-void entity_activation::settle(const std::optional<error>& failure, compat::execution_unit* ctx) {
+void entity_activation::settle(const std::optional<error>& failure, detail::execution_unit* ctx) {
   std::unique_lock guard{mutex_};
   auto result = turn().settle(failure);
   submit(guard, result, ctx);

@@ -113,42 +113,42 @@ public:
   void note_transaction(entity_body& body, caf::message_id request);
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
   /// next.
-  void announce_next_reminder(compat::execution_unit* ctx);
+  void announce_next_reminder(detail::execution_unit* ctx);
 
   // -- for the executor ---------------------------------------------------------------------------
 
   /// Rejects the message if the mailbox is full.
   void deliver(const caf::strong_actor_ptr& actor, entity_message&& message,
-               compat::execution_unit* ctx);
+               detail::execution_unit* ctx);
   void passivate(const caf::strong_actor_ptr& actor, const entity_action::passivate& action,
-                 compat::execution_unit* ctx);
+                 detail::execution_unit* ctx);
   void wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
-            compat::execution_unit* ctx);
+            detail::execution_unit* ctx);
   [[nodiscard]] bool has_unread_requests() const { return mailbox_.load().messages > 0; }
   /// A copy of the signal runs after the present turn. Send the signal all the same, because the
   /// actor may be idle by now, skip the copy, or restart.
   void let_overtake(durable_signal& signal);
   /// The core wants `wakeup_started` for the signal that follows.
-  void await_worker(compat::execution_unit* ctx);
+  void await_worker(detail::execution_unit* ctx);
   /// See `entity_action::abandon`. Copies of its unread messages migrate, and the actor terminates
   /// when it runs again.
-  void abandon(bool is_leaving, compat::execution_unit* ctx);
+  void abandon(bool is_leaving, detail::execution_unit* ctx);
   /// These five terminate an activation that has no actor.
-  void execute_without_actor(entity_message command, compat::execution_unit* ctx);
+  void execute_without_actor(entity_message command, detail::execution_unit* ctx);
   /// Returns false, and does nothing, unless the entity has no subscription for this publication.
-  bool close_if_unsubscribed(const entity_message& message, compat::execution_unit* ctx);
+  bool close_if_unsubscribed(const entity_message& message, detail::execution_unit* ctx);
   /// The same, unless the message needs no handler.
-  bool consume_without_actor(const inbox_message& message, compat::execution_unit* ctx);
-  void close_without_actor(compat::execution_unit* ctx);
-  void failed_to_spawn(const std::string& exception, compat::execution_unit* ctx);
+  bool consume_without_actor(const inbox_message& message, detail::execution_unit* ctx);
+  void close_without_actor(detail::execution_unit* ctx);
+  void failed_to_spawn(const std::string& exception, detail::execution_unit* ctx);
   [[nodiscard]] unread_messages take_unread();
 
   // -- for the response path, on any thread -------------------------------------------------------
 
   /// See `entity_turn`.
-  void add_output(turn_output output, turn_number origin, compat::execution_unit* ctx,
+  void add_output(turn_output output, turn_number origin, detail::execution_unit* ctx,
                   const response_interceptor* source = nullptr);
-  void settle(const std::optional<error>& failure, compat::execution_unit* ctx);
+  void settle(const std::optional<error>& failure, detail::execution_unit* ctx);
   /// Calls `update` in the present turn, or from another thread in a later turn, if there is one.
   void post(std::function<void(detail::activation_machine&)> update);
   /// Posts the result of a keyed or durable handler.
@@ -233,14 +233,14 @@ private:
   /// Commits or rolls back the prepared turn, and lets the actor continue or terminate.
   void finish_turn(entity_body& body, const invocation& call);
   /// Passes the result of the prepared turn on, and returns the rest of it.
-  turn_result commit(caf::strong_actor_ptr streaming_actor, compat::execution_unit* ctx,
+  turn_result commit(caf::strong_actor_ptr streaming_actor, detail::execution_unit* ctx,
                      response_interceptor* request = nullptr);
   /// Unlocks.
   void submit(std::unique_lock<std::mutex>& guard, turn_result& result,
-              compat::execution_unit* ctx);
+              detail::execution_unit* ctx);
 
   /// Passes an input to the core, unless the activation was abandoned.
-  void drive(compat::execution_unit* ctx,
+  void drive(detail::execution_unit* ctx,
              const std::function<void(entity_core&, time_point)>& input);
 
   // activation_mailbox.cpp
@@ -256,11 +256,11 @@ private:
   /// No handler matches the message of the present call. Returns whether that was reported.
   bool report_unhandled();
   /// Returns whether the command deletes the entity.
-  bool execute(caf::mailbox_element& command, entity_body* active, compat::execution_unit* ctx);
+  bool execute(caf::mailbox_element& command, entity_body* active, detail::execution_unit* ctx);
 
   // activation_reminders.cpp
   /// The actor has a worker, so its wakeup no longer delays other actors.
-  void note_worker(compat::execution_unit* ctx);
+  void note_worker(detail::execution_unit* ctx);
   void on_wakeup(entity_body& body, caf::mailbox_element& signal, const detail::actor_facts& facts,
                  invocation& call);
   void fire(entity_body& body, const reminder_entry& fired, wake_time now, invocation& call);
@@ -274,7 +274,7 @@ private:
   // activation_events.cpp
   /// Returns false if the event needs no handler here; the turn then skips or delays the event.
   bool admit_event(const detail::durable_delivery& delivery, invocation& call);
-  void retry_if_followed(const inbox_message& event, compat::execution_unit* ctx);
+  void retry_if_followed(const inbox_message& event, detail::execution_unit* ctx);
   /// No handler matches. Returns false unless the message is an event that may be skipped.
   bool skip_unhandled_event(const invocation& call);
   /// For a prepared turn in which the entity deletes itself.
@@ -299,7 +299,7 @@ private:
   void stop(entity_body& body, bool is_idle);
   [[nodiscard]] bool is_unsubscribed(const entity_message& message) const;
   [[nodiscard]] std::vector<entity_message> drain_mailbox(caf::scheduled_actor& self);
-  void close(caf::scheduled_actor* self, const std::string& reason, compat::execution_unit* ctx);
+  void close(caf::scheduled_actor* self, const std::string& reason, detail::execution_unit* ctx);
 
   const std::shared_ptr<shard_region> region_;
   const std::string key_;

@@ -56,7 +56,7 @@ public:
   durability_actor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation)
       : compat::mailboxless_actor(cfg), activation_(std::move(activation)) {}
 
-  void on_enqueue(caf::mailbox_element_ptr request, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr request, detail::execution_unit* ctx) override {
     if (!activation_)
       return fail_request(request->sender, request->mid,
                           to_caf({errc::invalid_state, "only an entity can wait for its commit"}),
@@ -77,7 +77,7 @@ public:
   commit_waiter(caf::actor_config& cfg, commit_callback callback)
       : compat::mailboxless_actor(cfg), callback_(std::move(callback)) {}
 
-  void on_enqueue(caf::mailbox_element_ptr response, compat::execution_unit*) override {
+  void on_enqueue(caf::mailbox_element_ptr response, detail::execution_unit*) override {
     const auto* failure = error_in(*response);
     callback_(failure != nullptr ? *failure : caf::error{});
   }
@@ -114,7 +114,7 @@ caf::error without_false_cause(const entity_activation& activation, const caf::e
                                                       : as_own_error(failure);
 }
 
-void held_response::complete(const std::optional<error>& failure, compat::execution_unit* ctx) {
+void held_response::complete(const std::optional<error>& failure, detail::execution_unit* ctx) {
   if (commit_span && failure)
     commit_span->fail(*failure);
   if (commit_span)
@@ -158,7 +158,7 @@ response_interceptor::response_interceptor(caf::actor_config& cfg,
 }
 
 void response_interceptor::on_response(caf::mailbox_element_ptr response,
-                                       compat::execution_unit* ctx) {
+                                       detail::execution_unit* ctx) {
   if (!activation_->is_in_handler()) // Another thread's promise passes a stale execution unit.
     ctx = nullptr;
   if (compat::opens_stream(*response)) {
@@ -249,12 +249,12 @@ response_interceptor::hand_over(const caf::mailbox_element& request,
   return element;
 }
 
-void response_interceptor::fail(const caf::error& reason, compat::execution_unit* ctx) {
+void response_interceptor::fail(const caf::error& reason, detail::execution_unit* ctx) {
   if (cancel())
     fail_request(requester(), id_, reason, ctx);
 }
 
-void response_interceptor::report_rollback(const caf::error& reason, compat::execution_unit* ctx) {
+void response_interceptor::report_rollback(const caf::error& reason, detail::execution_unit* ctx) {
   std::shared_ptr<const detail::keyed_call> keyed;
   if (!cancel(keyed))
     return;

@@ -40,7 +40,7 @@ public:
         element_(std::move(element)),
         responder_(std::move(responder)) {}
 
-  void complete(const std::optional<error>& failure, compat::execution_unit* ctx);
+  void complete(const std::optional<error>& failure, detail::execution_unit* ctx);
 
   /// The first turn of this keyed request may have committed, so no error may claim a rollback.
   bool is_in_doubt = false;
@@ -72,9 +72,9 @@ public:
   [[nodiscard]] caf::mailbox_element_ptr
   hand_over(const caf::mailbox_element& request, std::shared_ptr<const detail::keyed_call>& keyed);
   /// As `cancel`, and the sender of an open request gets this error.
-  void fail(const caf::error& reason, compat::execution_unit* ctx);
+  void fail(const caf::error& reason, detail::execution_unit* ctx);
   /// As `fail`, after the turn has failed. A keyed request passes `failed_calls` first.
-  void report_rollback(const caf::error& reason, compat::execution_unit* ctx);
+  void report_rollback(const caf::error& reason, detail::execution_unit* ctx);
 
   /// The turn that received the request has failed. A delegate can respond before `fail` is called,
   /// so the activation's lock guards this.
@@ -83,7 +83,7 @@ public:
 private:
   enum class request_status : std::uint8_t { open, responded, cancelled };
 
-  void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override;
+  void on_response(caf::mailbox_element_ptr response, detail::execution_unit* ctx) override;
   void on_destroy() override;
   bool cancel(std::shared_ptr<const detail::keyed_call>& keyed);
   /// Replaces the content with its stored form.

@@ -143,7 +143,7 @@ public:
   }
 
 private:
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit*) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit*) override {
     auto& sys = home_system();
     const auto* module = entity_services::of(sys);
     if (element->content().match_elements<caf::exit_msg>())

@@ -28,11 +28,11 @@ public:
 
   [[nodiscard]] bool has_requester() const { return requester_ != nullptr; }
 
-  void respond(caf::message response, compat::execution_unit* ctx = nullptr) {
+  void respond(caf::message response, detail::execution_unit* ctx = nullptr) {
     if (const auto requester = std::exchange(requester_, nullptr))
       answer_request(requester, id_, std::move(stages_), nullptr, std::move(response), ctx);
   }
-  void fail(const caf::error& reason, bool was_delivered, compat::execution_unit* ctx = nullptr) {
+  void fail(const caf::error& reason, bool was_delivered, detail::execution_unit* ctx = nullptr) {
     respond(was_delivered || may_be_seen_ ? as_delivered(caf::make_message(reason))
                                           : caf::make_message(as_not_delivered(reason)),
             ctx);

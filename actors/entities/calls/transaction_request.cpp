@@ -176,7 +176,7 @@ expected<void> transaction_request::decode(const keyed_request& request, bool is
                                        / std::chrono::milliseconds{1});
 }
 
-bool transaction_request::accept_origin(const call_origin& origin, compat::execution_unit* ctx) {
+bool transaction_request::accept_origin(const call_origin& origin, detail::execution_unit* ctx) {
   const auto valid =
       origin.database == transaction_->regions.front()->store().identity()
           ? detail::transaction_coordinator::check_size(*this)
@@ -270,7 +270,7 @@ transaction_request::run(std::span<const std::optional<entity_record>> records) 
   return output;
 }
 
-void transaction_request::respond(expected<std::string> response, compat::execution_unit* ctx) {
+void transaction_request::respond(expected<std::string> response, detail::execution_unit* ctx) {
   if (refusal_)
     regions_.front()->monitor().count_failure(request_failure::application_error,
                                               participants.front().key, *refusal_, nullptr);
@@ -281,7 +281,7 @@ void transaction_request::respond(expected<std::string> response, compat::execut
 }
 
 void transaction_request::reject(const error& failure, bool is_in_doubt,
-                                 compat::execution_unit* ctx) {
+                                 detail::execution_unit* ctx) {
   const auto text = "transaction " + in_quotes(transaction_->name) + ": " + failure.text;
   finish_span(&failure);
   const detail::trace_scope scope{span_.context()}; // For the log.

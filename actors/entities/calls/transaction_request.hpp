@@ -43,13 +43,13 @@ public:
   /// Sets the key and the participants. Errors: invalid_argument.
   [[nodiscard]] expected<void> decode(const keyed_request& request, bool is_durable);
   /// After `decode`. Returns false if it has refused the durable request.
-  [[nodiscard]] bool accept_origin(const call_origin& origin, compat::execution_unit* ctx);
+  [[nodiscard]] bool accept_origin(const call_origin& origin, detail::execution_unit* ctx);
   [[nodiscard]] expected<detail::transaction_output>
   run(std::span<const std::optional<entity_record>> records) override;
 
-  void respond(expected<std::string> response, compat::execution_unit* ctx);
+  void respond(expected<std::string> response, detail::execution_unit* ctx);
   /// Also counts the failure for the first participant's type.
-  void reject(const error& failure, bool is_in_doubt, compat::execution_unit* ctx);
+  void reject(const error& failure, bool is_in_doubt, detail::execution_unit* ctx);
 
 private:
   [[nodiscard]] caf::actor_system& system() const;

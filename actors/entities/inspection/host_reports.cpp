@@ -72,7 +72,7 @@ type_report report_of(shard_region& region, const report_request& request) {
 } // namespace
 
 expected<host_report> execute_on_host(const entity_types& types, const report_request& request,
-                                      compat::execution_unit*) {
+                                      detail::execution_unit*) {
   host_report report;
   for (const auto& known : types.all())
     if (request.type.empty() || request.type == known.region->name())
@@ -81,7 +81,7 @@ expected<host_report> execute_on_host(const entity_types& types, const report_re
 }
 
 expected<calls_response> execute_on_host(const entity_types& types, const calls_request&,
-                                         compat::execution_unit*) {
+                                         detail::execution_unit*) {
   calls_response response;
   for (const auto& known : types.all())
     known.region->decide([&](const entity_core& core, time_point) {
@@ -93,7 +93,7 @@ expected<calls_response> execute_on_host(const entity_types& types, const calls_
 
 expected<attempts_response> execute_on_host(const entity_types& types,
                                             const attempts_request& request,
-                                            compat::execution_unit*) {
+                                            detail::execution_unit*) {
   attempts_response response;
   for (const auto& known : types.all())
     if (const auto& type = known.region->name(); request.type.empty() || request.type == type)
@@ -105,12 +105,12 @@ expected<attempts_response> execute_on_host(const entity_types& types,
 }
 
 expected<stats_response> execute_on_host(const entity_types& types, const stats_request&,
-                                         compat::execution_unit*) {
+                                         detail::execution_unit*) {
   return types.stats().respond();
 }
 
 expected<change_count> execute_on_host(const entity_types& types, const resume_request& request,
-                                       compat::execution_unit* ctx) {
+                                       detail::execution_unit* ctx) {
   const auto region = types.find(request.type);
   if (!region || !region->type().make)
     return change_count{};
@@ -122,7 +122,7 @@ expected<change_count> execute_on_host(const entity_types& types, const resume_r
 }
 
 expected<change_count> execute_on_host(const entity_types& types, const pause_request& request,
-                                       compat::execution_unit* ctx) {
+                                       detail::execution_unit* ctx) {
   change_count changed;
   for (const auto& known : types.all())
     if (known.region->type().make) {
@@ -133,7 +133,7 @@ expected<change_count> execute_on_host(const entity_types& types, const pause_re
 }
 
 expected<inbox_response> execute_on_host(const entity_types& types, const inbox_notice& notice,
-                                         compat::execution_unit* ctx) {
+                                         detail::execution_unit* ctx) {
   inbox_response in_progress;
   const auto region = types.find(notice.type);
   if (region && !region->config().has_effects())

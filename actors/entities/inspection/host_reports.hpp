@@ -13,25 +13,25 @@ class entity_types;
 
 [[nodiscard]] expected<host_report> execute_on_host(const entity_types& types,
                                                     const report_request& request,
-                                                    compat::execution_unit* ctx);
+                                                    detail::execution_unit* ctx);
 [[nodiscard]] expected<stats_response> execute_on_host(const entity_types& types,
                                                        const stats_request& request,
-                                                       compat::execution_unit* ctx);
+                                                       detail::execution_unit* ctx);
 /// Errors: invalid_argument, for an id that does not fit the key type.
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
                                                      const resume_request& request,
-                                                     compat::execution_unit* ctx);
+                                                     detail::execution_unit* ctx);
 [[nodiscard]] expected<inbox_response>
-execute_on_host(const entity_types& types, const inbox_notice& notice, compat::execution_unit* ctx);
+execute_on_host(const entity_types& types, const inbox_notice& notice, detail::execution_unit* ctx);
 /// Counts the hosted types.
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
                                                      const pause_request& request,
-                                                     compat::execution_unit* ctx);
+                                                     detail::execution_unit* ctx);
 [[nodiscard]] expected<attempts_response> execute_on_host(const entity_types& types,
                                                           const attempts_request& request,
-                                                          compat::execution_unit* ctx);
+                                                          detail::execution_unit* ctx);
 [[nodiscard]] expected<calls_response> execute_on_host(const entity_types& types,
                                                        const calls_request& request,
-                                                       compat::execution_unit* ctx);
+                                                       detail::execution_unit* ctx);
 
 } // namespace caf_gossip

@@ -53,7 +53,7 @@ auto inspect(Inspector& f, loan_ref& loan) {
   return inspect_fields(f, "loan_ref", "key, number", loan.key, loan.number);
 }
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, entity_notice& notice) {
+detail::inspect_result<Inspector> inspect(Inspector& f, entity_notice& notice) {
   return inspect_fields(f, "entity_notice", "hinted, released, borrowed, granted, relayed_for",
                         notice.hinted, notice.released, notice.borrowed, notice.granted,
                         notice.relayed_for);

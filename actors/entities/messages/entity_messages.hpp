@@ -95,7 +95,7 @@ CAF_GOSSIP_FIELDS(json_request, type, id)
 CAF_GOSSIP_FIELDS(json_response, state, problem)
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, entity_census& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, entity_census& x) {
   return inspect_fields(
       f, "entity_census",
       "kind, member, running, states, slots, coming, going, waiting, refused, problem, has_run",
@@ -112,7 +112,7 @@ concept binary_inspector =
 /// Each message for an entity has a header, and CAF makes several virtual calls for each number. So
 /// this passes the same bytes in one call.
 template <binary_inspector Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, entity_header& whole) {
+detail::inspect_result<Inspector> inspect(Inspector& f, entity_header& whole) {
   using caf::detail::to_network_order; // and back
   auto& [key, origin, number, deadline, may_be_seen] = whole;
   struct {
@@ -120,7 +120,7 @@ compat::inspect_result<Inspector> inspect(Inspector& f, entity_header& whole) {
     std::uint8_t may_be_seen;
   } raw{to_network_order(origin), to_network_order(number),
         to_network_order(static_cast<std::uint64_t>(deadline)), may_be_seen};
-  auto failed = compat::apply(f, key);
+  auto failed = detail::apply(f, key);
   if (!failed)
     failed = compat::apply_raw(f, &raw, 3 * sizeof(std::uint64_t) + 1);
   if constexpr (loading_inspector<Inspector>) {

@@ -13,7 +13,7 @@ namespace caf_gossip::detail {
 inline constexpr const char* feed_notice = "caf.feed/numbered";
 
 /// A `topic_publication` may precede the notice.
-[[nodiscard]] inline bool is_feed_notice(const compat::message_content& content) {
+[[nodiscard]] inline bool is_feed_notice(const detail::message_content& content) {
   return !content.empty() && content.match_element<std::string>(content.size() - 1)
          && content.get_as<std::string>(content.size() - 1) == feed_notice;
 }

@@ -9,7 +9,7 @@ namespace caf_gossip::detail {
 
 namespace {
 
-void send_to_gate(const listed_actor& gate, caf::message content, compat::execution_unit* ctx) {
+void send_to_gate(const listed_actor& gate, caf::message content, detail::execution_unit* ctx) {
   compat::enqueue(gate.handle(), nullptr, caf::make_message_id(), std::move(content), ctx);
 }
 
@@ -20,7 +20,7 @@ caf::message bundled(const control_bundle& bundle) {
 } // namespace
 
 bool control_channel::send(const listed_actor_ptr& gate, const std::string& type,
-                           entity_action::send_control action, compat::execution_unit* ctx) {
+                           entity_action::send_control action, detail::execution_unit* ctx) {
   if (!is_holding_ && control_outbox::is_urgent(action.message)) {
     control_bundle bundle{std::move(action.from), {}};
     bundle.entries.push_back({type, std::move(action.message)});
@@ -35,7 +35,7 @@ bool control_channel::send(const listed_actor_ptr& gate, const std::string& type
   return !outbox_.is_empty() && !std::exchange(is_flush_due_, true);
 }
 
-void control_channel::flush(compat::execution_unit* ctx) {
+void control_channel::flush(detail::execution_unit* ctx) {
   const std::lock_guard guard{mutex_};
   is_flush_postponed_ = open_batches_ > 0;
   if (is_flush_postponed_)
@@ -49,7 +49,7 @@ void control_channel::begin_batch() {
   ++open_batches_;
 }
 
-void control_channel::end_batch(compat::execution_unit* ctx) {
+void control_channel::end_batch(detail::execution_unit* ctx) {
   const std::lock_guard guard{mutex_};
   --open_batches_;
   if (is_flush_postponed_)
@@ -64,7 +64,7 @@ void control_channel::close() {
 }
 
 void control_channel::transmit(std::vector<control_outbox::outgoing> bundles,
-                               compat::execution_unit* ctx) {
+                               detail::execution_unit* ctx) {
   for (auto& [member, bundle] : bundles)
     due_.emplace_back(gates_.at(member), std::move(bundle));
   while (!due_.empty()) {

@@ -26,17 +26,17 @@ public:
 
   /// Returns true if the caller has to call `flush` within `action.delay_max`.
   [[nodiscard]] bool send(const listed_actor_ptr& gate, const std::string& type,
-                          entity_action::send_control action, compat::execution_unit* ctx);
-  void flush(compat::execution_unit* ctx);
+                          entity_action::send_control action, detail::execution_unit* ctx);
+  void flush(detail::execution_unit* ctx);
   /// A flush waits from the first call to the second, so that the messages of several types
   /// travel together. Batches may overlap.
   void begin_batch();
-  void end_batch(compat::execution_unit* ctx);
+  void end_batch(detail::execution_unit* ctx);
   /// Drops the held messages and all later ones, so that no handle outlives the module.
   void close();
 
 private:
-  void transmit(std::vector<control_outbox::outgoing> bundles, compat::execution_unit* ctx);
+  void transmit(std::vector<control_outbox::outgoing> bundles, detail::execution_unit* ctx);
 
   /// While it is false, urgent messages need no lock.
   std::atomic<bool> is_holding_ = false;

@@ -60,7 +60,7 @@ using unread_bytes = std::map<std::string, std::shared_ptr<compat::unread_messag
 class feed_output final : public subscription_feed::output {
 public:
   feed_output(shard_region& region, actor_directory& directory, const std::string& topic,
-              compat::execution_unit* ctx)
+              detail::execution_unit* ctx)
       : region_(region), directory_(directory), topic_(topic), ctx_(ctx) {}
 
   /// The deliveries are of a message from another node. An entity that is too far behind misses it.
@@ -132,7 +132,7 @@ private:
   shard_region& region_;
   actor_directory& directory_;
   const std::string& topic_;
-  compat::execution_unit* const ctx_;
+  detail::execution_unit* const ctx_;
   unread_bytes* unread_ = nullptr;
   std::size_t bytes_ = 0;
   /// All entities share one copy of each message. The originals outlive this object.
@@ -243,7 +243,7 @@ private:
       return;
     topic.retry_at = clock().now() + relay_retry;
     const auto enqueue = [this, name, post = notify<caf::actor, directory_call>(ctrl())](
-                             caf::mailbox_element_ptr element, compat::execution_unit*) {
+                             caf::mailbox_element_ptr element, detail::execution_unit*) {
       post([this, name, shared = shared_element{std::move(element)}] { receive(name, shared); });
     };
     auto relay = registry_->open_sequenced_relay(name, role_, enqueue);

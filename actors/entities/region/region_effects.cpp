@@ -23,7 +23,7 @@ namespace {
 
 template <class Signal>
 void signal_activation(const caf::strong_actor_ptr& actor, Signal signal,
-                       compat::execution_unit* ctx) {
+                       detail::execution_unit* ctx) {
   if (actor)
     compat::enqueue(actor, nullptr, caf::make_message_id(), caf::make_message(std::move(signal)),
                     ctx);
@@ -32,7 +32,7 @@ void signal_activation(const caf::strong_actor_ptr& actor, Signal signal,
 } // namespace
 
 void shard_region::receive(const member_ref& from, const detail::entity_notice& notice,
-                           compat::execution_unit* ctx) {
+                           detail::execution_unit* ctx) {
   module_.entities().calls().granted(name_, notice.granted);
   drive(ctx, [&](entity_core& core, time_point at) { core.receive(from, notice, at); });
 }

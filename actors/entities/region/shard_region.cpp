@@ -143,7 +143,7 @@ class response_forwarder final : public compat::response_stage {
 public:
   explicit response_forwarder(caf::actor_config& cfg) : response_stage(cfg) {}
 
-  void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override {
+  void on_response(caf::mailbox_element_ptr response, detail::execution_unit* ctx) override {
     answer_request(*response, nullptr, compat::take_content(*response), ctx);
   }
 };
@@ -294,7 +294,7 @@ node_id shard_region::own_id() const {
 
 // -- inputs ---------------------------------------------------------------------------------------
 
-void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_unit* ctx) {
+void shard_region::receive(caf::mailbox_element_ptr element, detail::execution_unit* ctx) {
   const auto& content = element->content();
   if (compat::holds_only<caf::exit_msg>(content))
     return; // The proxy outlives the actors that are linked to it.
@@ -324,14 +324,14 @@ void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_u
 }
 
 void shard_region::send(std::string key, caf::mailbox_element_ptr element,
-                        compat::execution_unit* ctx, trace_context trace) {
+                        detail::execution_unit* ctx, trace_context trace) {
   const bool is_seen = may_be_seen(*element);
   route({{std::move(key), 0, 0, 0, is_seen},
          make_envelope(system_, std::move(element), is_seen, std::move(trace))},
         true, ctx);
 }
 
-void shard_region::route(entity_message&& message, bool is_new, compat::execution_unit* ctx) {
+void shard_region::route(entity_message&& message, bool is_new, detail::execution_unit* ctx) {
   const auto input = [&](entity_core& core, time_point at) {
     if (is_new)
       core.send(std::move(message.header.key), std::move(message.payload), at);
@@ -347,7 +347,7 @@ void shard_region::route(entity_message&& message, bool is_new, compat::executio
 }
 
 void shard_region::recall(const message_recall& request, const caf::strong_actor_ptr& origin,
-                          compat::execution_unit* ctx) {
+                          detail::execution_unit* ctx) {
   const auto link = origin ? wire().find_peer(origin->node()) : nullptr;
   std::optional<std::vector<entity_message>> recalled;
   if (link)
@@ -362,7 +362,7 @@ void shard_region::recall(const message_recall& request, const caf::strong_actor
                 ctx);
 }
 
-void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
+void shard_region::refresh(entity_view view, detail::execution_unit* ctx) {
   std::shared_ptr<const routes> previous; // is released without the lock
   bool is_stopped = false;
   bool needs_majority = false;
@@ -403,7 +403,7 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
   });
 }
 
-bool shard_region::tick(bool expects_growth, compat::execution_unit* ctx) {
+bool shard_region::tick(bool expects_growth, detail::execution_unit* ctx) {
   bool has_ticked = false;
   drive(ctx, [&](entity_core& core, time_point at) {
     has_ticked = core.keep_view(time_of_day() - now().time_since_epoch(), at);
@@ -417,7 +417,7 @@ bool shard_region::tick(bool expects_growth, compat::execution_unit* ctx) {
   return has_ticked;
 }
 
-void shard_region::begin_leave(duration limit, compat::execution_unit* ctx) {
+void shard_region::begin_leave(duration limit, detail::execution_unit* ctx) {
   drive(ctx, [&](entity_core& core, time_point at) {
     (void)reports_.take_dropped_states();
     core.begin_leave(limit, at);
@@ -429,7 +429,7 @@ bool shard_region::is_empty() {
   return !core_ || (core_->is_empty() && !executor_.is_running && core_->pending_actions() == 0);
 }
 
-std::size_t shard_region::finish_leave(compat::execution_unit* ctx) {
+std::size_t shard_region::finish_leave(detail::execution_unit* ctx) {
   std::size_t count = 0;
   drive(ctx, [&](entity_core& core, time_point) {
     count = core.finish_leave() + reports_.take_dropped_states();
@@ -438,18 +438,18 @@ std::size_t shard_region::finish_leave(compat::execution_unit* ctx) {
 }
 
 std::size_t shard_region::resume_parked(const std::optional<std::string>& key,
-                                        compat::execution_unit* ctx) {
+                                        detail::execution_unit* ctx) {
   std::size_t count = 0;
   drive(ctx, [&](entity_core& core, time_point at) { count = core.resume_parked(key, at); });
   return count;
 }
 
-void shard_region::set_wakeups_paused(bool is_paused, compat::execution_unit* ctx) {
+void shard_region::set_wakeups_paused(bool is_paused, detail::execution_unit* ctx) {
   are_wakeups_paused_ = is_paused;
   update_wakeups(ctx);
 }
 
-void shard_region::update_wakeups(compat::execution_unit* ctx) {
+void shard_region::update_wakeups(detail::execution_unit* ctx) {
   drive(ctx, [this](entity_core& core, time_point) {
     core.set_wakeups_paused(are_wakeups_paused_ || !storage_.may_wake());
   });
@@ -524,7 +524,7 @@ void shard_region::await_executor(std::unique_lock<std::mutex>& guard) {
   --executor_.successors;
 }
 
-void shard_region::flush(compat::execution_unit* ctx) {
+void shard_region::flush(detail::execution_unit* ctx) {
   assert(executing_regions == 0);
   std::unique_lock guard{mutex_};
   await_executor(guard);
@@ -543,7 +543,7 @@ bool shard_region::become_executor(std::unique_lock<std::mutex>& guard) {
   return executor_.is_running;
 }
 
-void shard_region::execute(std::unique_lock<std::mutex>& guard, compat::execution_unit* ctx) {
+void shard_region::execute(std::unique_lock<std::mutex>& guard, detail::execution_unit* ctx) {
   if (!core_ || !become_executor(guard))
     return;
   ++executing_regions;
@@ -677,7 +677,7 @@ void shard_region::run(entity_action::activate& action, const action_context&) {
 }
 
 const shard_region::hosted_entity& shard_region::start(activation_index index,
-                                                       compat::execution_unit* ctx) {
+                                                       detail::execution_unit* ctx) {
   auto& entity = entities_[index];
   if (!std::exchange(entity.is_started, true))
     if (const auto thrown =
@@ -687,7 +687,7 @@ const shard_region::hosted_entity& shard_region::start(activation_index index,
 }
 
 bool shard_region::replace(const std::shared_ptr<entity_activation>& successor,
-                           compat::execution_unit* ctx,
+                           detail::execution_unit* ctx,
                            const std::function<void(const caf::strong_actor_ptr&)>& hand_over) {
   assert(executing_regions == 0);
   std::unique_lock guard{mutex_};

@@ -96,13 +96,13 @@ public:
     if (const std::lock_guard guard{mutex_}; core_)
       input(*core_, now());
   }
-  void execute(compat::execution_unit* ctx) {
+  void execute(detail::execution_unit* ctx) {
     std::unique_lock guard{mutex_};
     execute(guard, ctx);
   }
   /// Both in one.
   template <class F>
-  void drive(compat::execution_unit* ctx, const F& input) {
+  void drive(detail::execution_unit* ctx, const F& input) {
     std::unique_lock guard{mutex_};
     if (core_)
       input(*core_, now());
@@ -110,41 +110,41 @@ public:
   }
 
   /// Returns when all actions so far have run. The caller holds no lock, and is no executor.
-  void flush(compat::execution_unit* ctx);
+  void flush(detail::execution_unit* ctx);
 
   /// Spawns an actor for `successor`, and puts it in the place of its entity's activation. The
   /// executor pauses for `hand_over`. Returns false if there is no such actor.
-  bool replace(const std::shared_ptr<entity_activation>& successor, compat::execution_unit* ctx,
+  bool replace(const std::shared_ptr<entity_activation>& successor, detail::execution_unit* ctx,
                const std::function<void(const caf::strong_actor_ptr&)>& hand_over);
 
   /// A message has come to the proxy.
-  void receive(caf::mailbox_element_ptr element, compat::execution_unit* ctx);
+  void receive(caf::mailbox_element_ptr element, detail::execution_unit* ctx);
   void receive(const member_ref& from, const detail::entity_notice& notice,
-               compat::execution_unit* ctx);
+               detail::execution_unit* ctx);
   /// Sends to an entity wherever it is. The first value of the element stands in for the id.
-  void send(std::string key, caf::mailbox_element_ptr element, compat::execution_unit* ctx,
+  void send(std::string key, caf::mailbox_element_ptr element, detail::execution_unit* ctx,
             trace_context trace = {});
   /// The proxy `origin` of another process recalls its messages.
   void recall(const message_recall& request, const caf::strong_actor_ptr& origin,
-              compat::execution_unit* ctx);
+              detail::execution_unit* ctx);
   /// The members have changed, or time has passed.
-  void refresh(entity_view view, compat::execution_unit* ctx);
+  void refresh(entity_view view, detail::execution_unit* ctx);
   /// Only time has passed. Returns false if the region needs `refresh` instead.
-  [[nodiscard]] bool tick(bool expects_growth, compat::execution_unit* ctx);
+  [[nodiscard]] bool tick(bool expects_growth, detail::execution_unit* ctx);
 
-  void begin_leave(duration limit, compat::execution_unit* ctx);
+  void begin_leave(duration limit, detail::execution_unit* ctx);
   [[nodiscard]] bool is_empty();
   /// Returns how many states the leave has neither handed over nor saved.
-  [[nodiscard]] std::size_t finish_leave(compat::execution_unit* ctx);
+  [[nodiscard]] std::size_t finish_leave(detail::execution_unit* ctx);
 
   /// Of this host.
   [[nodiscard]] std::vector<parked_entity> parked();
   /// Without a key, all parked entities of this host. Returns how many.
-  std::size_t resume_parked(const std::optional<std::string>& key, compat::execution_unit* ctx);
-  void set_wakeups_paused(bool is_paused, compat::execution_unit* ctx);
+  std::size_t resume_parked(const std::optional<std::string>& key, detail::execution_unit* ctx);
+  void set_wakeups_paused(bool is_paused, detail::execution_unit* ctx);
   [[nodiscard]] bool are_wakeups_paused() const { return are_wakeups_paused_; }
   /// Tells the core whether the operator and the store allow wakeups.
-  void update_wakeups(compat::execution_unit* ctx);
+  void update_wakeups(detail::execution_unit* ctx);
 
   /// Fails a message that an activation does not take or no longer runs, and counts it.
   void shed(const std::string& key, const caf::mailbox_element& message, request_failure kind,
@@ -210,20 +210,20 @@ private:
   /// What an action needs besides itself.
   struct action_context {
     const routes& to;
-    compat::execution_unit* unit;
+    detail::execution_unit* unit;
   };
 
-  void execute(std::unique_lock<std::mutex>& guard, compat::execution_unit* ctx);
+  void execute(std::unique_lock<std::mutex>& guard, detail::execution_unit* ctx);
   /// Returns false if the present executor will execute the caller's actions.
   bool become_executor(std::unique_lock<std::mutex>& guard);
   void await_executor(std::unique_lock<std::mutex>& guard);
   /// Unlocks.
   void request_timers(std::unique_lock<std::mutex>& guard);
   /// Passes a message to the core or the replacement, or rejects it after `close`.
-  void route(entity_message&& message, bool is_new, compat::execution_unit* ctx);
+  void route(entity_message&& message, bool is_new, detail::execution_unit* ctx);
   /// Returns the handle of another node's region, if possible without a lock.
   [[nodiscard]] caf::strong_actor_ptr handle_of(const listed_actor& region);
-  const hosted_entity& start(activation_index index, compat::execution_unit* ctx);
+  const hosted_entity& start(activation_index index, detail::execution_unit* ctx);
 
   void run(entity_action::send_control& action, const action_context& context);
   void run(entity_action::forward& action, const action_context& context);

@@ -49,14 +49,14 @@ std::string stored_value_to_json(caf::actor_system& sys, const stored_value& sto
 } // namespace
 
 expected<std::string> join_stored_values(std::vector<stored_value> values) {
-  return save_state([&](caf::serializer& sink) { return compat::apply(sink, values); })
+  return save_state([&](caf::serializer& sink) { return detail::apply(sink, values); })
       .map([](saved_value&& saved) { return std::move(saved.bytes); });
 }
 
 expected<std::vector<stored_value>> split_stored_values(std::string_view bytes,
                                                         std::size_t skipped) {
   std::vector<stored_value> values;
-  if (!load_state([&](caf::deserializer& source) { return compat::apply(source, values); }, bytes))
+  if (!load_state([&](caf::deserializer& source) { return detail::apply(source, values); }, bytes))
     return fail(errc::invalid_argument,
                 "its message of " + std::to_string(bytes.size()) + " bytes is corrupt");
   values.erase(values.begin(),

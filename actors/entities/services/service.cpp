@@ -120,7 +120,7 @@ struct entities_made_by<bool, service_declaration, void> {
                                          service_declaration declared,
                                          const entity_options& options) {
     entity_kind_type result;
-    result.key_of = [](const compat::message_content&) -> expected<byte_buffer> {
+    result.key_of = [](const detail::message_content&) -> expected<byte_buffer> {
       return fail(errc::invalid_argument, service_misuse);
     };
     result.interface = std::move(declared.interface);

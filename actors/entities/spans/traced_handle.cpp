@@ -34,7 +34,7 @@ public:
   }
 
 private:
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) override {
     const detail::trace_scope scope{binding_.context};
     const bool is_response = element->mid.is_response();
     binding_.target->enqueue(std::move(element), ctx);

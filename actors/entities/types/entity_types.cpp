@@ -47,7 +47,7 @@ public:
   region_proxy(caf::actor_config& cfg, std::shared_ptr<shard_region> region)
       : compat::mailboxless_actor(cfg), region_(std::move(region)) {}
 
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) override {
     region_->current().receive(std::move(element), ctx);
   }
   [[nodiscard]] std::set<std::string> message_types() const override {
@@ -323,7 +323,7 @@ std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node)
   return std::nullopt;
 }
 
-expected<void> entity_types::finish_leave(compat::execution_unit* ctx) const {
+expected<void> entity_types::finish_leave(detail::execution_unit* ctx) const {
   std::string states;
   std::string work;
   for (const auto& known : all()) {

@@ -75,7 +75,7 @@ public:
   [[nodiscard]] std::optional<not_ready_reason> why_not_ready(const cluster& node) const;
   /// The time for handing shards over has ended. Errors: invalid_state, with the number of states
   /// of each type that were neither handed over nor saved.
-  [[nodiscard]] expected<void> finish_leave(compat::execution_unit* ctx) const;
+  [[nodiscard]] expected<void> finish_leave(detail::execution_unit* ctx) const;
   /// Terminates the actors that keep the program's factories, stores and transactions. The regions
   /// fail the requests that are buffered for entities.
   void close();

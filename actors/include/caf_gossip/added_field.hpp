@@ -81,8 +81,8 @@ struct added_field {
   }
 #else
   template <class Inspector>
-  friend compat::inspect_result<Inspector> inspect(Inspector& f, added_field& field) {
-    return field.skip(f) || write_whole_list(f, field.value) ? compat::inspect_result<Inspector>()
+  friend detail::inspect_result<Inspector> inspect(Inspector& f, added_field& field) {
+    return field.skip(f) || write_whole_list(f, field.value) ? detail::inspect_result<Inspector>()
                                                              : f(field.value);
   }
 #endif

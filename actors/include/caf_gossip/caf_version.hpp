@@ -28,7 +28,7 @@
 #  include <caf/type_erased_tuple.hpp>
 #endif
 
-namespace caf_gossip::compat {
+namespace caf_gossip::detail {
 
 #if CAF_GOSSIP_CAF_1
 
@@ -39,12 +39,6 @@ using message_content = caf::message;
 /// What `inspect` returns.
 template <class Inspector>
 using inspect_result = bool;
-/// One signature of a typed actor.
-template <class Request, class Response = void>
-using signature = caf::result<Response>(Request);
-/// The same for a request of several values.
-template <class Response, class... Request>
-using signature_for = caf::result<Response>(Request...);
 
 /// Serializes or deserializes one value.
 template <class Inspector, class T>
@@ -54,6 +48,33 @@ template <class Inspector, class T>
   return inspector.get_error() ? inspector.get_error() : caf::error{caf::sec::invalid_argument};
 }
 
+#else
+
+using execution_unit = caf::execution_unit;
+using message_content = caf::type_erased_tuple;
+template <class Inspector>
+using inspect_result = typename Inspector::result_type;
+
+template <class Inspector, class T>
+[[nodiscard]] caf::error apply(Inspector& inspector, T& value) {
+  return inspector(value);
+}
+
+#endif
+
+} // namespace caf_gossip::detail
+
+namespace caf_gossip::compat {
+
+#if CAF_GOSSIP_CAF_1
+
+/// One signature of a typed actor.
+template <class Request, class Response = void>
+using signature = caf::result<Response>(Request);
+/// The same for a request of several values.
+template <class Response, class... Request>
+using signature_for = caf::result<Response>(Request...);
+
 /// The state of a `caf::stateful_actor`.
 template <class Actor>
 [[nodiscard]] auto state_of(Actor* self) -> decltype(self->state()) {
@@ -62,19 +83,10 @@ template <class Actor>
 
 #else
 
-using execution_unit = caf::execution_unit;
-using message_content = caf::type_erased_tuple;
-template <class Inspector>
-using inspect_result = typename Inspector::result_type;
 template <class Request, class Response = void>
 using signature = typename caf::replies_to<Request>::template with<Response>;
 template <class Response, class... Request>
 using signature_for = typename caf::replies_to<Request...>::template with<Response>;
-
-template <class Inspector, class T>
-[[nodiscard]] caf::error apply(Inspector& inspector, T& value) {
-  return inspector(value);
-}
 
 template <class Actor>
 [[nodiscard]] auto state_of(Actor* self) -> decltype((self->state)) {

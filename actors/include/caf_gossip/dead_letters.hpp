@@ -109,7 +109,7 @@ CAF_GOSSIP_FIELDS(message_type_count, message_type, waiting, parked, reminders)
 
 /// With `CAF_GOSSIP_FIELDS`, a variable would shadow the type `returned`.
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, message_changes& changes) {
+detail::inspect_result<Inspector> inspect(Inspector& f, message_changes& changes) {
   return inspect_fields(
       f, "message_changes",
       "retried, discarded, returned, parked, next, refused_requests, discarded_reports",

@@ -192,7 +192,7 @@ public:
   friend bool operator==(const reply_token&, const reply_token&) = default;
 
   template <class Inspector>
-  friend compat::inspect_result<Inspector> inspect(Inspector& f, reply_token& token) {
+  friend detail::inspect_result<Inspector> inspect(Inspector& f, reply_token& token) {
     return inspect_fields(f, "reply_token", "number", token.number_);
   }
 

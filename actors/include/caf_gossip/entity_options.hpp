@@ -179,7 +179,7 @@ class service_provider;
 /// What a node has to know of one kind of entities.
 struct entity_kind_type {
   /// Returns the identity that a message begins with, as bytes.
-  expected<byte_buffer> (*key_of)(const compat::message_content&) = nullptr;
+  expected<byte_buffer> (*key_of)(const detail::message_content&) = nullptr;
   actor_interface interface;
   /// Spawns an entity. Empty on nodes that only talk to entities.
   std::function<caf::strong_actor_ptr(caf::actor_system&, std::shared_ptr<entity_home>)> make;
@@ -217,11 +217,11 @@ template <class Key>
   return describe_key_type(
       [](caf::serializer& sink) {
         Key key{};
-        return compat::apply(sink, key);
+        return detail::apply(sink, key);
       },
       [](caf::deserializer& source) {
         Key key{};
-        return compat::apply(source, key);
+        return detail::apply(source, key);
       });
 }
 
@@ -239,7 +239,7 @@ template <class Key>
 [[nodiscard]] bool is_key_affected(const entity_states_lost& event, const byte_buffer& key);
 
 template <class Key>
-[[nodiscard]] expected<byte_buffer> identity_in(const compat::message_content& what) {
+[[nodiscard]] expected<byte_buffer> identity_in(const detail::message_content& what) {
   if (what.size() < 2 || !what.match_element<Key>(0))
     return fail(errc::invalid_argument,
                 "a message for an entity must start with the entity id, of the type passed to "

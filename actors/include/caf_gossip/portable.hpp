@@ -76,8 +76,8 @@ namespace caf_gossip::compat {
 /// The body of an `inspect`: `fields(f, x, "item", x.item, added_in<1>("count", x.count, 1))`.
 /// Each field follows its name, except one of `added_in`.
 template <class Inspector, class Object, class... NamesAndFields>
-inspect_result<Inspector> fields(Inspector& f, [[maybe_unused]] Object& object,
-                                 NamesAndFields&&... list) {
+detail::inspect_result<Inspector> fields(Inspector& f, [[maybe_unused]] Object& object,
+                                         NamesAndFields&&... list) {
   auto collected = caf_gossip::detail::field_collector<Inspector>{f}(list...);
 #if CAF_GOSSIP_CAF_1
   return std::apply([&](auto&... field) { return f.object(object).fields(field...); }, collected);

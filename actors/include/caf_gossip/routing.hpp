@@ -36,7 +36,7 @@ struct least_loaded {
 struct by_key {
   /// Calculates the key of a message. It is called in the thread of the sender, or of the
   /// connection that brought the message. If it throws, the message fails as `not_delivered`.
-  std::function<std::uint64_t(const compat::message_content&)> key;
+  std::function<std::uint64_t(const detail::message_content&)> key;
 };
 
 /// All of them. To a request the first answer counts.
@@ -64,7 +64,7 @@ struct idle {
 /// All other messages share one key.
 template <class Message, class KeyOf>
 [[nodiscard]] by_key by_key_of(KeyOf key_of) {
-  return {[key_of = std::move(key_of)](const compat::message_content& what) -> std::uint64_t {
+  return {[key_of = std::move(key_of)](const detail::message_content& what) -> std::uint64_t {
     return what.size() > 0 && what.match_element<Message>(0)
                ? hash_key(key_of(what.get_as<Message>(0)))
                : 0;

@@ -86,7 +86,7 @@ public:
       return tl::unexpected<error>{bytes.error()};
     if constexpr (serializable<T>)
       if (auto checked =
-              require_no_message([&](caf::serializer& sink) { return compat::apply(sink, value); });
+              require_no_message([&](caf::serializer& sink) { return detail::apply(sink, value); });
           !checked)
         return checked;
     return set_state(key, std::move(*bytes));

@@ -43,7 +43,7 @@ written_by(const std::function<caf::error(caf::serializer&)>& write);
 /// the context of a `caf::error` without an error; `cluster::set` detects both.
 template <class T>
 [[nodiscard]] expected<byte_buffer> to_bytes(const T& value) {
-  return written_by([&](caf::serializer& sink) { return compat::apply(sink, value); });
+  return written_by([&](caf::serializer& sink) { return detail::apply(sink, value); });
 }
 
 /// Errors: invalid_argument, when `bytes` are not exactly one T, or CAF would change an empty
@@ -53,8 +53,8 @@ template <class T>
   T result{};
   std::function<caf::error(caf::serializer&)> write;
   if constexpr (serializable<T>)
-    write = [&](caf::serializer& sink) { return compat::apply(sink, result); };
-  auto done = read_by([&](caf::deserializer& source) { return compat::apply(source, result); },
+    write = [&](caf::serializer& sink) { return detail::apply(sink, result); };
+  auto done = read_by([&](caf::deserializer& source) { return detail::apply(source, result); },
                       bytes, write);
   if (!done)
     return tl::unexpected<error>{done.error()};
@@ -73,7 +73,7 @@ struct state_changed {
 };
 
 template <class Inspector, class T>
-compat::inspect_result<Inspector> inspect(Inspector& f, state_changed<T>& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, state_changed<T>& x) {
   return inspect_fields(f, "state_changed", "member_id, key, map_key, value", x.member_id, x.key,
                         x.map_key, x.value);
 }

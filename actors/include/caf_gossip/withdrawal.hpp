@@ -32,7 +32,7 @@ public:
   friend bool operator==(const service_call&, const service_call&) = default;
 
   template <class Inspector>
-  friend compat::inspect_result<Inspector> inspect(Inspector& f, service_call& call) {
+  friend detail::inspect_result<Inspector> inspect(Inspector& f, service_call& call) {
     return inspect_fields(f, "service_call", "service, number", call.service_, call.number_);
   }
 

@@ -29,7 +29,7 @@ public:
 
   [[nodiscard]] const topic_channel& channel() const { return *channel_; }
 
-  void receive(caf::mailbox_element& element, compat::execution_unit* ctx) {
+  void receive(caf::mailbox_element& element, detail::execution_unit* ctx) {
     const auto publication = publication_in(element);
     const auto wire = wire_.lock();
     // Local subscribers get this client's own messages directly.
@@ -122,7 +122,7 @@ void client_subscriptions::subscribe(const std::string& topic, session& current,
   current.stream = current.gate->link->first_stream();
   current.inbox = make_topic_relay(
       registry_->system(),
-      [filter = current.filter](caf::mailbox_element_ptr element, compat::execution_unit* ctx) {
+      [filter = current.filter](caf::mailbox_element_ptr element, detail::execution_unit* ctx) {
         filter->receive(*element, ctx);
       });
   request_(current.gate->handle(), {topic, current.inbox},

@@ -23,7 +23,7 @@ const std::shared_ptr<const actor_listing>& nobody() {
 
 } // namespace
 
-void listed_actor::send(caf::mailbox_element_ptr what, compat::execution_unit* ctx,
+void listed_actor::send(caf::mailbox_element_ptr what, detail::execution_unit* ctx,
                         caf::actor_control_block* chooser) const {
   if (local)
     return void(local->enqueue(std::move(what), ctx));

@@ -59,7 +59,7 @@ struct listed_actor {
   [[nodiscard]] bool is_refused() const { return link && link->is_blocked(); }
 
   /// Passes on what `chooser` has got, which gets it back if the member leaves before it was sent.
-  void send(caf::mailbox_element_ptr what, compat::execution_unit* ctx,
+  void send(caf::mailbox_element_ptr what, detail::execution_unit* ctx,
             caf::actor_control_block* chooser) const;
 };
 

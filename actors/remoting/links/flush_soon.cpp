@@ -18,10 +18,10 @@ namespace {
 
 class flush_job final : public compat::job {
 public:
-  flush_job(std::shared_ptr<net::letter_stream> stream, const compat::execution_unit* yields_to)
+  flush_job(std::shared_ptr<net::letter_stream> stream, const detail::execution_unit* yields_to)
       : stream_(std::move(stream)), yields_to_(yields_to) {}
 
-  resume_result resume(compat::execution_unit* ctx, std::size_t) override {
+  resume_result resume(detail::execution_unit* ctx, std::size_t) override {
     if (std::exchange(yields_to_, nullptr) == ctx)
       return resume_later;
     stream_->flush();
@@ -31,13 +31,13 @@ public:
 private:
   const std::shared_ptr<net::letter_stream> stream_;
   /// Until the first turn.
-  const compat::execution_unit* yields_to_;
+  const detail::execution_unit* yields_to_;
 };
 
 } // namespace
 
 void flush_soon(const std::shared_ptr<net::letter_stream>& stream, caf::actor_system& sys,
-                compat::execution_unit* ctx) {
+                detail::execution_unit* ctx) {
   if (inline_dispatcher::flush_after_batch(stream, ctx))
     return;
   if (ctx == nullptr)

@@ -17,6 +17,6 @@ namespace caf_gossip {
 /// Call this when `letter_stream::send` has returned true. `ctx` is the sender's execution unit, or
 /// nullptr if it has none in this actor system. The caller holds no lock.
 void flush_soon(const std::shared_ptr<net::letter_stream>& stream, caf::actor_system& sys,
-                compat::execution_unit* ctx);
+                detail::execution_unit* ctx);
 
 } // namespace caf_gossip

@@ -198,13 +198,13 @@ std::unique_ptr<net::letter_work> inline_dispatcher::take() {
   return std::move(batch_);
 }
 
-bool inline_dispatcher::is_inline(const compat::execution_unit* ctx) {
+bool inline_dispatcher::is_inline(const detail::execution_unit* ctx) {
   return ctx != nullptr
          && (typeid(*ctx) == typeid(inline_dispatcher) || typeid(*ctx) == typeid(inline_unit));
 }
 
 bool inline_dispatcher::flush_after_batch(const std::shared_ptr<net::letter_stream>& stream,
-                                          compat::execution_unit* ctx) {
+                                          detail::execution_unit* ctx) {
   if (running_batch != nullptr)
     return running_batch->add_flush(stream);
   auto* const collecting = dynamic_cast<inline_dispatcher*>(ctx);

@@ -44,12 +44,12 @@ public:
   [[nodiscard]] std::unique_ptr<net::letter_work> take();
 
   /// Do the actors that `ctx` makes ready join a batch? `ctx` may be nullptr.
-  [[nodiscard]] static bool is_inline(const compat::execution_unit* ctx);
+  [[nodiscard]] static bool is_inline(const detail::execution_unit* ctx);
 
   /// If this thread runs a batch, or `ctx` collects one, flushes `stream` after that batch and
   /// returns true. `ctx` may be nullptr.
   [[nodiscard]] static bool flush_after_batch(const std::shared_ptr<net::letter_stream>& stream,
-                                              compat::execution_unit* ctx);
+                                              detail::execution_unit* ctx);
 
 private:
   inline_batch& batch();

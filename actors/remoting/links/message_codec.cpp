@@ -17,12 +17,12 @@ message_codec::message_codec(caf::actor_system& sys, exposed_actors& exposed, pr
       types_(sys, std::move(self)),
       bytes_max_(bytes_max) {}
 
-caf::error message_codec::encode(const compat::message_content& content,
+caf::error message_codec::encode(const detail::message_content& content,
                                  std::vector<char>& bytes) const {
   return save(content, bytes, nullptr, SIZE_MAX);
 }
 
-caf::error message_codec::encode_checked(const compat::message_content& content,
+caf::error message_codec::encode_checked(const detail::message_content& content,
                                          std::vector<char>& bytes,
                                          std::uint64_t& fingerprint) const {
   message_types::trace types{types_};
@@ -31,7 +31,7 @@ caf::error message_codec::encode_checked(const compat::message_content& content,
   return failure;
 }
 
-caf::error message_codec::save(const compat::message_content& content, std::vector<char>& bytes,
+caf::error message_codec::save(const detail::message_content& content, std::vector<char>& bytes,
                                message_types::trace* types, std::size_t bytes_max) const {
   auto failure = save_content(system_, exposed_, content, bytes, types, bytes_max);
   if (failure) {

@@ -31,9 +31,9 @@ public:
   [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
 
   /// Replaces `bytes`. Errors: unknown_type.
-  caf::error encode(const compat::message_content& content, std::vector<char>& bytes) const;
+  caf::error encode(const detail::message_content& content, std::vector<char>& bytes) const;
   /// The same for a remote message. Errors: also limit_reached, as soon as `bytes_max` is exceeded.
-  caf::error encode_checked(const compat::message_content& content, std::vector<char>& bytes,
+  caf::error encode_checked(const detail::message_content& content, std::vector<char>& bytes,
                             std::uint64_t& fingerprint) const;
 
   /// Errors: those of `load_content`; limit_reached if a handle gets no proxy.
@@ -53,7 +53,7 @@ public:
   }
 
 private:
-  caf::error save(const compat::message_content& content, std::vector<char>& bytes,
+  caf::error save(const detail::message_content& content, std::vector<char>& bytes,
                   message_types::trace* types, std::size_t bytes_max) const;
   [[nodiscard]] bool matches(const caf::message& content, std::uint64_t fingerprint,
                              message_types::trace& types) const;

@@ -34,7 +34,7 @@ caf::message_id unanswerable(caf::message_id request) {
 } // namespace
 
 caf::error message_receiver::deliver(const wire::letter& envelope, peer_connection& peer,
-                                     compat::execution_unit& unit, route_cache& cache) const {
+                                     detail::execution_unit& unit, route_cache& cache) const {
   ++node_.counters.messages_received;
   ++peer.counters().messages_received;
   peer.counters().bytes_received += envelope.bytes;

@@ -59,7 +59,7 @@ public:
 
   /// Returns the reason if a one-way message is lost.
   caf::error deliver(const wire::letter& envelope, peer_connection& peer,
-                     compat::execution_unit& unit, route_cache& cache) const;
+                     detail::execution_unit& unit, route_cache& cache) const;
 
 private:
   struct route {

@@ -34,7 +34,7 @@ inline void turn_back(const caf::mailbox_element& element, const caf::error& rea
 /// Sends a response where CAF would: to the next stage of the request, or else to its requester.
 inline void answer_request(const caf::strong_actor_ptr& requester, caf::message_id request,
                            compat::stage_list stages, caf::strong_actor_ptr from,
-                           caf::message content, compat::execution_unit* ctx) {
+                           caf::message content, detail::execution_unit* ctx) {
   const response_origin origin{content, from != nullptr};
   if (!compat::pass_to_stage(requester, request, stages, content, ctx) && requester
       && (request.is_request() || !content.empty()))
@@ -43,7 +43,7 @@ inline void answer_request(const caf::strong_actor_ptr& requester, caf::message_
 
 /// The same for the request whose sender, id and stages `request` has.
 inline void answer_request(caf::mailbox_element& request, caf::strong_actor_ptr from,
-                           caf::message content, compat::execution_unit* ctx) {
+                           caf::message content, detail::execution_unit* ctx) {
   answer_request(request.sender, request.mid, compat::take_stages(request), std::move(from),
                  std::move(content), ctx);
 }

@@ -127,7 +127,7 @@ void peer_connection::peer_id(const node_id& id) {
 // -- sending --------------------------------------------------------------------------------------
 
 void peer_connection::send(const remote_proxy& target, caf::mailbox_element_ptr message,
-                           compat::execution_unit* ctx, caf::actor_control_block* router) {
+                           detail::execution_unit* ctx, caf::actor_control_block* router) {
   if (compat::is_stream_message(*message) && wire_->streams().intercept(target.ctrl(), message))
     return;
   const auto outgoing = describe(target, *message, router);
@@ -141,7 +141,7 @@ void peer_connection::send(const remote_proxy& target, caf::mailbox_element_ptr 
 
 /// The buffer is limited in bytes, and the phase may change while the message is measured.
 void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_element_ptr message,
-                                     compat::execution_unit* ctx,
+                                     detail::execution_unit* ctx,
                                      caf::actor_control_block* router) {
   std::vector<char> content;
   std::uint64_t fingerprint = 0;
@@ -168,7 +168,7 @@ void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_el
 
 void peer_connection::carry_out(std::unique_lock<std::mutex>& guard, send_decision decision,
                                 std::uint64_t target, caf::mailbox_element_ptr message,
-                                compat::execution_unit* ctx, caf::actor_control_block* router) {
+                                detail::execution_unit* ctx, caf::actor_control_block* router) {
   assert(guard.owns_lock() && decision != send_decision::buffer);
   if (decision == send_decision::transmit) {
     const auto stream = streams_.empty() ? nullptr : streams_.front();
@@ -194,7 +194,7 @@ void peer_connection::carry_out(std::unique_lock<std::mutex>& guard, send_decisi
 }
 
 void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element& message,
-                               compat::execution_unit* ctx,
+                               detail::execution_unit* ctx,
                                const std::shared_ptr<net::letter_stream>& stream) {
   auto& sys = wire_->system();
   const bool is_own_unit = ctx != nullptr && compat::belongs_to(*ctx, sys);

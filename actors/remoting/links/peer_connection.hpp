@@ -71,7 +71,7 @@ public:
   /// Transmits or buffers a message. If the peer leaves or is gone before the message is sent,
   /// `router` gets it back and must choose another actor.
   void send(const remote_proxy& target, caf::mailbox_element_ptr message,
-            compat::execution_unit* ctx, caf::actor_control_block* router = nullptr);
+            detail::execution_unit* ctx, caf::actor_control_block* router = nullptr);
 
   /// Connects, because a monitor or link needs the peer's exit signals.
   void demand_connection();
@@ -196,14 +196,14 @@ private:
   using lifecycle = peer_lifecycle<buffered_message>;
 
   void buffer_or_send(const remote_proxy& target, caf::mailbox_element_ptr message,
-                      compat::execution_unit* ctx, caf::actor_control_block* router);
+                      detail::execution_unit* ctx, caf::actor_control_block* router);
   /// Carries out any decision but `buffer`, and releases the lock under which it was made.
   void carry_out(std::unique_lock<std::mutex>& guard, send_decision decision, std::uint64_t target,
-                 caf::mailbox_element_ptr message, compat::execution_unit* ctx,
+                 caf::mailbox_element_ptr message, detail::execution_unit* ctx,
                  caf::actor_control_block* router);
   /// `stream` is that of the decision: on a later one, the message would be out of order.
   void transmit(std::uint64_t target, const caf::mailbox_element& message,
-                compat::execution_unit* ctx, const std::shared_ptr<net::letter_stream>& stream);
+                detail::execution_unit* ctx, const std::shared_ptr<net::letter_stream>& stream);
   void count_sent(std::size_t content_bytes);
   /// Returns the id that the message travels with.
   expected<caf::message_id> track_request(std::uint64_t target,

@@ -46,13 +46,13 @@ remote_proxy& remote_proxy::of(const caf::strong_actor_ptr& handle) {
 
 // -- messages -------------------------------------------------------------------------------------
 
-void remote_proxy::on_enqueue(caf::mailbox_element_ptr message, compat::execution_unit* ctx) {
+void remote_proxy::on_enqueue(caf::mailbox_element_ptr message, detail::execution_unit* ctx) {
   if (!absorb_link_exit(*message))
     enqueue_for(nullptr, std::move(message), ctx);
 }
 
 void remote_proxy::enqueue_for(caf::actor_control_block* router, caf::mailbox_element_ptr message,
-                               compat::execution_unit* ctx) {
+                               detail::execution_unit* ctx) {
   was_used_.store(true, std::memory_order_relaxed);
   peer_->send(*this, std::move(message), ctx, router);
 }
@@ -153,7 +153,7 @@ bool remote_proxy::is_monitored() {
 
 // -- termination ----------------------------------------------------------------------------------
 
-void remote_proxy::kill_proxy(compat::execution_unit* ctx, caf::error reason) {
+void remote_proxy::kill_proxy(detail::execution_unit* ctx, caf::error reason) {
   if (has_lost_connection_ && reason == caf::exit_reason::unknown)
     reason = gossiped_exit().value_or(caf::exit_reason::remote_link_unreachable);
   (void)thrown_by([&] { cleanup(std::move(reason), ctx); }); // It calls attached functors.

@@ -37,7 +37,7 @@ public:
 
   /// Like `enqueue`, for a message that `router` has sent here; see `peer_connection::send`.
   void enqueue_for(caf::actor_control_block* router, caf::mailbox_element_ptr message,
-                   compat::execution_unit* ctx);
+                   detail::execution_unit* ctx);
 
   bool add_backlink(caf::abstract_actor* local) override;
   bool remove_backlink(caf::abstract_actor* local) override;
@@ -50,7 +50,7 @@ public:
   /// as this proxy lives, and repeated links. Returns how many attachables remain.
   std::size_t release_ended_observers();
 
-  void kill_proxy(compat::execution_unit* ctx, caf::error reason) override;
+  void kill_proxy(detail::execution_unit* ctx, caf::error reason) override;
   /// The connection has broken, and the exit reason may have been lost with it.
   void on_connection_lost() { has_lost_connection_ = true; }
   void set_gossiped_exit(caf::error reason);
@@ -67,7 +67,7 @@ public:
   [[nodiscard]] const char* name() const override { return "caf_gossip.remote_actor"; }
 
 private:
-  void on_enqueue(caf::mailbox_element_ptr message, compat::execution_unit* ctx) override;
+  void on_enqueue(caf::mailbox_element_ptr message, detail::execution_unit* ctx) override;
   void on_attach() override;
 
   /// Removes the link of a terminated actor. Returns true for its `exit_msg`, which is not sent,

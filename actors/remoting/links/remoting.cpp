@@ -314,7 +314,7 @@ void remoting::take_losses(const wire::letter& what, peer_connection& peer) {
 }
 
 caf::error remoting::receive(const wire::letter& what, const std::shared_ptr<peer_connection>& from,
-                             compat::execution_unit& unit, message_receiver::route_cache& routes) {
+                             detail::execution_unit& unit, message_receiver::route_cache& routes) {
   switch (what.kind) {
     case wire::letter_kind::message:
       if (what.target == note_number)

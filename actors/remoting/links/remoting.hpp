@@ -121,7 +121,7 @@ public:
   void connect(const std::shared_ptr<peer_connection>& link) const;
 
   [[nodiscard]] const message_codec& codec() const { return codec_; }
-  caf::error encode(const compat::message_content& content, std::vector<char>& bytes) const {
+  caf::error encode(const detail::message_content& content, std::vector<char>& bytes) const {
     return codec_.encode(content, bytes);
   }
   [[nodiscard]] caf::expected<caf::message> decode(std::span<const char> bytes) const {
@@ -130,7 +130,7 @@ public:
 
   /// Does what a letter says. Returns the reason if it is a message without an answer that is lost.
   caf::error receive(const wire::letter& what, const std::shared_ptr<peer_connection>& from,
-                     compat::execution_unit& unit, message_receiver::route_cache& routes);
+                     detail::execution_unit& unit, message_receiver::route_cache& routes);
 
 private:
   /// Called with the lock of the proxy table. Returns null to refuse the proxy.

@@ -51,7 +51,7 @@ CAF_GOSSIP_FIELDS(hand_over)
 CAF_GOSSIP_FIELDS(spawn_at_gate, type, arguments, name)
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, spawned_at_gate& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, spawned_at_gate& x) {
   return inspect_fields(f, "spawned_at_gate", "id, interface", x.id, x.interface);
 }
 

@@ -77,7 +77,7 @@ struct subscription_grant {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, topic_publication& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, topic_publication& x) {
   return inspect_fields(f, "topic_publication", "origin, sequence, relays, sender", x.origin,
                         x.sequence, x.relays, x.sender);
 }

@@ -69,7 +69,7 @@ protected:
     return handlers.or_else(entity_handlers(this));
   }
 
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) override {
     // Unlike a delegated request, the element still counts toward the limit of this mailbox.
     if (element->content().match_elements<spawn_at_gate>())
       spawn_service_->enqueue(std::move(element), ctx);

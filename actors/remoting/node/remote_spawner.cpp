@@ -19,7 +19,7 @@
 namespace caf_gossip {
 
 expected<spawned_at_gate> remote_spawner::spawn(spawn_at_gate& request,
-                                                compat::execution_unit* ctx) {
+                                                detail::execution_unit* ctx) {
   const auto directory = directory_.lock();
   if (!directory)
     return fail(errc::already_stopped, "this node is terminating");

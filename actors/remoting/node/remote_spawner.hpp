@@ -27,7 +27,7 @@ public:
       : directory_(std::move(directory)), counter_(std::move(counter)) {}
 
   /// Errors: invalid_argument, already_stopped, and those of `actor_directory::publish`.
-  expected<spawned_at_gate> spawn(spawn_at_gate& request, compat::execution_unit* ctx);
+  expected<spawned_at_gate> spawn(spawn_at_gate& request, detail::execution_unit* ctx);
   /// Unlike `terminate_all`, it lets them read their mailboxes first.
   void dismiss_all();
   void terminate_all();

@@ -31,7 +31,7 @@ chooser::chooser(routing_policy how, std::shared_ptr<shared_gossiper> state, std
     : how_(std::move(how)), state_(std::move(state)), turn_(seed) {}
 
 expected<const listed_actor*> chooser::choose(const actor_listing& from,
-                                              const compat::message_content& message) {
+                                              const detail::message_content& message) {
   if (from.size() == 1)
     return from.front().get();
   std::uint64_t key = 0;

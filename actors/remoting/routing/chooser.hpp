@@ -43,7 +43,7 @@ public:
 
   /// `from` must not be empty. Errors: invalid_argument, when the key function throws.
   expected<const listed_actor*> choose(const actor_listing& from,
-                                       const compat::message_content& message);
+                                       const detail::message_content& message);
 
 private:
   std::size_t next() { return turn_.fetch_add(1, std::memory_order_relaxed); }

@@ -39,7 +39,7 @@ public:
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.collection"; }
 
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit*) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit*) override {
     const auto index = element->mid.request_id().integer_value() - 1;
     std::unique_lock guard{mutex_};
     if (!element->mid.is_response() || !request_ || index >= is_open_.size() || !is_open_[index])
@@ -92,7 +92,7 @@ public:
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.collector"; }
 
-  void on_enqueue(caf::mailbox_element_ptr request, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr request, detail::execution_unit* ctx) override {
     if (handle_system_message(*request, ctx, false))
       return;
     if (!request->sender || !request->mid.is_request())

@@ -98,7 +98,7 @@ public:
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.job_queue"; }
 
-  void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr what, detail::execution_unit* ctx) override {
     // Workers know this actor as a sender. All else that they send to it is not meant for it.
     if (what->mid.is_response())
       what = job_envelope::wrap(caf::ok_atom{}, std::move(what));
@@ -418,7 +418,7 @@ public:
   [[nodiscard]] const char* name() const override { return "caf_gossip.router"; }
   [[nodiscard]] std::set<std::string> message_types() const override { return interface_; }
 
-  void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr what, detail::execution_unit* ctx) override {
     if (handle_system_message(*what, ctx, false))
       return;
     if (has_ended(*this))

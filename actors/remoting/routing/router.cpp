@@ -24,7 +24,7 @@ router::router(caf::actor_config& cfg, std::shared_ptr<actor_directory> director
       chooser_(std::move(how), std::move(state), detail::timing_seed(home_system())),
       filter_(std::move(preference), std::move(interface), std::move(selector)) {}
 
-void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) {
+void router::on_enqueue(caf::mailbox_element_ptr what, detail::execution_unit* ctx) {
   // Whoever ends the router does not mean the actors behind it.
   if (handle_system_message(*what, ctx, false))
     return;
@@ -38,7 +38,7 @@ void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* c
 }
 
 void router::forward(const zone_filter::listing_ptr& all, const actor_listing& to,
-                     caf::mailbox_element_ptr what, compat::execution_unit* ctx) {
+                     caf::mailbox_element_ptr what, detail::execution_unit* ctx) {
   if (to.empty())
     return directory_->wire()->give_up(
         *what,

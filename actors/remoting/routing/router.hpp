@@ -26,7 +26,7 @@ public:
          const routing_limits& limits, zone_preference preference, label_selector selector,
          actor_interface interface);
 
-  void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override;
+  void on_enqueue(caf::mailbox_element_ptr what, detail::execution_unit* ctx) override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.router"; }
   [[nodiscard]] std::set<std::string> message_types() const override {
     return filter_.required_interface();
@@ -39,7 +39,7 @@ private:
   };
 
   void forward(const zone_filter::listing_ptr& all, const actor_listing& to,
-               caf::mailbox_element_ptr what, compat::execution_unit* ctx);
+               caf::mailbox_element_ptr what, detail::execution_unit* ctx);
   [[nodiscard]] bool must_wait(const actor_listing& all, const actor_listing& admitted) const;
   void keep(caf::mailbox_element_ptr what);
   void wait();

@@ -27,7 +27,7 @@ public:
                const caf::actor_control_block* actor)
       : channel_(std::move(channel)), remove_(remove), actor_(actor) {}
 
-  void actor_exited(const caf::error&, compat::execution_unit*) override {
+  void actor_exited(const caf::error&, detail::execution_unit*) override {
     (*channel_.*remove_)(actor_);
   }
   bool matches(const token& wanted) override {
@@ -44,7 +44,7 @@ topic_channel::topic_channel(std::shared_ptr<topic_registry> registry, std::stri
     : registry_(std::move(registry)), name_(std::move(name)), relay_name_(relay_name(name_)) {}
 
 void topic_channel::publish(const caf::strong_actor_ptr& sender, const caf::message& content,
-                            compat::execution_unit* ctx) {
+                            detail::execution_unit* ctx) {
   actors_.subscribers->send(sender, content, ctx);
   const auto directory = registry_->directory();
   if (!directory)
@@ -108,7 +108,7 @@ expected<void> topic_channel::connect(actor_directory& directory) {
       is_client_topic_ = true;
     });
   const auto forward = [subscribers = actors_.subscribers, weak = std::weak_ptr{directory.wire()}](
-                           caf::mailbox_element_ptr element, compat::execution_unit* ctx) {
+                           caf::mailbox_element_ptr element, detail::execution_unit* ctx) {
     if (const auto wire = weak.lock())
       subscribers->send_counted(element->sender, compat::take_content(*element),
                                 compat::received_bytes(*element), *wire, ctx);
@@ -145,7 +145,7 @@ void topic_channel::remove_actor(const caf::actor_control_block* actor) {
 
 expected<void> topic_channel::subscribe_client(const caf::strong_actor_ptr& inbox) {
   const auto forward = [inboxes = clients_.subscribers](caf::mailbox_element_ptr element,
-                                                        compat::execution_unit* ctx) {
+                                                        detail::execution_unit* ctx) {
     if (auto publication = publication_in(*element)) {
       publication->relays.clear();
       inboxes->send(nullptr, to_message(std::move(*publication)), ctx);

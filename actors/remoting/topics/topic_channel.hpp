@@ -31,7 +31,7 @@ public:
   [[nodiscard]] const std::string& name() const { return name_; }
 
   void publish(const caf::strong_actor_ptr& sender, const caf::message& content,
-               compat::execution_unit* ctx);
+               detail::execution_unit* ctx);
 
   /// Subscribes an actor until it terminates. Returns false if it has subscribed before. Errors:
   /// limit_reached, authority_conflict, already_stopped; the actor gets no messages then.

@@ -23,7 +23,7 @@ public:
   topic_relay(caf::actor_config& cfg, relay_handler handler)
       : compat::mailboxless_actor(cfg), handler_(std::move(handler)) {}
 
-  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) override {
     if (!handle_system_message(*element, ctx, true))
       handler_(std::move(element), ctx);
   }

@@ -22,7 +22,7 @@
 namespace caf_gossip {
 
 /// Is called in the thread of the sender or of its connection.
-using relay_handler = std::function<void(caf::mailbox_element_ptr, compat::execution_unit*)>;
+using relay_handler = std::function<void(caf::mailbox_element_ptr, detail::execution_unit*)>;
 
 /// Returns an actor without a mailbox.
 [[nodiscard]] caf::strong_actor_ptr make_topic_relay(caf::actor_system& sys, relay_handler handler);

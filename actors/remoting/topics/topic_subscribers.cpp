@@ -63,7 +63,7 @@ void topic_subscribers::append_to(std::vector<caf::strong_actor_ptr>& actors) co
 }
 
 void topic_subscribers::send(const caf::strong_actor_ptr& sender, const caf::message& content,
-                             compat::execution_unit* ctx) const {
+                             detail::execution_unit* ctx) const {
   const auto list = snapshot();
   const std::lock_guard guard{send_mutex_};
   for (const auto& entry : *list)
@@ -72,7 +72,7 @@ void topic_subscribers::send(const caf::strong_actor_ptr& sender, const caf::mes
 
 void topic_subscribers::send_counted(const caf::strong_actor_ptr& sender,
                                      const caf::message& content, std::size_t bytes, remoting& wire,
-                                     compat::execution_unit* ctx) const {
+                                     detail::execution_unit* ctx) const {
   const auto list = snapshot();
   const std::lock_guard guard{send_mutex_};
   for (const auto& [actor, unread] : *list) {

@@ -31,11 +31,11 @@ public:
   void append_to(std::vector<caf::strong_actor_ptr>& actors) const;
 
   void send(const caf::strong_actor_ptr& sender, const caf::message& content,
-            compat::execution_unit* ctx) const;
+            detail::execution_unit* ctx) const;
   /// The same for a message of `bytes` from another node. Skips and counts each subscriber that has
   /// too many such messages unread.
   void send_counted(const caf::strong_actor_ptr& sender, const caf::message& content,
-                    std::size_t bytes, remoting& wire, compat::execution_unit* ctx) const;
+                    std::size_t bytes, remoting& wire, detail::execution_unit* ctx) const;
 
 private:
   struct subscriber {

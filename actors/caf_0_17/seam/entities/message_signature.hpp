@@ -34,7 +34,7 @@ struct message_signature {
   std::size_t size = 0;
 };
 
-[[nodiscard]] inline message_signature signature_of(const message_content& content) {
+[[nodiscard]] inline message_signature signature_of(const detail::message_content& content) {
   message_signature result;
   result.size = content.size();
   for (std::size_t index = 0; index < std::min(result.size, result.values.size()); ++index) {

@@ -33,7 +33,7 @@ class exposed_actors;
 /// CAF's own, such as `unknown_type` for a type without a name; limit_reached as soon as the bytes
 /// exceed `bytes_max`. `types` learns the message's types.
 [[nodiscard]] caf::error save_content(caf::actor_system& sys, exposed_actors& own,
-                                      const compat::message_content& values, std::vector<char>& to,
+                                      const detail::message_content& values, std::vector<char>& to,
                                       message_types::trace* types = nullptr,
                                       std::size_t bytes_max = SIZE_MAX);
 
@@ -47,7 +47,7 @@ load_content(caf::actor_system& sys, caf::proxy_registry* proxies, exposed_actor
 
 /// Returns the fingerprint that `save_content` would give.
 [[nodiscard]] std::uint64_t fingerprint_of(caf::actor_system& sys,
-                                           const compat::message_content& values);
+                                           const detail::message_content& values);
 
 enum class value_kind : std::uint8_t {
   /// CAF's own deserializer can read it. Any node may have written it, so reading has tight limits.

@@ -22,7 +22,7 @@ public:
           std::shared_ptr<const shared_gossiper> state)
       : apart<Base>(cfg, std::move(thread)), state_(std::move(state)) {}
 
-  caf::resumable::resume_result resume(compat::execution_unit* ctx, std::size_t messages) override {
+  caf::resumable::resume_result resume(detail::execution_unit* ctx, std::size_t messages) override {
     const auto turn = state_->take_turn();
     return turn ? apart<Base>::resume(ctx, messages) : caf::resumable::resume_later;
   }

@@ -78,10 +78,6 @@ public:
 
 #if CAF_GOSSIP_CAF_1
 
-namespace detail {
-using resume_context = caf::scheduler;
-} // namespace detail
-
 /// Passes each message of `Actor` to `take_turn`. CAF 1.x has no virtual function for that, so this
 /// class has its own loop over the mailbox.
 template <class Actor>
@@ -200,10 +196,6 @@ private:
 
 #else
 
-namespace detail {
-using resume_context = caf::execution_unit;
-} // namespace detail
-
 template <class Actor>
 class entity_base : public Actor {
 public:
@@ -302,7 +294,7 @@ public:
 
   /// CAF lets an actor keep its worker until its mailbox is empty. An entity yields after a time
   /// slice, so that a backlog starves neither other actors nor the library's timers.
-  caf::resumable::resume_result resume(detail::resume_context* ctx,
+  caf::resumable::resume_result resume(detail::execution_unit* ctx,
                                        std::size_t messages_max) override {
     using clock = std::chrono::steady_clock;
     constexpr std::size_t messages_per_check_max = 8;

@@ -26,7 +26,7 @@
 /// a wrong number of them. The namespace must be `caf_gossip`.
 #define CAF_GOSSIP_FIELDS(type, ...)                                                               \
   template <class Inspector>                                                                       \
-  ::caf_gossip::compat::inspect_result<Inspector> inspect(Inspector& f,                            \
+  ::caf_gossip::detail::inspect_result<Inspector> inspect(Inspector& f,                            \
                                                           [[maybe_unused]] type& whole) {          \
     __VA_OPT__(auto& [__VA_ARGS__] = whole;)                                                       \
     return inspect_fields(f, #type, #__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__);                      \

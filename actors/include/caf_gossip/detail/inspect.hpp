@@ -48,7 +48,7 @@ private:
 // NOLINTBEGIN(bugprone-macro-parentheses): `type` is a type.
 #define CAF_GOSSIP_METRIC_FIELDS(type, refusals, ...)                                              \
   template <class Inspector>                                                                       \
-  compat::inspect_result<Inspector> inspect(Inspector& f, type& metrics) {                         \
+  detail::inspect_result<Inspector> inspect(Inspector& f, type& metrics) {                         \
     auto& [__VA_ARGS__, table] = metrics;                                                          \
     detail::serialized_refusals serialized{table};                                                 \
     return inspect_fields(f, #type, #__VA_ARGS__ ", " #refusals, __VA_ARGS__,                      \
@@ -75,7 +75,7 @@ CAF_GOSSIP_METRIC_FIELDS(membership_metrics, messages_refused, members, quaranti
                          flap_histories_dropped)
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, entry_signature& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, entry_signature& x) {
 #if CAF_GOSSIP_CAF_1
   return f.apply([&x] { return std::string{x.bytes()}; },
                  [&x](std::string bytes) { x = entry_signature{std::move(bytes)}; });

@@ -63,7 +63,7 @@ constexpr bool has_constant_default() {
 template <class State, class Inspector>
 caf::error inspect_state(Inspector& f, void* address) {
   auto& state = *static_cast<State*>(address);
-  return detail::write_whole_list(f, state) ? caf::error{} : compat::apply(f, state);
+  return detail::write_whole_list(f, state) ? caf::error{} : detail::apply(f, state);
 }
 
 #else

@@ -38,7 +38,7 @@ struct coupon {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, coupon& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, coupon& x) {
   if (is_earlier_release)
     return compat::fields(f, x, "code", x.code);
   return compat::fields(f, x, "code", x.code, "percent", x.percent);

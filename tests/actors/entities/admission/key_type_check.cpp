@@ -117,11 +117,11 @@ BOOST_AUTO_TEST_CASE(tells_containers_apart_by_their_elements) {
 BOOST_AUTO_TEST_CASE(does_not_depend_on_the_variables_that_a_key_is_read_into) {
   const auto describe = [](bool is_flag_set, char marker) {
     std::vector<std::int32_t> parts;
-    return describe_key_type([&](caf::serializer& sink) { return compat::apply(sink, parts); },
+    return describe_key_type([&](caf::serializer& sink) { return detail::apply(sink, parts); },
                              [&](caf::deserializer& source) {
-                               (void)compat::apply(source, is_flag_set);
+                               (void)detail::apply(source, is_flag_set);
                                (void)compat::apply_raw(source, &marker, 1);
-                               return is_flag_set || marker != 0 ? compat::apply(source, parts)
+                               return is_flag_set || marker != 0 ? detail::apply(source, parts)
                                                                  : caf::error{};
                              });
   };

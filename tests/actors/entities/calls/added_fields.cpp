@@ -19,7 +19,7 @@ struct credit_ledger {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, credit_ledger& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, credit_ledger& x) {
   return inspect_with_added(f, x.balance, added_in<1>("credit", x.credit, 100));
 }
 

@@ -43,7 +43,7 @@ struct price_quote {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, price_quote& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, price_quote& x) {
   if (!has_currency)
     return compat::fields(f, x, "cents", x.cents);
   return compat::fields(f, x, "cents", x.cents, added_in<1>("currency", x.currency, "EUR"));
@@ -57,7 +57,7 @@ struct clerk {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, clerk& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, clerk& x) {
   return compat::fields(f, x, "log", x.log, "caller", x.caller);
 }
 

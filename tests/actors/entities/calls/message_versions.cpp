@@ -33,7 +33,7 @@ struct fare {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, fare& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, fare& x) {
   if (release == 0)
     return compat::fields(f, x, "cents", x.cents);
   auto currency = added_in<1>("currency", x.currency, "EUR");
@@ -59,7 +59,7 @@ struct seat_wish {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, seat_wish& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, seat_wish& x) {
   if (release == 0)
     return compat::fields(f, x, "window", x.window);
   return compat::fields(f, x, added_in<1>("is_firm", x.is_firm, false), "window", x.window);
@@ -72,7 +72,7 @@ struct boarding {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, boarding& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, boarding& x) {
   return compat::fields(f, x, added_in<1>("gate", x.gate, 0));
 }
 CAF_GOSSIP_TEST_TYPE("boarding", boarding)

@@ -41,7 +41,7 @@ struct rebate {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, rebate& value) {
+detail::inspect_result<Inspector> inspect(Inspector& f, rebate& value) {
   bool is_set = value.amount != 0;
   (void)compat::fields(f, value, "is_set", is_set);
   return is_set ? compat::fields(f, value, "amount", value.amount) : compat::fields(f, value);
@@ -59,7 +59,7 @@ struct shipment {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, shipment& value) {
+detail::inspect_result<Inspector> inspect(Inspector& f, shipment& value) {
   const auto with = [&](auto&&... added) {
     return compat::fields(f, value, "outward", value.outward, "back", value.back, "swaps",
                           value.swaps, "rebates", value.rebates, "note", value.note, added...);

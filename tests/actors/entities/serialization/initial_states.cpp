@@ -61,7 +61,7 @@ struct flagged {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, flagged& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, flagged& x) {
   return inspect_with_added(f, x.value, added_in<1>("flag", x.flag, 1));
 }
 

@@ -28,7 +28,7 @@ template <class... Values>
 std::string json_of(Values... values) {
   const auto json = detail::write_json([&](caf::serializer& sink) {
     caf::error failure;
-    (void)((failure = compat::apply(sink, values), !failure) && ...);
+    (void)((failure = detail::apply(sink, values), !failure) && ...);
     return failure;
   });
   return json ? *json : json.error().text;

@@ -52,7 +52,7 @@ CAF_GOSSIP_TEST_FIELDS(nothing)
 
 template <class T>
 expected<std::string> save(T value) {
-  return save_state([&](caf::serializer& sink) { return compat::apply(sink, value); })
+  return save_state([&](caf::serializer& sink) { return detail::apply(sink, value); })
       .map([](const saved_value& saved) { return saved.bytes; });
 }
 
@@ -79,7 +79,7 @@ BOOST_AUTO_TEST_CASE(refuses_to_write_what_could_not_be_read) {
 
 BOOST_AUTO_TEST_CASE(refuses_the_bytes_of_another_type) {
   int value = 0;
-  const auto read = [&](caf::deserializer& source) { return compat::apply(source, value); };
+  const auto read = [&](caf::deserializer& source) { return detail::apply(source, value); };
   BOOST_TEST(load_state(read, save(7).value()).has_value());
   BOOST_TEST(!load_state(read, save(7.0).value()).has_value());
   BOOST_TEST(!load_state(read, "x").has_value());

@@ -85,7 +85,7 @@ struct lazy_blob {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, lazy_blob& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, lazy_blob& x) {
   if (is_loading<Inspector>)
     x.content = std::make_shared<int>();
   return inspect_values(f, *x.content);
@@ -98,7 +98,7 @@ struct two_inspectors {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, two_inspectors& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, two_inspectors& x) {
   static_assert(
       std::is_same_v<Inspector, caf::serializer> || std::is_same_v<Inspector, caf::deserializer>);
   return inspect_values(f, x.blobs);
@@ -127,7 +127,7 @@ struct extended {
 };
 
 template <class Inspector, class T>
-compat::inspect_result<Inspector> inspect(Inspector& f, extended<T>& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, extended<T>& x) {
   return inspect_with_added(f, x.amount, added_in<1>("added", x.added, {}));
 }
 
@@ -138,7 +138,7 @@ struct extended_twice {
 };
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, extended_twice& x) {
+detail::inspect_result<Inspector> inspect(Inspector& f, extended_twice& x) {
   return compat::fields(f, x, "amount", x.amount, added_in<2>("currency", x.currency, "EUR"),
                         added_in<1>("added", x.added, 0));
 }

@@ -48,7 +48,7 @@ CAF_GOSSIP_TEST_TYPE("nameless", nameless)
 struct touchy {};
 
 template <class Inspector>
-caf_gossip::compat::inspect_result<Inspector> inspect(Inspector&, touchy&) {
+caf_gossip::detail::inspect_result<Inspector> inspect(Inspector&, touchy&) {
   throw std::runtime_error{"not now"};
 }
 
@@ -192,7 +192,7 @@ BOOST_AUTO_TEST_CASE(that_claims_to_be_long_takes_no_memory) {
   std::size_t taken = 1;
   const auto read = [&](caf::deserializer& source) {
     byte_buffer bytes;
-    auto failed = compat::apply(source, bytes);
+    auto failed = detail::apply(source, bytes);
     taken = bytes.capacity();
     return failed;
   };

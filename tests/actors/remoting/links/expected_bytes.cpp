@@ -149,11 +149,11 @@ struct expected_lines : started_nodes {
              const std::string& key_type = key_type_of<T>()) {
     T loaded{};
     const auto writer_of = [](T& source) {
-      return [&source](caf::serializer& sink) { return compat::apply(sink, source); };
+      return [&source](caf::serializer& sink) { return detail::apply(sink, source); };
     };
     check_value(
         name, key_type, kind, writer_of(original),
-        [&](caf::deserializer& source) { return compat::apply(source, loaded); },
+        [&](caf::deserializer& source) { return detail::apply(source, loaded); },
         writer_of(loaded));
   }
 

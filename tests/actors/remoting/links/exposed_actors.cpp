@@ -18,7 +18,7 @@ class foreign_actor final : public compat::mailboxless_actor {
 public:
   explicit foreign_actor(caf::actor_config& cfg) : compat::mailboxless_actor(cfg) {}
 
-  void on_enqueue(caf::mailbox_element_ptr, compat::execution_unit*) override {}
+  void on_enqueue(caf::mailbox_element_ptr, detail::execution_unit*) override {}
 };
 
 struct exposed_fixture : reaching_nodes {

@@ -49,7 +49,7 @@ auto inspect_as(Inspector& f) {
 }
 
 template <class Inspector>
-compat::inspect_result<Inspector> inspect(Inspector& f, purchase&) {
+detail::inspect_result<Inspector> inspect(Inspector& f, purchase&) {
   const auto fields = runs_on(f, caf_node_of("b")) ? layout_on_server : layout::same;
   if (fields == layout::unsigned_first && is_loading<Inspector>)
     return inspect_as<std::uint32_t, std::int64_t>(f);
@@ -68,7 +68,7 @@ template <int Number>
 struct long_named {};
 
 template <class Inspector, int Number>
-compat::inspect_result<Inspector> inspect(Inspector& f, long_named<Number>&) {
+detail::inspect_result<Inspector> inspect(Inspector& f, long_named<Number>&) {
   return inspect_as<int, int>(f);
 }
 

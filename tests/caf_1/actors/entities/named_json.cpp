@@ -31,7 +31,7 @@ bool inspect(Inspector& f, ticket& x) {
 }
 
 std::string ticket_json(ticket value) {
-  return detail::write_json([&](caf::serializer& sink) { return compat::apply(sink, value); })
+  return detail::write_json([&](caf::serializer& sink) { return detail::apply(sink, value); })
       .value();
 }
 

@@ -83,7 +83,7 @@ BOOST_AUTO_TEST_CASE(stay_omitted_in_entity_ids_and_may_be_absent_in_earlier_sta
   quota<1> value;
   std::vector<char> bytes;
   value_trace trace;
-  BOOST_TEST(!save_value([&](caf::serializer& sink) { return compat::apply(sink, value); }, bytes,
+  BOOST_TEST(!save_value([&](caf::serializer& sink) { return detail::apply(sink, value); }, bytes,
                          value_kind::gossiped, &trace));
   BOOST_TEST(bytes == std::vector<char>{0});
   value.size = 7;

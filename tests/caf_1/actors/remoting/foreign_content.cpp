@@ -111,7 +111,7 @@ BOOST_AUTO_TEST_CASE(in_a_stored_state_is_refused_rather_than_changed) {
   const auto load = [](error_number number) {
     const auto bytes = bytes_of_error(number);
     caf::error state;
-    return load_state([&](caf::deserializer& source) { return compat::apply(source, state); },
+    return load_state([&](caf::deserializer& source) { return detail::apply(source, state); },
                       {bytes.data(), bytes.size()});
   };
   BOOST_TEST(load({2, exit_category}).has_value());
@@ -121,7 +121,7 @@ BOOST_AUTO_TEST_CASE(in_a_stored_state_is_refused_rather_than_changed) {
 
 BOOST_AUTO_TEST_CASE(an_exit_reason_or_a_setting_that_only_caf_0_17_has_is_refused) {
   const auto load = [](auto state, std::vector<char> bytes) {
-    return load_state([&](caf::deserializer& source) { return compat::apply(source, state); },
+    return load_state([&](caf::deserializer& source) { return detail::apply(source, state); },
                       {bytes.data(), bytes.size()});
   };
   BOOST_TEST(load(caf::exit_reason{}, {2}).has_value());
