@@ -62,7 +62,7 @@ private:
   const std::shared_ptr<topic_registry>& topics_;
   const std::shared_ptr<entity_types> types_;
   std::shared_ptr<detail::tracer> tracer_;
-  doctor_window<std::vector<entity_stats>> host_window_;
+  doctor_window<std::vector<entity_census>> host_window_;
 };
 
 } // namespace caf_gossip

@@ -44,7 +44,7 @@ store_metrics store_monitor::metrics(time_point now) const {
   return result;
 }
 
-bool store_monitor::add_to(entity_stats& stats, time_point now) const {
+bool store_monitor::add_to(entity_census& stats, time_point now) const {
   const std::lock_guard guard{mutex_};
   stats.store_conflicts = metrics_.rows[static_cast<std::size_t>(write_status::conflict)];
   stats.store_failures = metrics_.rows[static_cast<std::size_t>(write_status::refused)];

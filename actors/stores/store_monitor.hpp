@@ -54,7 +54,7 @@ public:
   [[nodiscard]] store_metrics metrics(time_point now) const;
   /// Fills the `store_` fields. Fast calls that succeed change none of them, because they are
   /// gossiped. Returns true if time alone can change them.
-  bool add_to(entity_stats& stats, time_point now) const;
+  bool add_to(entity_census& stats, time_point now) const;
 
 private:
   [[nodiscard]] duration blocked_for(time_point now) const;

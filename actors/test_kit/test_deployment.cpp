@@ -255,7 +255,7 @@ bool test_deployment::is_stable() {
     for (const auto& region : node.process->regions()) {
       if (!region->type().make)
         continue;
-      entity_stats stats;
+      entity_census stats;
       region->decide([&](const entity_core& core, time_point) { stats = core.stats(); });
       const bool may_own_none =
           region->is_admitted() && !detail::published_shares(node.process->facade()).empty();

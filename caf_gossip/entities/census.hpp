@@ -62,8 +62,6 @@ struct entity_census {
   friend bool operator==(const entity_census&, const entity_census&) = default;
 };
 
-using entity_stats = entity_census;
-
 /// An entity whose wakeups are suspended, because they have crashed its host.
 struct parked_entity {
   /// The serialized id.

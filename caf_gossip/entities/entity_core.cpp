@@ -139,7 +139,7 @@ bool entity_core::lacks_states(const entity_view& view, const std::vector<placem
 /// the only current states. A member is visible before its actors are, and may have none.
 bool entity_core::may_run(const entity_view& view, std::size_t living, time_point now) {
   const auto& membership = *view.membership;
-  const bool do_others_run = std::ranges::any_of(view.hosts, [&](const entity_stats& host) {
+  const bool do_others_run = std::ranges::any_of(view.hosts, [&](const entity_census& host) {
     return host.member != membership.self.id && host.has_run;
   });
   const bool is_allowed = partition_rule_.may_go_on(membership, now, do_others_run)
@@ -369,8 +369,8 @@ std::size_t entity_core::buffered_one_way() const {
   return router_.buffered_one_way() + host_.buffer().buffered_one_way();
 }
 
-entity_stats entity_core::stats() const {
-  entity_stats result;
+entity_census entity_core::stats() const {
+  entity_census result;
   result.waiting = router_.buffered();
   placement_.add_to(result);
   host_.add_to(result);

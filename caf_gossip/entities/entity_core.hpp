@@ -46,7 +46,7 @@ struct entity_view {
   /// It knows all members that were there before it.
   bool is_joined = false;
   /// What the hosts report of themselves. Only a core that `is_stopped` reads it.
-  std::vector<entity_stats> hosts{};
+  std::vector<entity_census> hosts{};
   /// The time of day minus the monotonic time.
   duration wall_offset{};
   /// Members that this node has blocked, unless they left gracefully. Filled only during a leave.
@@ -267,7 +267,7 @@ public:
                                      std::size_t limit) const {
     return host_.table().list_keys(first, after, limit);
   }
-  [[nodiscard]] entity_stats stats() const;
+  [[nodiscard]] entity_census stats() const;
   [[nodiscard]] detail::eviction_report evictions() const { return host_.table().evictions(); }
   /// The buffered messages whose senders expect no response.
   [[nodiscard]] std::size_t buffered_one_way() const;
@@ -303,7 +303,7 @@ private:
   detail::founder_gate founder_gate_;
   detail::state_quorum state_quorum_;
   standing standing_;
-  /// `entity_stats::has_run` at the last `set_view`.
+  /// `entity_census::has_run` at the last `set_view`.
   bool has_run_ = false;
   /// A blocked member is still in the cluster, so this node is not the last one.
   bool has_blocked_peer_ = false;

@@ -39,7 +39,7 @@ public:
   /// Returns when to replace `gossiped` with `current`: `now`, a later time, or `never`.
   /// `jitter` is in [0, 1), and shortens the delays by up to half, so that hosts that start
   /// together do not gossip together.
-  [[nodiscard]] time_point due(const entity_stats& current, const entity_stats& gossiped,
+  [[nodiscard]] time_point due(const entity_census& current, const entity_census& gossiped,
                                const stats_readers& readers, time_point now, double jitter = 0) {
     // Members that join or leave have no actors for a moment, which must not end the delay.
     without_actors_since_ =
@@ -67,7 +67,7 @@ public:
 private:
   /// Readers learn of an excluded host only from its statistics. A failure of the store is not
   /// urgent, because it often hits all hosts at once, and may come from overload.
-  [[nodiscard]] std::pair<bool, bool> urgent_part(const entity_stats& stats) const {
+  [[nodiscard]] std::pair<bool, bool> urgent_part(const entity_census& stats) const {
     const bool is_excluded = !stats.problem.empty() && stats.store_failing == 0 && stats.slots == 0
                              && stats.coming.empty();
     return {is_excluded, needs_has_run_ && stats.has_run};

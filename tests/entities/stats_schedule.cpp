@@ -23,8 +23,8 @@ struct changed_stats {
 
   caf_gossip::detail::stats_schedule sut{false};
   caf_gossip::detail::stats_readers readers{30};
-  entity_stats current;
-  entity_stats gossiped;
+  entity_census current;
+  entity_census gossiped;
   double jitter = 0;
 };
 

@@ -549,7 +549,7 @@ BOOST_AUTO_TEST_CASE(are_surveyed_without_hosts_that_hang) {
            true};
   auto publisher = old.facade();
   BOOST_REQUIRE(publisher.start().has_value());
-  entity_stats stats;
+  entity_census stats;
   stats.kind = "order";
   stats.member = "old";
   publish_entity_stats(publisher, stats);

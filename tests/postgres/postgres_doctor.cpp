@@ -62,12 +62,12 @@ struct hosts_of_one_database {
   /// A shorter outage leaves no finding behind.
   bool have_all_probes_failed() {
     const auto reports = hosts.front().facade().entities_of().value();
-    return std::ranges::count(reports, 1U, &entity_stats::store_failing) == 6;
+    return std::ranges::count(reports, 1U, &entity_census::store_failing) == 6;
   }
 
   postgres_server server;
   std::list<host> hosts;
-  doctor_window<std::vector<entity_stats>> window;
+  doctor_window<std::vector<entity_census>> window;
   int checks = 0;
 };
 

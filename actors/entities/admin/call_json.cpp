@@ -43,7 +43,7 @@ void add_to_queue_row(json& row, const node_id& host, const detail::queue_status
 
 } // namespace
 
-json calls_json(const survey<calls_response>& hosts, const std::vector<entity_stats>& unhosted) {
+json calls_json(const survey<calls_response>& hosts, const std::vector<entity_census>& unhosted) {
   std::map<std::pair<std::string, std::string>, json> rows;
   for (const auto& [host, response] : hosts.responses)
     for (const auto& queue : response.queues)

@@ -13,7 +13,7 @@ namespace caf_gossip {
 
 /// One row for each queue, including the services among the types without a host.
 [[nodiscard]] nlohmann::json calls_json(const survey<calls_response>& hosts,
-                                        const std::vector<entity_stats>& unhosted);
+                                        const std::vector<entity_census>& unhosted);
 /// Sets `next_attempt_ms` in the result of `calls_json`, from one owner's response.
 void add_next_attempts_to_queues(nlohmann::json& calls, const attempts_response& owner);
 /// Sets `running` and `next_attempt_ms` in these messages of one type.

@@ -9,10 +9,10 @@
 namespace caf_gossip::detail {
 
 /// Sets only the fields about durable messages.
-[[nodiscard]] entity_stats total_backlog(const std::vector<entity_stats>& hosts,
-                                         const std::string& type);
+[[nodiscard]] entity_census total_backlog(const std::vector<entity_census>& hosts,
+                                          const std::string& type);
 
 /// The counts, the age of the oldest waiting message and the rate, separated by commas.
-[[nodiscard]] std::string backlog_figures(const entity_stats& backlog);
+[[nodiscard]] std::string backlog_figures(const entity_census& backlog);
 
 } // namespace caf_gossip::detail

@@ -26,9 +26,9 @@ namespace {
 
 using findings = std::vector<finding>;
 
-/// A number of `entity_stats` that should be 0.
+/// A number of `entity_census` that should be 0.
 struct count_check {
-  std::uint64_t entity_stats::*count;
+  std::uint64_t entity_census::*count;
   /// Otherwise the number is a present condition.
   bool is_counter;
   bool is_symptom;
@@ -37,30 +37,30 @@ struct count_check {
 };
 
 constexpr std::array<count_check, 5> count_checks{{
-    {&entity_stats::store_conflicts, true, false, "write conflicts since the last check",
+    {&entity_census::store_conflicts, true, false, "write conflicts since the last check",
      "two hosts activated the same entity (after a pause or partition), a running durable "
      "message was discarded, or another program writes to the store"},
-    {&entity_stats::unreadable, false, false, "states cannot be read",
+    {&entity_census::unreadable, false, false, "states cannot be read",
      "that host's log names ids and versions; add an upgrade function, finish the upgrade, or run "
      "`gossipctl entities delete`"},
-    {&entity_stats::overdue_reminders, false, true, "reminders are overdue",
+    {&entity_census::overdue_reminders, false, true, "reminders are overdue",
      "check the store, the load of that host, and its log for entities that fail"},
-    {&entity_stats::stalled_shards, false, true, "shards are stalled",
+    {&entity_census::stalled_shards, false, true, "shards are stalled",
      "look for a member that does not respond, a handler that does not return, or a shard that is "
      "too large to migrate"},
-    {&entity_stats::dropped, true, false, "messages were dropped since the last check",
+    {&entity_census::dropped, true, false, "messages were dropped since the last check",
      "see that host's log for the cause; use requests if the sender must detect a loss"},
 }};
 
 class counter_baseline {
 public:
-  explicit counter_baseline(const std::vector<entity_stats>& before) {
+  explicit counter_baseline(const std::vector<entity_census>& before) {
     for (const auto& host : before)
       hosts_[{host.kind, host.member}] = &host;
   }
 
-  [[nodiscard]] std::uint64_t growth(const entity_stats& host,
-                                     std::uint64_t entity_stats::*counter) const {
+  [[nodiscard]] std::uint64_t growth(const entity_census& host,
+                                     std::uint64_t entity_census::*counter) const {
     const auto found = hosts_.find({host.kind, host.member});
     const auto before = found == hosts_.end() ? 0 : found->second->*counter;
     // A counter that has fallen belongs to a new process.
@@ -68,7 +68,7 @@ public:
   }
 
 private:
-  std::map<std::pair<std::string, node_id>, const entity_stats*> hosts_;
+  std::map<std::pair<std::string, node_id>, const entity_census*> hosts_;
 };
 
 void check_unhosted_types(const cluster& node, findings& to) {
@@ -122,13 +122,13 @@ void check_feed(const detail::feed_report& feed, const std::string& store, findi
 /// Adds up the hosts of each type.
 void check_count(const count_check& check, const entity_reports& reports,
                  const counter_baseline& baseline, findings& to) {
-  const auto has_published = [&](const entity_stats& host, finding_topic topic) {
+  const auto has_published = [&](const entity_census& host, finding_topic topic) {
     return std::ranges::any_of(reports.published, [&](const finding& found) {
       return found.topic == topic && found.types.contains(host.kind)
              && found.hosts.contains(host.member);
     });
   };
-  const bool counts_reminders = check.count == &entity_stats::overdue_reminders;
+  const bool counts_reminders = check.count == &entity_census::overdue_reminders;
   struct type_total {
     std::uint64_t count = 0;
     std::set<node_id> hosts;
@@ -180,7 +180,7 @@ std::vector<finding> entity_findings(const entity_reports& reports) {
   for (const auto& host : reports.hosts) {
     const auto problem = problem_source_of(host);
     stores.add_host(host, problem == problem_source::store,
-                    baseline.growth(host, &entity_stats::store_failures));
+                    baseline.growth(host, &entity_census::store_failures));
     if (problem == problem_source::other)
       result.push_back(
           {.what =
@@ -200,11 +200,11 @@ std::vector<finding> entity_findings(const entity_reports& reports) {
   return detail::merge_findings(result, reports.hosts);
 }
 
-void diagnose_entities(caf::actor_system& sys, doctor_window<std::vector<entity_stats>>& window,
+void diagnose_entities(caf::actor_system& sys, doctor_window<std::vector<entity_census>>& window,
                        bool is_poll, findings& result) {
   const auto node = cluster::of(sys);
   check_unhosted_types(node, result);
-  entity_reports reports{node.entities_of().value_or(std::vector<entity_stats>{})};
+  entity_reports reports{node.entities_of().value_or(std::vector<entity_census>{})};
   reports.before = window.baseline_for(reports.hosts, is_poll);
   reports.published = published_entity_findings(node);
   for (auto& [host, feed] : detail::published_feeds(node))

@@ -12,14 +12,14 @@
 namespace caf_gossip {
 
 /// Appends to `result`.
-void diagnose_entities(caf::actor_system& sys, doctor_window<std::vector<entity_stats>>& window,
+void diagnose_entities(caf::actor_system& sys, doctor_window<std::vector<entity_census>>& window,
                        bool is_poll, std::vector<finding>& result);
 
 /// What the hosts of entities report.
 struct entity_reports {
-  std::vector<entity_stats> hosts;
+  std::vector<entity_census> hosts;
   /// Counters count from here on.
-  std::vector<entity_stats> before{};
+  std::vector<entity_census> before{};
   /// The hosts' own findings.
   std::vector<finding> published{};
   std::vector<detail::feed_report> feeds{};

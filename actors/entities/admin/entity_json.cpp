@@ -14,7 +14,7 @@ namespace caf_gossip {
 
 using nlohmann::json;
 
-json entity_hosts_json(const std::vector<entity_stats>& hosts) {
+json entity_hosts_json(const std::vector<entity_census>& hosts) {
   json result = json::array();
   for (const auto& host : hosts) {
     json entry{

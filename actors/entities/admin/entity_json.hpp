@@ -11,7 +11,7 @@
 
 namespace caf_gossip {
 
-[[nodiscard]] nlohmann::json entity_hosts_json(const std::vector<entity_stats>& hosts);
+[[nodiscard]] nlohmann::json entity_hosts_json(const std::vector<entity_census>& hosts);
 /// These two take ids as text.
 [[nodiscard]] nlohmann::json entity_page_json(const entity_key_page& page);
 [[nodiscard]] nlohmann::json entity_info_json(const entity_selector& entity,

@@ -31,31 +31,31 @@ namespace {
 struct entity_metric {
   /// Counters end in "_total".
   std::string_view name;
-  std::uint64_t entity_stats::*value;
+  std::uint64_t entity_census::*value;
   std::string_view help;
   bool covers_unhosted = false;
 };
 
 constexpr entity_metric entity_metrics[] = {
-    {"activations", &entity_stats::running, "active entities"},
-    {"states", &entity_stats::states, "states in memory, without replicas"},
-    {"shards", &entity_stats::slots, "shards that this host runs"},
-    {"waiting", &entity_stats::waiting, "buffered messages and responses"},
-    {"unsaved", &entity_stats::unsaved, "states not yet saved to the store"},
-    {"unreadable", &entity_stats::unreadable, "entities whose state this host cannot read"},
-    {"overdue_reminders", &entity_stats::overdue_reminders, "reminders that are late"},
-    {"stalled_shards", &entity_stats::stalled_shards, "shards whose migration is stalled"},
-    {"store_failing", &entity_stats::store_failing, "whether this host cannot use the store"},
-    {"inbox_messages", &entity_stats::inbox_messages, "durable messages that wait in the store",
+    {"activations", &entity_census::running, "active entities"},
+    {"states", &entity_census::states, "states in memory, without replicas"},
+    {"shards", &entity_census::slots, "shards that this host runs"},
+    {"waiting", &entity_census::waiting, "buffered messages and responses"},
+    {"unsaved", &entity_census::unsaved, "states not yet saved to the store"},
+    {"unreadable", &entity_census::unreadable, "entities whose state this host cannot read"},
+    {"overdue_reminders", &entity_census::overdue_reminders, "reminders that are late"},
+    {"stalled_shards", &entity_census::stalled_shards, "shards whose migration is stalled"},
+    {"store_failing", &entity_census::store_failing, "whether this host cannot use the store"},
+    {"inbox_messages", &entity_census::inbox_messages, "durable messages that wait in the store",
      true},
-    {"parked_messages", &entity_stats::parked_messages, "durable messages that are parked", true},
-    {"inbox_age_seconds", &entity_stats::inbox_age_seconds,
+    {"parked_messages", &entity_census::parked_messages, "durable messages that are parked", true},
+    {"inbox_age_seconds", &entity_census::inbox_age_seconds,
      "age of the oldest waiting durable message", true},
-    {"suspected_messages", &entity_stats::suspected_messages,
+    {"suspected_messages", &entity_census::suspected_messages,
      "durable messages that run again after a crash"},
-    {"scan_failing", &entity_stats::scan_failing, "whether the scan for durable messages fails"},
-    {"refused_total", &entity_stats::refused, "rejected messages"},
-    {"dropped_total", &entity_stats::dropped, "messages that were accepted and then dropped"},
+    {"scan_failing", &entity_census::scan_failing, "whether the scan for durable messages fails"},
+    {"refused_total", &entity_census::refused, "rejected messages"},
+    {"dropped_total", &entity_census::dropped, "messages that were accepted and then dropped"},
 };
 
 /// By `write_status`.
@@ -272,17 +272,18 @@ void write_store_metrics(family_writer& out, const std::vector<typed_store_metri
 
 } // namespace
 
-std::string entity_metrics_text(const std::vector<entity_stats>& types,
+std::string entity_metrics_text(const std::vector<entity_census>& types,
                                 const std::vector<typed_store_metrics>& stores,
                                 const std::vector<typed_request_metrics>& requests,
-                                const std::vector<entity_stats>& unhosted) {
+                                const std::vector<entity_census>& unhosted) {
   family_writer out;
   for (const auto& metric : entity_metrics) {
     out.begin("entities_" + std::string{metric.name}, metric.help);
     for (const auto& stats : types)
       out.add(type_label(stats.kind), stats.*metric.value);
     for (const auto& stats : unhosted)
-      if (metric.covers_unhosted && std::ranges::count(types, stats.kind, &entity_stats::kind) == 0)
+      if (metric.covers_unhosted
+          && std::ranges::count(types, stats.kind, &entity_census::kind) == 0)
         out.add(type_label(stats.kind), stats.*metric.value);
   }
   out.begin("entities_unhosted", "1 for a type that has durable messages but no host");
@@ -301,7 +302,7 @@ std::string entity_metrics_text(const std::vector<entity_stats>& types,
 
 std::string entity_metrics_text(const cluster& node, const entity_types& types) {
   const bool is_stopped = node.snapshot()->mode == node_mode::stopped;
-  const auto hosted = is_stopped ? std::vector<entity_stats>{} : types.stats().local();
+  const auto hosted = is_stopped ? std::vector<entity_census>{} : types.stats().local();
   std::vector<typed_store_metrics> stores;
   std::vector<typed_request_metrics> requests;
   for (const auto& known : types.all()) {

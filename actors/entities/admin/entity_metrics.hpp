@@ -36,10 +36,10 @@ struct typed_request_metrics {
 
 /// Each sample has the label `type`. A metric without samples keeps its HELP and TYPE lines.
 [[nodiscard]] std::string
-entity_metrics_text(const std::vector<entity_stats>& types,
+entity_metrics_text(const std::vector<entity_census>& types,
                     const std::vector<typed_store_metrics>& stores,
                     const std::vector<typed_request_metrics>& requests = {},
-                    const std::vector<entity_stats>& unhosted = {});
+                    const std::vector<entity_census>& unhosted = {});
 /// The same for the types that this node hosts.
 [[nodiscard]] std::string entity_metrics_text(const cluster& node, const entity_types& types);
 

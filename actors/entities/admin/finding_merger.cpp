@@ -47,7 +47,7 @@ std::array<std::string, 3> merge_key(const finding& found) {
   return {*found.types.begin(), found.delivery_cause, found.cause};
 }
 
-std::string figures_suffix(const finding& found, const std::vector<entity_stats>& hosts) {
+std::string figures_suffix(const finding& found, const std::vector<entity_census>& hosts) {
   if (!found.delivery_cause.empty())
     return " (in all: " + backlog_figures(total_backlog(hosts, *found.types.begin())) + ")";
   std::size_t waiting = 0;
@@ -60,7 +60,7 @@ std::string figures_suffix(const finding& found, const std::vector<entity_stats>
 } // namespace
 
 std::vector<finding> merge_findings(const std::vector<finding>& findings,
-                                    const std::vector<entity_stats>& hosts) {
+                                    const std::vector<entity_census>& hosts) {
   std::map<std::array<std::string, 3>, std::size_t> positions;
   std::set<std::size_t> with_more_entities;
   std::vector<finding> result;

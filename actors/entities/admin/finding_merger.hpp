@@ -12,6 +12,6 @@ namespace caf_gossip::detail {
 /// their order. A text with hosts then starts with its types and hosts, and a text about durable
 /// messages ends with their figures from `hosts`.
 [[nodiscard]] std::vector<finding> merge_findings(const std::vector<finding>& findings,
-                                                  const std::vector<entity_stats>& hosts);
+                                                  const std::vector<entity_census>& hosts);
 
 } // namespace caf_gossip::detail

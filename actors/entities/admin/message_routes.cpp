@@ -120,8 +120,8 @@ json message_json(const listed_message& message) {
 } // namespace
 
 json backlogs_json(const cluster& node, const std::string& type) {
-  std::map<std::string, std::vector<entity_stats>> by_type;
-  for (auto& host : node.entities_of(type).value_or(std::vector<entity_stats>{}))
+  std::map<std::string, std::vector<entity_census>> by_type;
+  for (auto& host : node.entities_of(type).value_or(std::vector<entity_census>{}))
     by_type[host.kind].push_back(host);
   auto unhosted = detail::published_unhosted_types(node);
   for (const auto& backlog : unhosted)
@@ -130,7 +130,7 @@ json backlogs_json(const cluster& node, const std::string& type) {
   json result = json::array();
   for (const auto& [name, hosts] : by_type) {
     const auto sum = detail::total_backlog(hosts, name);
-    const bool has_hosts = std::ranges::count(unhosted, name, &entity_stats::kind) == 0;
+    const bool has_hosts = std::ranges::count(unhosted, name, &entity_census::kind) == 0;
     result.push_back({{"type", name},
                       {"hosts", has_hosts ? hosts.size() : 0},
                       {"waiting", sum.inbox_messages},

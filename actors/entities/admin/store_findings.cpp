@@ -31,7 +31,7 @@ store_findings::trouble* store_findings::add(severity level, const finding& repo
   return &store;
 }
 
-void store_findings::add_host(const entity_stats& host, bool is_failing, std::uint64_t failures) {
+void store_findings::add_host(const entity_census& host, bool is_failing, std::uint64_t failures) {
   const auto level = is_failing                ? severity::failing
                      : host.store_delay_ms > 0 ? severity::slow
                      : failures > 0            ? severity::counted

@@ -21,7 +21,7 @@ public:
   explicit store_findings(const type_profiles& profiles) : profiles_(profiles) {}
 
   /// `failures` are the host's failed calls and rows since the last check.
-  void add_host(const entity_stats& host, bool is_failing, std::uint64_t failures);
+  void add_host(const entity_census& host, bool is_failing, std::uint64_t failures);
   /// Puts the findings of the stores in front, and removes those that they explain.
   void apply_to(std::vector<finding>& findings);
 

@@ -227,7 +227,7 @@ private:
     if (own || own.error().code != errc::actor_not_found || op.request.is_deletion())
       return own;
     for (const auto& host :
-         published_entity_hosts(cluster::of(system()), {}).value_or(std::vector<entity_stats>{}))
+         published_entity_hosts(cluster::of(system()), {}).value_or(std::vector<entity_census>{}))
       if (!op.searched.contains(host.kind))
         if (auto other = search_through(host.kind))
           return other;

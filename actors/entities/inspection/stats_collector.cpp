@@ -60,13 +60,13 @@ stats_readers stats_readers_of(const cluster& node, actor_directory& directory) 
   return {members, hosts.members().size() < members};
 }
 
-void stats_collector::set_local(const entity_stats& stats) {
+void stats_collector::set_local(const entity_census& stats) {
   const std::lock_guard guard{mutex_};
   local_.insert_or_assign(stats.kind, stats);
 }
 
-std::vector<entity_stats> stats_collector::local() const {
-  std::vector<entity_stats> result;
+std::vector<entity_census> stats_collector::local() const {
+  std::vector<entity_census> result;
   const std::lock_guard guard{mutex_};
   result.reserve(local_.size());
   for (const auto& [type, stats] : local_)
@@ -81,8 +81,8 @@ stats_response stats_collector::respond() const {
   return response;
 }
 
-expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys,
-                                                          std::string_view type) {
+expected<std::vector<entity_census>> stats_collector::read(caf::actor_system& sys,
+                                                           std::string_view type) {
   const auto node = cluster::of(sys);
   const auto* services = entity_services::of(sys);
   if (services == nullptr || stats_readers_of(node, *services->directory()).get_every_change())
@@ -123,14 +123,14 @@ expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys
 }
 
 bool stats_collector::has_other_host(caf::actor_system& sys, const std::string& type,
-                                     bool (*condition)(const entity_stats&)) {
+                                     bool (*condition)(const entity_census&)) {
   const auto node = cluster::of(sys);
   const auto self = node.self().id;
   const auto* services = entity_services::of(sys);
   if (services == nullptr || stats_readers_of(node, *services->directory()).get_every_change())
     return std::ranges::any_of(
-        published_entity_stats(node, type).value_or(std::vector<entity_stats>{}),
-        [&](const entity_stats& host) { return host.member != self && condition(host); });
+        published_entity_stats(node, type).value_or(std::vector<entity_census>{}),
+        [&](const entity_census& host) { return host.member != self && condition(host); });
   const host_directory directory{services->directory()->index()};
   forget_former_members(directory.members());
   auto gates = directory.hosts_of(type);

@@ -43,25 +43,25 @@ public:
   /// An older response may be from before an outage of the store.
   static constexpr std::chrono::seconds sample_age_max{3};
 
-  void set_local(const entity_stats& stats);
+  void set_local(const entity_census& stats);
   /// Returns the statistics of the types that this node hosts, sorted by type.
-  [[nodiscard]] std::vector<entity_stats> local() const;
+  [[nodiscard]] std::vector<entity_census> local() const;
   [[nodiscard]] stats_response respond() const;
 
   /// As `cluster::entities_of`.
-  [[nodiscard]] expected<std::vector<entity_stats>> read(caf::actor_system& sys,
-                                                         std::string_view type);
+  [[nodiscard]] expected<std::vector<entity_census>> read(caf::actor_system& sys,
+                                                          std::string_view type);
   /// Do the statistics of another host satisfy the condition? In a large cluster a call asks one
   /// such host again, or else a sample of the hosts in turn. The responses serve a later call.
   [[nodiscard]] bool has_other_host(caf::actor_system& sys, const std::string& type,
-                                    bool (*condition)(const entity_stats&));
+                                    bool (*condition)(const entity_census&));
   void on_response(const member_ref& host, const expected<stats_response>& response,
                    time_point now);
   /// Terminates the actor that sends the requests.
   void stop();
 
 private:
-  using stats_by_type = std::map<std::string, entity_stats>;
+  using stats_by_type = std::map<std::string, entity_census>;
 
   struct remote_host {
     /// Of the request in flight; otherwise `never`.

@@ -34,7 +34,7 @@ constexpr std::size_t unhosted_messages_max = 10'000;
 
 std::set<std::string> types_with_hosts(const cluster& node, const host_directory& hosts) {
   std::set<std::string> types;
-  for (const auto& host : published_entity_hosts(node, {}).value_or(std::vector<entity_stats>{}))
+  for (const auto& host : published_entity_hosts(node, {}).value_or(std::vector<entity_census>{}))
     types.insert(host.kind);
   std::erase_if(types, [&](const auto& type) { return !hosts.has_regions(type); });
   return types;
@@ -47,7 +47,7 @@ public:
       : inboxes_(std::move(inboxes)), hosted_(std::move(hosted)) {}
 
   [[nodiscard]] bool is_done() const { return types_ && index_ == types_->size(); }
-  [[nodiscard]] const std::vector<entity_stats>& result() const { return result_; }
+  [[nodiscard]] const std::vector<entity_census>& result() const { return result_; }
 
   expected<void> step() {
     if (!types_)
@@ -59,7 +59,7 @@ public:
 
 private:
   struct type_count {
-    entity_stats stats;
+    entity_census stats;
     std::size_t pages = 0;
     bool is_reported = false;
   };
@@ -91,7 +91,7 @@ private:
   std::size_t index_ = 0;
   inbox_range range_{.type = "", .limits = {500, std::size_t{1} << 20U}, .examined_max = 500};
   type_count current_;
-  std::vector<entity_stats> result_;
+  std::vector<entity_census> result_;
 };
 
 void count_in_steps(inspection_jobs& jobs, const std::shared_ptr<unhosted_count>& count,
@@ -105,7 +105,7 @@ void count_in_steps(inspection_jobs& jobs, const std::shared_ptr<unhosted_count>
            });
 }
 
-void publish_unhosted_types(shard_region& region, const std::vector<entity_stats>& types) {
+void publish_unhosted_types(shard_region& region, const std::vector<entity_census>& types) {
   stats_response encoded;
   for (const auto& stats : types)
     encoded.types.push_back(encode_stats(stats));
@@ -142,8 +142,8 @@ void report_unhosted_types(shard_region& region, inspection_jobs& jobs,
                  });
 }
 
-std::vector<entity_stats> published_unhosted_types(const state_access& node) {
-  std::vector<entity_stats> result;
+std::vector<entity_census> published_unhosted_types(const state_access& node) {
+  std::vector<entity_census> result;
   std::set<std::string> seen; // Two hosts report a type while the responsibility moves.
   for (const auto& [watcher, hosts] :
        node.get_merged_map_state(unhosted_key).value_or(merged_map{}))

@@ -21,6 +21,6 @@ namespace caf_gossip::detail {
 void report_unhosted_types(shard_region& region, inspection_jobs& jobs, std::function<void()> done);
 
 /// Returns the backlog of each type without a host. `member` is the host that has measured it.
-[[nodiscard]] std::vector<entity_stats> published_unhosted_types(const state_access& node);
+[[nodiscard]] std::vector<entity_census> published_unhosted_types(const state_access& node);
 
 } // namespace caf_gossip::detail

@@ -62,7 +62,7 @@ struct json_response {
   std::string problem;
 };
 
-/// Hosts publish an `entity_stats` and a `host_profile` for each type, as maps under these keys.
+/// Hosts publish an `entity_census` and a `host_profile` for each type, as maps under these keys.
 inline constexpr std::string_view entity_stats_key = "caf.census";
 inline constexpr std::string_view host_profile_key = "caf.hosts";
 /// An excluded host publishes here the profile that it does not match.

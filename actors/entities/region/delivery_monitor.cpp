@@ -123,7 +123,7 @@ std::string delivery_monitor::example_text(const delayed_messages& delayed) cons
          + print_id_(example.key) + error_suffix(example.last_error);
 }
 
-void delivery_monitor::add_delays(const delivery_sample& sample, const entity_stats& stats,
+void delivery_monitor::add_delays(const delivery_sample& sample, const entity_census& stats,
                                   time_point now, std::vector<finding>& findings) const {
   for (std::size_t index = 0; index < sample.delivery.delayed.size(); ++index) {
     const auto& delayed = sample.delivery.delayed[index];
@@ -149,7 +149,7 @@ void delivery_monitor::add_delays(const delivery_sample& sample, const entity_st
   }
 }
 
-void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_stats& stats,
+void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_census& stats,
                                    std::vector<finding>& findings) const {
   finding late{"",
                "look for a slow handler or store with `gossipctl top`, add hosts, or spread the "
@@ -174,7 +174,7 @@ void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_s
       findings.push_back(std::move(*found));
 }
 
-std::vector<finding> delivery_monitor::update(const delivery_sample& sample, entity_stats& stats,
+std::vector<finding> delivery_monitor::update(const delivery_sample& sample, entity_census& stats,
                                               time_point now) {
   constexpr std::chrono::seconds second{1};
   const auto recent = recent_counts(sample, now);

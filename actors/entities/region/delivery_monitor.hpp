@@ -76,7 +76,7 @@ public:
       : print_id_(std::move(print_id)), start_(now) {}
 
   /// Completes `stats`, which has the type and the counts of the backlog.
-  [[nodiscard]] std::vector<finding> update(const delivery_sample& sample, entity_stats& stats,
+  [[nodiscard]] std::vector<finding> update(const delivery_sample& sample, entity_census& stats,
                                             time_point now);
   /// Whether time alone can change the last result.
   [[nodiscard]] bool is_changing() const { return is_changing_; }
@@ -91,10 +91,10 @@ private:
 
   [[nodiscard]] counts recent_counts(const delivery_sample& sample, time_point now);
   [[nodiscard]] std::string example_text(const delayed_messages& delayed) const;
-  void add_delays(const delivery_sample& sample, const entity_stats& stats, time_point now,
+  void add_delays(const delivery_sample& sample, const entity_census& stats, time_point now,
                   std::vector<finding>& findings) const;
   /// Reports an old message or a long inbox, unless a finding already has its cause.
-  void add_backlog(const delivery_sample& sample, const entity_stats& stats,
+  void add_backlog(const delivery_sample& sample, const entity_census& stats,
                    std::vector<finding>& findings) const;
 
   const id_printer print_id_;

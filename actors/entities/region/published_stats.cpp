@@ -44,7 +44,7 @@ bool publish_if_changed(state_access& node, std::string_view key, const std::str
       .has_value();
 }
 
-encoded_stats encode_stats(const entity_stats& stats) {
+encoded_stats encode_stats(const entity_census& stats) {
   health_values values;
   for (const auto& field : health_fields)
     if (stats.*field.value > 0)
@@ -53,8 +53,8 @@ encoded_stats encode_stats(const entity_stats& stats) {
           values.empty() ? byte_buffer{} : to_bytes(values).value_or(byte_buffer{})};
 }
 
-expected<entity_stats> decode_stats(const encoded_stats& encoded) {
-  auto stats = from_bytes<entity_stats>(encoded.census);
+expected<entity_census> decode_stats(const encoded_stats& encoded) {
+  auto stats = from_bytes<entity_census>(encoded.census);
   if (!stats || encoded.health.empty())
     return stats;
   const auto values = from_bytes<health_values>(encoded.health).value_or(health_values{});
@@ -64,7 +64,7 @@ expected<entity_stats> decode_stats(const encoded_stats& encoded) {
   return stats;
 }
 
-problem_source problem_source_of(const entity_stats& host) {
+problem_source problem_source_of(const entity_census& host) {
   // Loads and writes can fail while the probe works.
   const bool names_store =
       host.problem.find(entity_config::store_failure_infix) != std::string::npos;
@@ -77,7 +77,7 @@ void publish_report_format(state_access& node) {
   publish_if_changed(node, entity_reports_key, entity_report_format, byte_buffer{1});
 }
 
-expected<entity_stats> own_published_stats(const state_access& node, const std::string& type) {
+expected<entity_census> own_published_stats(const state_access& node, const std::string& type) {
   const auto read = [&](std::string_view key) {
     return node.get_map_state(key, type).value_or(std::nullopt).value_or(byte_buffer{});
   };
@@ -87,7 +87,7 @@ expected<entity_stats> own_published_stats(const state_access& node, const std::
   return decode_stats(encoded);
 }
 
-void publish_entity_stats(state_access& node, const entity_stats& stats) {
+void publish_entity_stats(state_access& node, const entity_census& stats) {
   const auto [census, health] = encode_stats(stats);
   publish_report_format(node);
   publish_if_changed(node, entity_stats_key, stats.kind, census);
@@ -95,11 +95,11 @@ void publish_entity_stats(state_access& node, const entity_stats& stats) {
                      health.empty() ? std::nullopt : std::optional{health});
 }
 
-expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
-                                                           std::string_view type) {
+expected<std::vector<entity_census>> published_entity_stats(const state_access& node,
+                                                            std::string_view type) {
   auto health = entries_of_type(node, entity_health_key, type).value_or(merged_map{});
   return entries_of_type(node, entity_stats_key, type).map([&](const merged_map& types) {
-    std::vector<entity_stats> result;
+    std::vector<entity_census> result;
     for (const auto& [name, hosts] : types)
       for (const auto& [host, bytes] : hosts)
         if (auto stats = decode_stats({bytes, health[name][host]}))
@@ -108,13 +108,13 @@ expected<std::vector<entity_stats>> published_entity_stats(const state_access& n
   });
 }
 
-expected<std::vector<entity_stats>> published_entity_hosts(const state_access& node,
-                                                           std::string_view type) {
+expected<std::vector<entity_census>> published_entity_hosts(const state_access& node,
+                                                            std::string_view type) {
   auto profiles = entries_of_type(node, host_profile_key, type).value_or(merged_map{});
   for (auto& [name, candidates] :
        entries_of_type(node, candidate_profile_key, type).value_or(merged_map{}))
     profiles[name].merge(candidates);
-  return published_entity_stats(node, type).map([&](std::vector<entity_stats> result) {
+  return published_entity_stats(node, type).map([&](std::vector<entity_census> result) {
     for (const auto& stats : result)
       profiles[stats.kind].erase(stats.member);
     for (const auto& [name, hosts] : profiles)
@@ -122,8 +122,8 @@ expected<std::vector<entity_stats>> published_entity_hosts(const state_access& n
         result.emplace_back().kind = name;
         result.back().member = host;
       }
-    std::ranges::sort(result, {},
-                      [](const entity_stats& stats) { return std::tie(stats.kind, stats.member); });
+    std::ranges::sort(
+        result, {}, [](const entity_census& stats) { return std::tie(stats.kind, stats.member); });
     return result;
   });
 }

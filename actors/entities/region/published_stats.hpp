@@ -1,4 +1,4 @@
-/// How hosts gossip their `entity_stats`.
+/// How hosts gossip their `entity_census`.
 ///
 /// A node rejects a value of `caf.census` with more fields than it knows. So all further fields
 /// travel under `caf.health`, as a map from names to numbers without the zeros. Readers skip names
@@ -50,59 +50,59 @@ inline constexpr const char* scan_cause = "scan";
 struct health_field {
   /// Travels, and is the name in `GET /v1/entities`.
   std::string_view name;
-  std::uint64_t entity_stats::*value;
+  std::uint64_t entity_census::*value;
 };
 
 inline constexpr std::array<health_field, 16> health_fields{{
-    {"unsaved", &entity_stats::unsaved},
-    {"unreadable", &entity_stats::unreadable},
-    {"overdue_reminders", &entity_stats::overdue_reminders},
-    {"stalled_shards", &entity_stats::stalled_shards},
-    {"dropped", &entity_stats::dropped},
-    {"store_conflicts", &entity_stats::store_conflicts},
-    {"store_failures", &entity_stats::store_failures},
-    {"store_delay_ms", &entity_stats::store_delay_ms},
-    {"store_failing", &entity_stats::store_failing},
-    {"inbox_messages", &entity_stats::inbox_messages},
-    {"parked_messages", &entity_stats::parked_messages},
-    {"inbox_age_seconds", &entity_stats::inbox_age_seconds},
-    {"delayed_messages", &entity_stats::delayed_messages},
-    {"suspected_messages", &entity_stats::suspected_messages},
-    {"delivered_per_minute", &entity_stats::delivered_per_minute},
-    {"scan_failing", &entity_stats::scan_failing},
+    {"unsaved", &entity_census::unsaved},
+    {"unreadable", &entity_census::unreadable},
+    {"overdue_reminders", &entity_census::overdue_reminders},
+    {"stalled_shards", &entity_census::stalled_shards},
+    {"dropped", &entity_census::dropped},
+    {"store_conflicts", &entity_census::store_conflicts},
+    {"store_failures", &entity_census::store_failures},
+    {"store_delay_ms", &entity_census::store_delay_ms},
+    {"store_failing", &entity_census::store_failing},
+    {"inbox_messages", &entity_census::inbox_messages},
+    {"parked_messages", &entity_census::parked_messages},
+    {"inbox_age_seconds", &entity_census::inbox_age_seconds},
+    {"delayed_messages", &entity_census::delayed_messages},
+    {"suspected_messages", &entity_census::suspected_messages},
+    {"delivered_per_minute", &entity_census::delivered_per_minute},
+    {"scan_failing", &entity_census::scan_failing},
 }};
 
 /// Writes or removes a type's entry. Returns false if the node refuses the value.
 bool publish_if_changed(state_access& node, std::string_view key, const std::string& type,
                         std::optional<byte_buffer> value);
 
-[[nodiscard]] encoded_stats encode_stats(const entity_stats& stats);
+[[nodiscard]] encoded_stats encode_stats(const entity_census& stats);
 /// Errors: invalid_argument.
-[[nodiscard]] expected<entity_stats> decode_stats(const encoded_stats& encoded);
+[[nodiscard]] expected<entity_census> decode_stats(const encoded_stats& encoded);
 
 enum class problem_source : std::uint8_t { none, store, other };
-/// Decodes `entity_stats::problem`.
-[[nodiscard]] problem_source problem_source_of(const entity_stats& host);
+/// Decodes `entity_census::problem`.
+[[nodiscard]] problem_source problem_source_of(const entity_census& host);
 
 /// Writes `entity_reports_key` unless this node has it.
 void publish_report_format(state_access& node);
 
 /// Returns what this node has gossiped for a type. Errors: invalid_argument if there is nothing.
-[[nodiscard]] expected<entity_stats> own_published_stats(const state_access& node,
-                                                         const std::string& type);
+[[nodiscard]] expected<entity_census> own_published_stats(const state_access& node,
+                                                          const std::string& type);
 
 /// Writes only the values that have changed.
-void publish_entity_stats(state_access& node, const entity_stats& stats);
+void publish_entity_stats(state_access& node, const entity_census& stats);
 
 /// Returns the gossiped statistics of `type`, or of all types if it is empty. In a large cluster
 /// they are old or missing; `cluster::entities_of` has the current ones. Sorted by type and
 /// member. Errors: not_started.
-[[nodiscard]] expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
-                                                                         std::string_view type);
+[[nodiscard]] expected<std::vector<entity_census>> published_entity_stats(const state_access& node,
+                                                                          std::string_view type);
 
 /// The same, with zeros for each host that has gossiped only its profile or candidacy.
-[[nodiscard]] expected<std::vector<entity_stats>> published_entity_hosts(const state_access& node,
-                                                                         std::string_view type);
+[[nodiscard]] expected<std::vector<entity_census>> published_entity_hosts(const state_access& node,
+                                                                          std::string_view type);
 
 /// Writes only if they have changed. Omits the last findings if the value would be too large.
 void publish_entity_findings(state_access& node, const std::string& type,

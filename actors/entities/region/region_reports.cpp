@@ -183,7 +183,7 @@ void region_reports::note_serialized(std::size_t bytes) {
          + " bytes after each message; if that is too slow, set entity_options::checked_bytes_max");
 }
 
-void region_reports::add_to(entity_stats& stats) const {
+void region_reports::add_to(entity_census& stats) const {
   const std::lock_guard guard{mutex_};
   stats.unreadable = unreadable_.size();
   stats.dropped = missed_;

@@ -77,7 +77,7 @@ public:
   /// An activation has serialized this many bytes after a message.
   void note_serialized(std::size_t bytes);
 
-  void add_to(entity_stats& stats) const;
+  void add_to(entity_census& stats) const;
 
 private:
   caf::actor_system& system_;

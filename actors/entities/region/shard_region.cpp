@@ -496,10 +496,10 @@ std::vector<parked_entity> shard_region::parked() {
   return core_ ? core_->parked() : std::vector<parked_entity>{};
 }
 
-entity_stats shard_region::stats() {
+entity_census shard_region::stats() {
   std::unique_lock guard{mutex_};
   are_stats_current_ = true;
-  auto result = core_ ? core_->stats() : entity_stats{};
+  auto result = core_ ? core_->stats() : entity_census{};
   const auto* row = core_ ? core_->failing_row() : nullptr;
   const auto failing_row = row != nullptr ? std::optional{*row} : std::nullopt;
   guard.unlock();

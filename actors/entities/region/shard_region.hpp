@@ -180,7 +180,7 @@ public:
   [[nodiscard]] initial_states& defaults() { return defaults_; }
   [[nodiscard]] std::optional<node_id> owner(const std::string& key);
   /// After this call, the next input makes the manager call it again a moment later.
-  [[nodiscard]] entity_stats stats();
+  [[nodiscard]] entity_census stats();
   [[nodiscard]] entity_services& services() const { return module_; }
   [[nodiscard]] remoting& wire() const;
   [[nodiscard]] const std::string& name() const { return name_; }

@@ -20,7 +20,7 @@ namespace caf_gossip::detail {
 namespace {
 
 void add_region_status(const cluster& node, shard_region& region, host_status& status) {
-  entity_stats stats;
+  entity_census stats;
   bool is_empty = true;
   region.decide([&](const entity_core& core, time_point) {
     stats = core.stats();

@@ -278,14 +278,14 @@ void region_manager::publish_stats() {
   gossip_stats_if_due(stats);
 }
 
-void region_manager::gossip_stats_if_due(const entity_stats& stats) {
+void region_manager::gossip_stats_if_due(const entity_census& stats) {
   const auto gossiped = own_published_stats(node_, stats.kind);
   if (!gossiped && stats.problem.empty() && !node_.is_joined())
     return; // The size of the cluster is not known yet.
   const auto now = clock().now();
   const auto jitter = random_source{content_hash{node_.self().id}.finish()}.fraction();
   const auto due =
-      stats_schedule_.due(stats, gossiped.value_or(entity_stats{}),
+      stats_schedule_.due(stats, gossiped.value_or(entity_census{}),
                           detail::stats_readers_of(node_, *module_.directory()), now, jitter);
   if (gossip_timer_ <= now)
     gossip_timer_ = never;
@@ -299,7 +299,7 @@ void region_manager::gossip_stats_if_due(const entity_stats& stats) {
 
 bool region_manager::does_other_host_use_store() {
   return module_.entities().stats().has_other_host(
-      system(), region_->name(), [](const entity_stats& host) {
+      system(), region_->name(), [](const entity_census& host) {
         return host.store_failing == 0 && host.problem.empty() && host.slots > 0
                && host.store_delay_ms == 0;
       });

@@ -61,7 +61,7 @@ private:
   [[nodiscard]] bool awaits_successor();
   void poll_handoff();
   void publish_stats();
-  void gossip_stats_if_due(const entity_stats& stats);
+  void gossip_stats_if_due(const entity_census& stats);
   [[nodiscard]] bool does_other_host_use_store();
   void update_fitness(const std::string& store_failure);
   /// For changes of the statistics that are no input of the region.

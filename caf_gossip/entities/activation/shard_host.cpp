@@ -481,7 +481,7 @@ time_point shard_host::next_work() const {
   return std::min({next_timeout(), wakeups_.next_work(), inboxes_.next_work()});
 }
 
-void shard_host::add_to(entity_stats& stats) const {
+void shard_host::add_to(entity_census& stats) const {
   stats.running = table_.size();
   stats.states = table_.states();
   stats.waiting += buffer_.buffered();

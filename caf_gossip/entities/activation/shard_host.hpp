@@ -100,7 +100,7 @@ public:
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
   [[nodiscard]] time_point next_work() const;
-  void add_to(entity_stats& stats) const;
+  void add_to(entity_census& stats) const;
 
 private:
   using phase = activation_phase;

@@ -398,7 +398,7 @@ time_point wakeup_driver::next_wakeup(duration horizon) const {
   return std::min(others, std::max(due, crowded_until_));
 }
 
-void wakeup_driver::add_to(entity_stats& stats) const {
+void wakeup_driver::add_to(entity_census& stats) const {
   stats.overdue_reminders = wakeups_.overdue(wall(last_tick_));
   stats.problem = poller_.problem();
 }

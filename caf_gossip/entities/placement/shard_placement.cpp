@@ -312,7 +312,7 @@ std::vector<const entity_states*> shard_placement::states_not_handed_over() cons
   return result;
 }
 
-void shard_placement::add_to(entity_stats& stats) const {
+void shard_placement::add_to(entity_census& stats) const {
   stats.slots = phases_.running.count();
   stats.coming = shards_in(phases_.wanted & ~phases_.running);
   stats.going = shards_in((phases_.owned | phases_.draining) & ~phases_.wanted);

@@ -156,7 +156,7 @@ public:
   [[nodiscard]] std::vector<const entity_states*> states_not_handed_over() const;
   /// About the bytes that these states take in a message.
   [[nodiscard]] static std::size_t byte_size(const entity_states& states);
-  void add_to(entity_stats& stats) const;
+  void add_to(entity_census& stats) const;
   /// Counts the tombstones that newer ones have displaced.
   [[nodiscard]] std::uint64_t tombstones_dropped() const { return tombstones_dropped_; }
 

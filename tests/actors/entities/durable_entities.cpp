@@ -134,7 +134,7 @@ struct ledger_nodes : started_nodes {
     return count;
   }
 
-  entity_stats stats_of(std::size_t node) { return facade(0).entities_of().value().at(node); }
+  entity_census stats_of(std::size_t node) { return facade(0).entities_of().value().at(node); }
 
   static bool has_logged(const recorder& events, const std::string& part) {
     return std::ranges::any_of(events.told<gossip_input_refused>(),

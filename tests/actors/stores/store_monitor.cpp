@@ -21,8 +21,8 @@ struct monitored_store {
     now += latency;
   }
 
-  entity_stats stats() {
-    entity_stats result;
+  entity_census stats() {
+    entity_census result;
     needs_timer = monitor.add_to(result, now);
     return result;
   }
@@ -40,7 +40,7 @@ BOOST_AUTO_TEST_CASE(fast_calls_change_nothing_that_is_gossiped) {
   call(store_call::wakeups, 1ms);
   call(store_call::write, 999ms);
   monitor.count_rows(std::vector<write_result>{{write_status::done}});
-  BOOST_TEST((stats() == entity_stats{} && !needs_timer));
+  BOOST_TEST((stats() == entity_census{} && !needs_timer));
 }
 
 BOOST_AUTO_TEST_CASE(reports_a_call_while_it_hangs_and_for_a_while_afterwards) {

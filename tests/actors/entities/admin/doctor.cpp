@@ -146,7 +146,7 @@ struct billing_cluster {
   std::string problem = "no tax rate";
   std::string refusal_text;
   bool is_provider_down = false;
-  doctor_window<std::vector<entity_stats>> window;
+  doctor_window<std::vector<entity_census>> window;
   test_cluster nodes{
       [this](cluster& node, const std::shared_ptr<entity_store>& store) { host(node, store); },
       {.hosts = 3, .configure = add_type<coupon>}};

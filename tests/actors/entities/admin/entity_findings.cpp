@@ -21,8 +21,8 @@ texts read(const entity_reports& reports) {
   return result;
 }
 
-entity_stats host_of(const std::string& type, const node_id& member) {
-  entity_stats host;
+entity_census host_of(const std::string& type, const node_id& member) {
+  entity_census host;
   host.kind = type;
   host.member = member;
   return host;

@@ -49,7 +49,7 @@ struct tally_nodes : reaching_nodes {
     BOOST_TEST(stopped.code() == errc::none);
   }
 
-  entity_stats stats_of(std::size_t node) { return facade(0).entities_of().value().at(node); }
+  entity_census stats_of(std::size_t node) { return facade(0).entities_of().value().at(node); }
 
   std::shared_ptr<table_store> store = std::make_shared<table_store>();
 };

@@ -125,7 +125,7 @@ struct inspected_nodes : reaching_nodes {
     return request<void>(delete_entity{select_entity<std::string>("tally", id)});
   }
 
-  std::uint64_t sum(std::uint64_t entity_stats::*field) {
+  std::uint64_t sum(std::uint64_t entity_census::*field) {
     std::uint64_t total = 0;
     for (const auto hosts = facade(3).entities_of("tally"); const auto& stats : hosts.value())
       total += stats.*field;
@@ -176,7 +176,7 @@ BOOST_AUTO_TEST_CASE(lists_stored_and_unsaved_entities_once_each) {
   for (const std::uint32_t page_size : {3U, 1000U})
     BOOST_TEST((list_all(page_size) == ids), page_size);
   world.advance(1s);
-  BOOST_TEST(sum(&entity_stats::unsaved) == 20U);
+  BOOST_TEST(sum(&entity_census::unsaved) == 20U);
   const auto while_saved = list_all(3, [&] { world.advance(2s); });
   BOOST_TEST(
       (std::set(while_saved.begin(), while_saved.end()) == std::set(ids.begin(), ids.end())));
@@ -254,9 +254,9 @@ BOOST_AUTO_TEST_CASE(does_not_skip_shards_that_no_host_runs) {
   world.advance(1s);
   const auto response = list();
   BOOST_TEST(mentions(response.text(), "no host runs shard 0"), response.text());
-  BOOST_TEST(sum(&entity_stats::stalled_shards) > 0U);
+  BOOST_TEST(sum(&entity_census::stalled_shards) > 0U);
   world.wires->go_on();
-  BOOST_TEST(world.advance_until([&] { return sum(&entity_stats::stalled_shards) == 0; }));
+  BOOST_TEST(world.advance_until([&] { return sum(&entity_census::stalled_shards) == 0; }));
   BOOST_TEST(list_all(10).empty());
 }
 
@@ -332,9 +332,9 @@ BOOST_AUTO_TEST_CASE(reports_reminders_that_wait_for_the_store) {
   send("anna", caf::tick_atom{});
   world.advance(9900ms);
   store->is_down = true;
-  BOOST_TEST(world.advance_until([&] { return sum(&entity_stats::overdue_reminders) == 1; }, 20s));
+  BOOST_TEST(world.advance_until([&] { return sum(&entity_census::overdue_reminders) == 1; }, 20s));
   store->is_down = false;
-  BOOST_TEST(world.advance_until([&] { return sum(&entity_stats::overdue_reminders) == 0; }));
+  BOOST_TEST(world.advance_until([&] { return sum(&entity_census::overdue_reminders) == 0; }));
 }
 
 BOOST_AUTO_TEST_CASE(reports_and_deletes_an_unreadable_state) {
@@ -342,12 +342,12 @@ BOOST_AUTO_TEST_CASE(reports_and_deletes_an_unreadable_state) {
   host_on_two({.store = store});
   BOOST_TEST(send("anna", 1).code() != errc::none);
   world.advance(1s);
-  BOOST_TEST(sum(&entity_stats::unreadable) == 1U);
+  BOOST_TEST(sum(&entity_census::unreadable) == 1U);
   BOOST_TEST(!describe("anna").value().problem.empty());
   BOOST_TEST(erase("anna").code() == errc::none);
   BOOST_TEST(send("anna", 1).value() == 1);
   world.advance(1s);
-  BOOST_TEST(sum(&entity_stats::unreadable) == 0U);
+  BOOST_TEST(sum(&entity_census::unreadable) == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(counts_conflicts_and_failures_but_gossips_nothing_while_idle) {
@@ -361,8 +361,8 @@ BOOST_AUTO_TEST_CASE(counts_conflicts_and_failures_but_gossips_nothing_while_idl
              "without requests");
   store->is_down = false;
   world.advance(30s);
-  BOOST_TEST(sum(&entity_stats::store_conflicts) == 1U);
-  BOOST_TEST(sum(&entity_stats::store_failures) > 0U);
+  BOOST_TEST(sum(&entity_census::store_conflicts) == 1U);
+  BOOST_TEST(sum(&entity_census::store_failures) > 0U);
   BOOST_TEST(facade(3).entities_of().value().at(0).problem == "");
   const auto entries = [&] {
     std::vector<std::uint64_t> sequences;
@@ -386,7 +386,7 @@ BOOST_AUTO_TEST_CASE(keeps_the_census_format_of_the_previous_release) {
   auto publisher = facade(0);
   BOOST_REQUIRE(detail::library_state{publisher}.set_map_state(entity_stats_key, "old", old_value));
   world.advance(1s);
-  entity_stats stats{"old", "a", 1, 2, 3, {4}, {5}, 6, 7, "problem", true};
+  entity_census stats{"old", "a", 1, 2, 3, {4}, {5}, 6, 7, "problem", true};
   BOOST_TEST((facade(3).entities_of().value() == std::vector{stats}));
   std::uint64_t number = 10;
   for (const auto& field : health_fields)

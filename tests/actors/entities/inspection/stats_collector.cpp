@@ -43,13 +43,13 @@ struct seven_members : entity_fixture {
   }
 
   /// A call cannot wait under this scheduler, so the second one has the responses.
-  std::vector<entity_stats> read(std::size_t node) {
+  std::vector<entity_census> read(std::size_t node) {
     BOOST_REQUIRE(facade(node).entities_of("user").has_value());
     world.settle();
     return facade(node).entities_of("user").value();
   }
 
-  static std::uint64_t running_in(const std::vector<entity_stats>& hosts) {
+  static std::uint64_t running_in(const std::vector<entity_census>& hosts) {
     std::uint64_t sum = 0;
     for (const auto& host : hosts)
       sum += host.running;
@@ -136,7 +136,7 @@ BOOST_AUTO_TEST_CASE(samples_the_hosts_and_then_asks_only_one_that_matches) {
   const auto finds_host_after = [this](duration pause) {
     world.advance(pause);
     const bool is_found = nodes[0]->services().entities().stats().has_other_host(
-        nodes[0]->sys(), "user", [](const entity_stats& host) { return host.slots > 0; });
+        nodes[0]->sys(), "user", [](const entity_census& host) { return host.slots > 0; });
     world.settle();
     return is_found;
   };

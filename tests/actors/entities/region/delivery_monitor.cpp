@@ -26,7 +26,7 @@ struct monitored_deliveries {
 
   detail::delivery_monitor monitor{[](const std::string& key) { return key; }, time_point{}};
   detail::delivery_sample sample;
-  entity_stats stats;
+  entity_census stats;
 };
 
 } // namespace

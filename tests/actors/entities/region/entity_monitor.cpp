@@ -299,7 +299,7 @@ BOOST_AUTO_TEST_CASE(leads_to_the_entity_whose_mailbox_is_full) {
 
 BOOST_AUTO_TEST_CASE(lets_doctor_explain_the_overdue_reminders_of_this_host) {
   const auto diagnosed = [&](const std::string& entity_type, const node_id& member) {
-    entity_stats host;
+    entity_census host;
     host.kind = entity_type;
     host.member = member;
     host.overdue_reminders = 2;
