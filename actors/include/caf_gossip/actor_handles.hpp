@@ -131,8 +131,7 @@ using event_stream_handle = caf::typed_actor<
     compat::signature<replay_events, std::uint64_t>, compat::signature<subscribe_state>,
     compat::signature<unsubscribe_state>, compat::signature<get_event_stats, event_stats>>;
 
-/// Offers what only the facade has besides the three handles above. These keep their messages,
-/// because programs implement them in tests. See node_messages.hpp.
+/// Offers what only the facade has besides the three handles above. See node_messages.hpp.
 using node_actor_handle = caf::typed_actor<
     compat::signature<await_joined>, compat::signature<await_converged>,
     compat::signature<get_node_status, node_status>, compat::signature<reload_keys>,

@@ -3,8 +3,7 @@
 
 namespace caf_gossip::detail {
 
-/// The `what` of such a `gossip_input_refused`. A new event type would break the programs that
-/// visit `cluster_event`.
+/// The `what` of such a `gossip_input_refused`.
 inline constexpr const char* operator_action = "operator action";
 
 } // namespace caf_gossip::detail
