@@ -11,6 +11,7 @@
 
 #include <curl/curl.h>
 
+#include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/net/tls/https_files.hpp"
@@ -69,6 +70,7 @@ public:
       return http_refusal("https requires a libcurl that is built with OpenSSL");
     if (!set_fields())
       return http_refusal("a header has a line break or NUL");
+    host_ = parse_authority(url.origin.address).value_or(authority{}).host;
     set_request(url);
     set_connection(deadline);
     const auto code = perform(deadline);
@@ -132,7 +134,7 @@ private:
     // For libcurl, "Name:" removes its default, and "Name;" is a field without a value.
     std::vector<std::string> lines{"Expect:", "Content-Type:"};
     for (const auto& [name, value] : fields)
-      lines.push_back(name + (trimmed(value).empty() ? ";" : ": " + value));
+      lines.emplace_back(name).append(trimmed(value).empty() ? ";" : ": " + value);
     for (const auto& line : lines) {
       if (line.find_first_of(std::string_view{"\r\n\0", 3}) != std::string::npos)
         return false;
@@ -191,7 +193,10 @@ private:
 
   static CURLcode on_tls_context(CURL*, void* context, void* self) noexcept {
     auto& running = *static_cast<transfer*>(self);
-    auto used = net::use_https_files(static_cast<ssl_ctx_st*>(context), running.certificates_);
+    auto* const tls = static_cast<ssl_ctx_st*>(context);
+    if (!net::expect_https_host(tls, running.host_))
+      return CURLE_PEER_FAILED_VERIFICATION;
+    auto used = net::use_https_files(tls, running.certificates_);
     if (!used) // The files may be in the middle of a renewal, so this counts as unreachable.
       running.file_error_ = std::move(used.error().text);
     return used ? CURLE_OK : CURLE_SSL_CERTPROBLEM;
@@ -264,6 +269,7 @@ private:
   const http_call& call_;
   const bool is_foreign_;
   net::certificate_files certificates_;
+  std::string host_;
   std::string file_error_;
   std::array<char, CURL_ERROR_SIZE> error_text_{};
   std::string body_;

@@ -22,7 +22,7 @@ from timing import wait_until
 EXPORTED, DROPPED = (FIRST_SPANS, 0), (0, FIRST_SPANS)
 KEY = "x-api-key=secret"
 PRIVATE_FILES = {
-    "/etc/hosts": "127.0.0.1 localhost eu.traces.test\n::1 localhost dual.test\n"
+    "/etc/hosts": "127.0.0.1 localhost eu.traces.test server\n::1 localhost dual.test\n"
                   "127.0.0.2 two.test\n127.0.0.3 two.test dual.test",
     "/etc/nsswitch.conf": "hosts: files dns",
     # An unanswered lookup takes 150 s.
@@ -51,8 +51,9 @@ class Tls(CollectorTest):
 
     def test_a_wrong_certificate_gets_no_request(self):
         self.certificate("other")
-        for host, names, issuer, reason in [("eu.traces.test", "DNS:*.test,IP:127.0.0.1", "ca", "subject name"),
-                                            ("127.0.0.1", "DNS:localhost,IP:127.0.0.2", "ca", "subject name"),
+        for host, names, issuer, reason in [("eu.traces.test", "DNS:*.test,IP:127.0.0.1", "ca", "hostname mismatch"),
+                                            ("127.0.0.1", "DNS:localhost,IP:127.0.0.2", "ca", "IP address mismatch"),
+                                            ("server", "email:a@b.test", "ca", "hostname mismatch"),  # the common name
                                             ("localhost", "DNS:localhost", "other", "local issuer")]:
             collector = self.listen(tls=self.tls(names, issuer))
             self.assertEqual(self.export(f"https://{host}:{collector.port}", CERTIFICATE=self.ca), DROPPED)
@@ -76,6 +77,16 @@ class Tls(CollectorTest):
         self.assertEqual(self.export(url, **overridden, **self.client_files("TRACES_")), EXPORTED)
         self.assertEqual(self.stop_node(), "")
         self.assertEqual(self.export(url, CERTIFICATE=self.ca), DROPPED)
+        self.assertIn("OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE", self.stop_node())
+
+    def test_the_environment_gets_no_secrets(self):
+        log = self.directory / "secrets"
+        log.touch()
+        url = f"https://127.0.0.1:{self.listen(tls=self.tls()).port}"
+        self.enterContext(unittest.mock.patch.dict(os.environ, SSLKEYLOGFILE=str(log)))
+        self.assertEqual(self.export(url, CERTIFICATE=self.ca), EXPORTED)
+        self.stop_node()
+        self.assertEqual(log.read_text(), "")
 
     def test_a_missing_file_is_reported_at_startup_and_read_again(self):
         late = self.directory / "late.pem"

@@ -125,12 +125,17 @@ export_result export_result_of(const http_reply& reply, const http_origin& origi
 
 /// After a request's timeout the collector probably has the spans, and a retry would add to its
 /// load.
-export_result export_result_of(const http_failure& failure, std::size_t spans) {
+export_result export_result_of(const http_failure& failure, const http_origin& origin,
+                               std::size_t spans) {
   using cause = http_failure::cause;
   export_result result{spans, failure.text};
   if (failure.reason == cause::unreachable || failure.reason == cause::disconnected)
     result.retry_after = duration::zero();
-  if (failure.reason == cause::malformed || failure.reason == cause::disconnected)
+  // With TLS 1.3, a server rejects a client's certificate after the client has begun to send.
+  if (failure.reason == cause::disconnected && origin.is_https)
+    result.reason += "; if the collector requires a client certificate, check "
+                     "OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE";
+  else if (failure.reason == cause::malformed || failure.reason == cause::disconnected)
     result.reason += "; expected an OTLP/HTTP port such as 4318, without gRPC, and https for TLS";
   return result;
 }
@@ -153,7 +158,7 @@ span_exporter make_otlp_exporter(otel_settings settings) {
                       {{"Content-Type", "application/json"},
                        {"User-Agent", "caf_gossip-OTLP-Exporter-Cpp/" CAF_GOSSIP_VERSION_STRING}}});
     auto result = reply ? export_result_of(*reply, url.origin, spans.size())
-                        : export_result_of(reply.error(), spans.size());
+                        : export_result_of(reply.error(), url.origin, spans.size());
     const auto prefix = "OTLP collector at " + url.origin.address + ": ";
     result.reason.insert(0, prefix);
     if (!result.warning.empty())

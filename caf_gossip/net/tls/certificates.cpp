@@ -4,6 +4,7 @@
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
+#include <openssl/x509v3.h>
 
 #include <cerrno>
 #include <cstddef>
@@ -218,6 +219,8 @@ expected<void> use_https_files(SSL_CTX* context, const certificate_files& from) 
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
   // Many servers end a response by closing the connection without an alert.
   SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF);
+  // libcurl would write the secrets to the file that SSLKEYLOGFILE names.
+  SSL_CTX_set_keylog_callback(context, nullptr);
   const std::unique_ptr<X509_STORE, decltype(&X509_STORE_free)> named{X509_STORE_new(),
                                                                       X509_STORE_free};
   if (!named)
@@ -231,6 +234,20 @@ expected<void> use_https_files(SSL_CTX* context, const certificate_files& from) 
   if (from.own.empty())
     return {};
   return use_own(context, from.own).and_then([&] { return use_key(context, from); });
+}
+
+/// Unlike a node, a web server may have a wildcard certificate (RFC 9525).
+bool expect_https_host(SSL_CTX* context, std::string host) {
+  auto* const rules = SSL_CTX_get0_param(context);
+  if (X509_VERIFY_PARAM_set1_ip_asc(rules, host.substr(0, host.find('%')).c_str()) == 1)
+    return true;
+  if (host.ends_with('.'))
+    host.pop_back();
+  X509_VERIFY_PARAM_set_hostflags(rules, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS
+                                             | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
+  // OpenSSL would take an empty name for any host, and ".name" for any subdomain.
+  return !host.empty() && !host.starts_with('.')
+         && X509_VERIFY_PARAM_set1_host(rules, host.data(), host.size()) == 1;
 }
 
 expected<void> check_https_files(const certificate_files& from) {
