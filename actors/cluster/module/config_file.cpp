@@ -153,15 +153,20 @@ bool is_overridden(const caf::actor_system_config& cfg, const std::string& name,
          });
 }
 
-expected<void> read_config_file(caf::actor_system_config& cfg, const std::string& path) {
+expected<void> read_config_file(caf::actor_system_config& cfg, const std::string& path,
+                                const std::vector<std::string>& arguments) {
   const auto text = net::read_text_file(path);
   if (!text)
     return fail(errc::invalid_config, describe_config_file(path) + " " + text.error().text);
   const auto read = settings_in(cfg, *text);
   if (read.failure)
     return fail(errc::invalid_config, describe_config_file(path) + ", " + read.failure->text);
+  // A value that the environment or the command line overrides may be a placeholder.
+  const auto is_placeholder = [&](const file_setting& entry) {
+    return is_gossip_setting(entry.name) && is_overridden(cfg, entry.name, arguments);
+  };
   for (const auto& entry : read.all)
-    if (const auto applied = apply_file_setting(cfg, entry); !applied)
+    if (const auto applied = apply_file_setting(cfg, entry); !applied && !is_placeholder(entry))
       return fail(errc::invalid_config, at_config_line(path, entry, applied.error().text));
   return {};
 }

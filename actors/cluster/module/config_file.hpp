@@ -25,7 +25,8 @@ namespace caf_gossip {
 
 /// Errors: invalid_config with the file, the line and the cause.
 [[nodiscard]] expected<void> read_config_file(caf::actor_system_config& cfg,
-                                              const std::string& path);
+                                              const std::string& path,
+                                              const std::vector<std::string>& arguments);
 
 /// Returns "" unless the file is readable and regular, because a pipe cannot be read twice.
 [[nodiscard]] std::string reread_config_file(const std::string& path);

@@ -319,7 +319,10 @@ expected<caf::config_value> gossip_value(std::string_view name, const file_value
     return refuse(unknown_setting(name));
   config read;
   return with_field(*what, read, [&]<class Field>(Field& field) -> expected<caf::config_value> {
-    if (!take(value, field))
+    // A string for another type means what it does on the command line.
+    const bool is_like_argument =
+        value.is == file_value::kind::text && !std::is_same_v<Field, std::string>;
+    if (!(is_like_argument ? take(parse_anything<Field>(value.text), field) : take(value, field)))
       return wrong_type(*what, field, value.source);
     if (!accepts(*what, field))
       return refuse(refusal_text(name, value.source, allowed(*what, field)));
@@ -515,7 +518,7 @@ expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
   const auto file =
       compat::select_file(cfg, named.empty() ? std::nullopt : std::optional{named[0]});
   if (file) {
-    if (auto read = read_config_file(cfg, *file); !read)
+    if (auto read = read_config_file(cfg, *file, arguments); !read)
       return read;
   }
   auto declared = options_of(cfg);

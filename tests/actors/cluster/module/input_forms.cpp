@@ -139,7 +139,9 @@ BOOST_AUTO_TEST_CASE(do_not_depend_on_the_name_or_the_syntax_of_the_file) {
       {"gossip.port = 1\ngossip.port = 2", "remove one of the two\nport=2"},
       {"shop.size = 1\nshop.size = 2", "shop.size is already set in line 2"},
       {"gossip.port = \"${PORT}\"\ngossip.port = 2", "line 2: gossip.port = \"${PORT}\"; expected"},
-      {"gossip.roles = \"a, b\"", "line 2: gossip.roles = \"a, b\"; expected"},
+      {"gossip.roles = \"a, b\"", R"(roles=["a", "b"])"},
+      {"gossip.labels = \"a=1,b=2\"", R"(labels=["a=1", "b=2"])"},
+      {"gossip.port = \"2\"", "port=2"},
       {"port = 1", "line 2: unknown setting port; move it to the group [gossip]"}};
   for (const std::string name : {"node.ini", "node.conf"})
     for (const auto* first_line : {"[global]\n", "# comment\n"})

@@ -95,7 +95,7 @@ BOOST_AUTO_TEST_CASE(means_the_same_to_both_parsers) {
         R"(hosts { "a.b:1" : 'it\'s', "x y" { url = <http://a/b#c> } }, c.d = [{a: 1}, {}])",
         "caf { scheduler.max-threads = 2, logger.file { excluded-components = ['a'] } }",
         "cluster { port = 1 }",
-        "gossip { roles = \"a\", seeds = [], port = 1, port = 2, interval = 2000000ns }"}) {
+        "gossip { roles = \"a, b\", seeds = \"\", port = 1, port = 2, interval = 2000000ns }"}) {
     BOOST_TEST_INFO_SCOPE(text);
     write_conf(text);
     caf::actor_system_config by_library;
@@ -176,12 +176,13 @@ BOOST_AUTO_TEST_CASE(is_overridden_by_the_environment_and_that_by_the_command_li
   check(config_parser::caf);
 }
 
-BOOST_AUTO_TEST_CASE(may_have_overridden_placeholders_only_for_the_parser_of_caf) {
-  write_conf(R"(gossip { port = "${PORT}", fan-out = -1, interval = 0s, interval = 1s })");
+BOOST_AUTO_TEST_CASE(may_have_placeholders_that_are_overridden) {
+  write_conf(R"(gossip { port = "${PORT}", fan-out = -1 })");
   set_variable("GOSSIP_PORT", "7");
-  BOOST_TEST(settings_by(config_parser::caf, {"--gossip.fan-out=2"}).value_or(config{}).port == 7);
-  check_refusal(settings_by(config_parser::caf), "gossip.fan-out = -1");
-  check_refusal(settings_by(config_parser::library), "line 1: gossip.port = ");
+  for (const auto chosen : {config_parser::library, config_parser::caf}) {
+    BOOST_TEST(settings_by(chosen, {"--gossip.fan-out=2"}).value_or(config{}).port == 7);
+    check_refusal(settings_by(chosen), "gossip.fan-out = -1");
+  }
 }
 
 BOOST_AUTO_TEST_CASE(is_the_default_one_if_the_variable_is_empty) {
