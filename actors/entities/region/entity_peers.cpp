@@ -20,12 +20,11 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
     const bool is_host = next_host != hosts.end() && *next_host == gate;
     next_host += is_host ? 1 : 0;
     const auto& member = gate->local ? view.membership->self : gate->member;
-    // A refused host may run shards. As a member that gets no shard and grants no claim, it keeps
-    // this node from starting them too.
-    const bool is_refused = gate->is_refused();
-    const bool takes_part = gate->local ? !directory.is_leaving() : !is_refused || is_host;
-    if (takes_part)
-      view.reachable.push_back({{member.id, member.incarnation, {}}, is_host && !is_refused});
+    // A refused member may run shards, also after it has withdrawn its region to leave. As a member
+    // that gets no shard and grants no claim, it keeps this node from starting them too.
+    if (!gate->local || !directory.is_leaving())
+      view.reachable.push_back(
+          {{member.id, member.incarnation, {}}, is_host && !gate->is_refused()});
   }
   detail::apply_shares(detail::published_shares(node), view.reachable);
   return view;

@@ -220,8 +220,8 @@ void remoting_extension::diagnose(std::vector<finding>& findings, bool is_poll) 
     for (const auto gates = directory_->index().find(gate_name); const auto& gate : *gates)
       if (gate->is_refused())
         findings.push_back({from_caf(gate->link->block_reason()).text,
-                            "stop either that member or the newer members; until then no shard of "
-                            "its entity types gets a new owner"});
+                            "stop either that member or the newer members; until then no shard "
+                            "gets a new owner"});
   if (dials_)
     std::ranges::move(
         dials_->run(*owner_.view()->snapshot(), is_poll, std::chrono::steady_clock::now()),

@@ -114,12 +114,19 @@ BOOST_AUTO_TEST_CASE(an_old_host_takes_no_shard_from_running_hosts) {
     BOOST_TEST(add(1, name(id)) == 2);
 }
 
-BOOST_AUTO_TEST_CASE(an_old_member_that_is_no_host_holds_up_no_shard) {
+BOOST_AUTO_TEST_CASE(new_hosts_start_no_shard_while_the_old_host_leaves) {
+  run_on(old_node);
+  world.advance(1s);
+  BOOST_TEST(add(old_node, "anna") == 1);
   announce(remoting_revision_min - 1);
   run_on(0);
   run_on(1);
   world.advance(1s);
-  BOOST_TEST(add(0, "anna") == 1);
+  (void)nodes[old_node]->stop();
+  world.advance(1s);
+  BOOST_REQUIRE(nodes[0]->services().directory()->index().find(region_name("user"))->size() == 2U);
+  BOOST_TEST(shards_on(0) + shards_on(1) == 0U);
+  world.advance(120s);
   BOOST_TEST(shards_on(0) + shards_on(1) == shard_count);
 }
 
