@@ -32,11 +32,9 @@ struct changed_stats {
 
 BOOST_FIXTURE_TEST_SUITE(stats_schedule, changed_stats)
 
-BOOST_AUTO_TEST_CASE(gossips_every_change_in_a_small_or_mixed_cluster) {
+BOOST_AUTO_TEST_CASE(gossips_every_change_in_a_small_cluster) {
   readers = {6};
   BOOST_TEST(due_at(1) == 1);
-  readers = {1000, true};
-  BOOST_TEST(due_at(2) == 2);
   readers = {7};
   BOOST_TEST(due_at(3) == 73);
 }

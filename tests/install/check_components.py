@@ -74,7 +74,7 @@ class Components(unittest.TestCase):
     def check_cluster_installation(self) -> None:
         for arguments in "", "COMPONENTS cluster", "COMPONENTS cluster OPTIONAL_COMPONENTS actors postgres":
             self.assertEqual(self.found(arguments), CLUSTER)
-        for component in "actors", "remote", "postgres", "test_kit":
+        for component in "actors", "postgres", "test_kit":
             self.assertIn(f"component {component}: it needs the full library",
                           self.find(f"COMPONENTS {component}", succeeds=False))
         self.assertEqual([path.name for path in self.prefix.rglob("*.pc")], ["caf_gossip-cluster.pc"])

@@ -41,7 +41,6 @@ public:
   [[nodiscard]] bool is_supported() const;
   /// Not for a deletion.
   void execute(const inbox_request& request, const completion& finish);
-  /// Fails with wrong_protocol if the entity's owner cannot hold an inbox.
   void delete_entity(const inbox_request& request, std::string key, eraser erase,
                      completion finish);
 

@@ -7,7 +7,6 @@ namespace caf_gossip {
 
 namespace {
 
-/// Only `settle_time` separates two owners for a message without a sequence number.
 bool is_above(const watermark_map& watermarks, const topic_publication& publication) {
   const auto known = watermarks.find(publication.origin);
   return known == watermarks.end() || publication.sequence > known->second;

@@ -368,8 +368,7 @@ public:
   // -- stored messages (operate/dead-letters.md) --------------------------------------------------
 
   /// These work like the calls above, on one page at a time. Further errors: disabled (the store is
-  /// not built in). After an error a
-  /// change may have happened.
+  /// not built in). After an error a change may have happened.
   [[nodiscard]] expected<message_page> list_messages(const message_query& query) const;
   /// Counts all stored messages and reminders, and without `id` the contexts of the type's open
   /// requests. It reads only `type`, `id`, `cursor` and `timeout`.

@@ -75,8 +75,6 @@ public:
                                                        std::chrono::milliseconds term) override;
   expected<void> release_lease(const std::string& name, const std::string& holder) override;
 
-  /// Deletes the tags, plain headers and tombstones of these shards. States and wake times stay.
-
   /// A fenced key gets a new tag. Any other key stays unfenced: its state determines its tag.
   /// With erasure, each key gets a tag.
   expected<void> save(const std::string& type, const std::string& key,

@@ -87,7 +87,7 @@ run_floored_read(pool& connections, access mode,
     const auto seen = found.observe();
     if (connections.floors().confirm(known, seen))
       return found;
-    // For the senders on hosts of 0.5.0. Newer senders repeat a repair that has failed.
+    // The sequence has fallen behind the rows, as after a logical cutover.
     if (seen.sequence && *seen.sequence < seen.highest)
       std::ignore =
           connections.execute(repair_sequence_statement({}, seen.highest), access::claim, deadline);

@@ -20,11 +20,4 @@ template <class Inspector>
   return failure;
 }
 
-/// Fails a serializer, and prints nothing.
-template <class Inspector>
-typename Inspector::result_type not_inspectable(Inspector&) {
-  if constexpr (!std::is_void_v<typename Inspector::result_type>)
-    return caf::sec::unknown_type;
-}
-
 } // namespace caf_gossip::compat

@@ -25,9 +25,4 @@ template <class Inspector>
   return has_succeeded;
 }
 
-template <class Inspector>
-bool not_inspectable(Inspector& inspector) {
-  return to_inspect_result(inspector, caf::sec::unknown_type);
-}
-
 } // namespace caf_gossip::compat

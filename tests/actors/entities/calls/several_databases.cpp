@@ -80,6 +80,7 @@ struct failing_coordinator : celled_bank {
     auto& node = add_node();
     entry = function_actor::make(node.sys(), [this](caf::mailbox_element& element) {
       calls.push_back(std::make_unique<open_request>(element));
+      is_marked_as_routed = compat::take_content(element).match_elements<keyed_request, bool>();
       calls.back()->fail(to_caf(detail::encode_failure(errc::invalid_state,
                                                        detail::failure_cause::store, "outage")),
                          false);
@@ -94,6 +95,7 @@ struct failing_coordinator : celled_bank {
   const std::string name = transaction_name("pay-y");
   caf::strong_actor_ptr entry;
   std::vector<std::unique_ptr<open_request>> calls;
+  bool is_marked_as_routed = false;
 };
 
 } // namespace
@@ -132,6 +134,7 @@ BOOST_FIXTURE_TEST_CASE(another_member_runs_a_call_that_the_coordinator_has_fail
                         failing_coordinator) {
   BOOST_TEST(coordinators("y") == "b");
   BOOST_TEST(calls.size() == 1U);
+  BOOST_TEST(is_marked_as_routed, "a member of 0.7.0 would forward the call");
 }
 
 // As when callers see different members.

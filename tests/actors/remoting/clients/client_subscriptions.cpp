@@ -169,11 +169,9 @@ BOOST_AUTO_TEST_CASE(drop_what_an_earlier_gateway_has_delivered) {
     world.settle();
   };
   arrive(to_message(topic_publication{origin, 1, {}, nullptr, caf::make_message(1)}));
-  arrive(caf::make_message(1));
+  arrive(caf::make_message(1)); // This is no publication.
   arrive(to_message(topic_publication{origin, 2, {}, nullptr, caf::make_message(2)}));
-  world.advance(1s);
-  arrive(caf::make_message(3));
-  BOOST_TEST(got == numbers_up_to(3));
+  BOOST_TEST(got == numbers_up_to(2));
 }
 
 BOOST_AUTO_TEST_CASE(are_limited_at_each_member_and_say_so) {

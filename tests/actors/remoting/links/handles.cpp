@@ -537,7 +537,7 @@ BOOST_AUTO_TEST_CASE(of_somebody_who_is_no_member_fail_each_time) {
     news.key = actors_key;
     news.map_key = std::to_string(number);
     news.value = to_bytes(published_actor{"ghost", number, {}}).value();
-    nodes[2]->services().directory()->remote().entry_changed(news);
+    BOOST_REQUIRE(nodes[2]->services().directory()->remote().entry_changed(news));
     compat::tell(router, 1);
     world.advance(11s);
     BOOST_TEST(!facade(2).find("ghost"));
