@@ -110,7 +110,7 @@ class Components(unittest.TestCase):
         # Two packages must not own the same file.
         for component in "library", "development":
             self.assertNotRegex(self.install("--component", component), r"Up-to-date: \S+\.(hpp|cmake|pc|so)")
-        self.assertEqual(self.found() - {"remote"}, ACTORS)
+        self.assertEqual(self.found(), ACTORS)
         self.assertEqual(self.found("COMPONENTS actors"), ACTORS)
         self.assertEqual(self.found("COMPONENTS cluster"), CLUSTER)
 
