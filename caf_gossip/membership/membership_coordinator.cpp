@@ -10,6 +10,7 @@
 #include "caf_gossip/base/highest_version.hpp"
 #include "caf_gossip/membership/admission/admission.hpp"
 #include "caf_gossip/membership/admission/joining.hpp"
+#include "caf_gossip/membership/admission/seed_beacons.hpp"
 #include "caf_gossip/membership/detection/heartbeats.hpp"
 #include "caf_gossip/membership/detection/process_watch.hpp"
 #include "caf_gossip/membership/dissemination/dissemination.hpp"
@@ -89,16 +90,17 @@ struct membership_coordinator::protocol_set {
   caf_gossip::partition_healing partition_healing{node};
   caf_gossip::rejoin rejoin{node, dissemination, joining};
   caf_gossip::following following{node, suspicion};
-  detail::bootstrap bootstrap{node, joining};
+  detail::seed_beacons beacons{node, joining};
+  detail::bootstrap bootstrap{node, joining, beacons};
   caf_gossip::voting voting{node, bootstrap};
   caf_gossip::topology_window topology_window{node.cfg.topology_emit_interval};
 
   /// In the order in which they learn of changes, because the same seed has to give the same
   /// outcome.
-  const std::array<protocol*, 17> all{
+  const std::array<protocol*, 18> all{
       &heartbeats,    &reconciliation, &probing,   &dissemination,     &suspicion, &self_check,
       &leaving,       &admission,      &joining,   &partition_healing, &rejoin,    &probe_relay,
-      &process_watch, &clock_check,    &following, &bootstrap,         &voting};
+      &process_watch, &clock_check,    &following, &beacons, &bootstrap,         &voting};
 };
 
 membership_coordinator::membership_coordinator(config cfg, std::uint64_t seed, unix_clock clock,
@@ -230,6 +232,8 @@ expected<void> membership_coordinator::remove_voter(const authority& address, ti
     return fail(errc::invalid_state, to_string(address)
                                          + " is an active member; only a member that is gone can "
                                            "be removed from the voter set");
+  if (parts_->beacons.write_off(address))
+    return {};
   return parts_->voting.write_off(address);
 }
 
@@ -270,6 +274,7 @@ expected<void> membership_coordinator::looked_up(seed_answers answers, time_poin
   if (auto running = proceed(now); !running)
     return running;
   parts_->joining.looked_up(std::move(answers));
+  parts_->beacons.schedule();
   return {};
 }
 
@@ -430,14 +435,18 @@ expected<void> membership_coordinator::route(const membership_message& what) {
   if (head.cluster != node_.cfg.cluster_name)
     return fail(errc::wrong_cluster,
                 "cluster '" + head.cluster + "' is not '" + node_.cfg.cluster_name + "'");
-  if (head.sender == node_.self) {
-    if (std::holds_alternative<join_request>(what.payload))
-      parts_->joining.reached_itself(head.correlation);
-    return fail(errc::invalid_state, "this node received its own message");
+  if (head.sender == node_.self)
+    return on_echo(what);
+  if (parts_->beacons.follow(what)) {
+    parts_->bootstrap.survivor_heard();
+    return {};
   }
+  parts_->bootstrap.observe(what);
+  if (std::holds_alternative<ping_ack>(what.payload) && parts_->beacons.responded(head)
+      && table().find(head.sender.id) == nullptr)
+    return {};
   if (const auto* asked = std::get_if<ping>(&what.payload)) {
     heed_stranger(head, asked->updates);
-    parts_->bootstrap.on_ping(head, asked->updates);
     if (head.receiver_incarnation == node_.self.incarnation)
       parts_->joining.probed_by(head.sender);
   }
@@ -455,6 +464,16 @@ expected<void> membership_coordinator::route(const membership_message& what) {
   if (kind.is_comparison && !comparisons_.allow(head.sender.id, node_.now))
     return fail(errc::limit_reached, to_string(head.sender) + " requests anti-entropy too often");
   return std::visit([&](const auto& payload) { return on(head, payload); }, what.payload);
+}
+
+/// A seed's name, or a load balancer, can lead to this node itself.
+expected<void> membership_coordinator::on_echo(const membership_message& echo) {
+  const auto correlation = echo.head.correlation;
+  if (std::holds_alternative<join_request>(echo.payload) && parts_->joining.is_open(correlation))
+    parts_->joining.reached_itself(correlation);
+  else if (!parts_->beacons.responded(echo.head))
+    return fail(errc::invalid_state, "this node received its own message");
+  return {};
 }
 
 expected<void> membership_coordinator::require_sender(const envelope& head, bool proves_receiving) {
@@ -791,7 +810,7 @@ expected<void> membership_coordinator::on(const envelope& head, const roster_res
 
 void membership_coordinator::rejected(std::uint64_t correlation, const authority& by,
                                       const refusal& why, time_point now) {
-  if (!proceed(now))
+  if (!proceed(now) || parts_->beacons.failed(correlation, why.code))
     return;
   if (parts_->joining.is_open(correlation))
     refused_by_seed(correlation, by, {}, why);
@@ -818,11 +837,9 @@ void membership_coordinator::refused_by_seed(std::uint64_t correlation, const au
 
 void membership_coordinator::delivery_failed(std::uint64_t correlation, const authority& target,
                                              const error& why, time_point now) {
-  if (!proceed(now))
+  if (!proceed(now) || parts_->beacons.failed(correlation, why.code))
     return;
   // What this node could not even send shows nothing about others.
-  if (parts_->bootstrap.is_beacon(correlation))
-    return;
   const bool is_own_fault = why.code == errc::limit_reached || why.code == errc::network_error;
   if (is_own_fault)
     parts_->self_check.network_failed();
@@ -902,9 +919,10 @@ void membership_coordinator::look_at(const std::optional<node_id>& who) {
 }
 
 void membership_coordinator::begin_leave() {
+  const auto seeds = parts_->joining.foreign_seeds();
   parts_->joining.stop();
   parts_->probing.cancel();
-  parts_->leaving.begin(parts_->joining.seeds(), other_observers_of(node_, node_.self.id));
+  parts_->leaving.begin(seeds, other_observers_of(node_, node_.self.id));
 }
 
 void membership_coordinator::fall_silent(const node_id& informant, std::uint64_t exceed,
@@ -1006,7 +1024,7 @@ void membership_coordinator::tick_member() {
   parts_->heartbeats.tick();
   parts_->partition_healing.tick();
   parts_->leaving.tick();
-  parts_->bootstrap.tick();
+  parts_->beacons.tick();
   parts_->voting.tick();
   publish_labels();
 }
@@ -1092,6 +1110,7 @@ membership_snapshot membership_coordinator::summary() const {
   result.is_isolated = node_.is<life::isolated>();
   result.is_cut_off = !node_.cfg.ready_when_cut_off && parts_->self_check.is_cut_off();
   result.has_formed = has_formed();
+  result.silent_seeds = parts_->beacons.silent_seeds();
   result.version = table().version();
   result.roster_hash = table().roster_hash();
   result.phase = phase();

@@ -213,6 +213,7 @@ private:
   // -- messages ----------------------------------------------------------------------------------
 
   expected<void> route(const membership_message& what);
+  expected<void> on_echo(const membership_message& echo);
   /// Only active members are listened to, and only in the incarnation that is known of them.
   expected<void> require_sender(const envelope& head, bool proves_receiving);
 

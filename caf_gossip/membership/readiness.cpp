@@ -43,6 +43,18 @@ std::string why_not_joined(const membership_snapshot& now, const std::string& re
   return now.seeds_missing + (refusal.empty() ? "" : "; " + refusal);
 }
 
+std::optional<not_ready_reason> why_founder_waits(const membership_snapshot& now) {
+  if (now.silent_seeds.empty())
+    return std::nullopt;
+  const auto seed = to_string(now.silent_seeds.front());
+  const auto more = now.silent_seeds.size() - 1;
+  return not_ready_reason{
+      "the seed " + seed + (more == 0 ? "" : " (and " + std::to_string(more) + " more)")
+          + " does not respond, so an older cluster may still run there",
+      "check the network; if that machine is down, run `gossipctl remove-voter " + seed
+          + "` on each member, or start them with gossip.bootstrap-expect=1"};
+}
+
 std::optional<not_ready_reason> why_not_ready(const readiness_facts& what) {
   if (what.now.mode == node_mode::stopped)
     return not_ready_reason{"this node is stopped", "start the node, or restart its process"};

@@ -54,6 +54,10 @@ private:
 [[nodiscard]] std::string why_not_joined(const membership_snapshot& now,
                                          const std::string& refusal);
 
+/// Returns which seeds keep this node's new cluster from starting work that no store fences;
+/// nothing if none does.
+[[nodiscard]] std::optional<not_ready_reason> why_founder_waits(const membership_snapshot& now);
+
 /// Returns the first reason; nothing if the node is ready.
 [[nodiscard]] std::optional<not_ready_reason> why_not_ready(const readiness_facts& what);
 

@@ -75,6 +75,8 @@ struct membership_snapshot {
   std::map<node_id, std::chrono::milliseconds> clocks_off{};
   /// This incarnation has formed its cluster, and has joined no other one since.
   bool has_formed = false;
+  /// This node casts no first vote while one of these seeds may hide an older cluster.
+  std::vector<authority> silent_seeds{};
 
   friend bool operator==(const membership_snapshot&, const membership_snapshot&) = default;
 };

@@ -13,6 +13,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
+#include "caf_gossip/membership/readiness.hpp"
 
 namespace caf_gossip {
 
@@ -182,6 +183,8 @@ std::vector<finding> told_by_events(const membership_snapshot& now, const event_
 std::vector<finding> bootstrap_findings(const membership_snapshot& now, const config& cfg) {
   if (now.mode != node_mode::member)
     return {};
+  if (const auto reason = why_founder_waits(now))
+    return {{reason->what, reason->advice}};
   if (now.joined && partition_rule{partition_policy::everybody}.awaits_bootstrap(now))
     return {{"no entities or singletons run yet: this new cluster has "
                  + std::to_string(now.members.size())

@@ -35,7 +35,7 @@ public:
   /// No cluster is formed before this time.
   void hold_until(time_point when, time_point now);
 
-  /// This node has reached itself at a seed's address. `is_first_seed`: at that of the first one.
+  /// A seed's address leads only to this node. `is_first_seed`: it is that of the first seed.
   void is_itself(const authority& seed, bool is_first_seed);
   /// There is no cluster at this seed: it does not answer, or is joining itself.
   void no_cluster_at(const authority& seed);
@@ -48,6 +48,7 @@ public:
   [[nodiscard]] bool waits_for(const node_id& other, const node_id& self) const {
     return !is_first() && other < self && others_.contains(other);
   }
+  [[nodiscard]] bool is_waiting() const { return since_ != never; }
   /// Must this node form a cluster now?
   [[nodiscard]] bool is_due(const node_id& self, time_point now) const;
   [[nodiscard]] time_point next_deadline(time_point now) const;

@@ -57,7 +57,8 @@ void joining::looked_up(seed_answers answers) {
       if (!seeds_.contains(one))
         schedule_.remove(one);
     schedule_.extend(added, node_.now);
-    return formation_.use(seeds_.others(), seeds_.is_first(), node_.now);
+    const bool is_first = seeds_.is_first() || is_own_address(*seeds_.first());
+    return formation_.use(seeds_.others(), is_first, node_.now);
   }
   std::erase_if(added, [this](const authority& one) { return !is_missing(one); });
   for (const auto& one : added)
@@ -83,6 +84,7 @@ void joining::stop() {
   schedule_.stop();
   ordered_.clear();
   waited_for_.clear();
+  echoes_.clear();
   formation_.stop();
 }
 
@@ -102,6 +104,10 @@ void joining::begin(std::vector<authority> contacts, bool is_first_seed) {
 /// It goes on to ask the other seeds, because one of them may be back soon with another cluster.
 void joining::form_cluster() {
   formation_.stop();
+  for (const auto& [seed, count] : std::exchange(echoes_, {})) {
+    schedule_.remove(seed);
+    found_at_.insert_or_assign(seed, node_.self.id);
+  }
   node_.has_roster = has_formed_ = true;
   admitted_at_ = node_.now;
   node_.members.assert_self(member_status::up);
@@ -137,6 +143,16 @@ void joining::join_through(const member_ref& member) {
     look_for(member);
 }
 
+void joining::called_by(const member_ref& member) {
+  const bool was_active = schedule_.active();
+  join_through(member);
+  // A round that has begun may pause for seconds.
+  if (was_active && node_.now >= next_called_back_) {
+    next_called_back_ = node_.now + node_.cfg.reconnect_interval;
+    ask_now(member.address);
+  }
+}
+
 void joining::look_for(const member_ref& member) {
   if (!member.id.empty()
       && (!seeds_.contains(member.address) || looked_for_.contains(member.address)))
@@ -168,6 +184,12 @@ void joining::ask(const authority& seed, std::uint64_t correlation) {
              join_request{with_status(own, member_status::joining),
                           member == looked_for_.end() ? node_id{} : member->second},
              channel::new_stream, correlation, true);
+}
+
+void joining::ask_now(const authority& seed) {
+  const auto correlation = node_.new_correlation();
+  schedule_.opened(correlation, seed);
+  ask(seed, correlation);
 }
 
 void joining::tick() {
@@ -214,9 +236,7 @@ void joining::ask_missing_seed() {
   if (node_.random.fraction() * active >= static_cast<double>(missing.size()))
     return;
   node_.random.sample(missing, 1);
-  const auto correlation = node_.new_correlation();
-  schedule_.opened(correlation, missing.front());
-  ask(missing.front(), correlation);
+  ask_now(missing.front());
 }
 
 bool joining::is_missing(const authority& seed) const {
@@ -229,12 +249,21 @@ bool joining::is_missing(const authority& seed) const {
   return entry == nullptr || !is_active(entry->rec->status);
 }
 
+std::vector<authority> joining::foreign_seeds() const {
+  auto foreign = seeds_.others();
+  std::erase_if(foreign, [this](const authority& seed) {
+    const auto found = found_at_.find(seed);
+    return echoes_.contains(seed) || (found != found_at_.end() && found->second == node_.self.id);
+  });
+  return foreign;
+}
+
 std::vector<authority> joining::absent_seeds() const {
   auto absent = seeds_.others();
   std::erase_if(absent, [this](const authority& seed) {
     const auto* member = node_.members.table().find(seed);
     return looked_for_.contains(seed)
-           || (member != nullptr ? member->status() == member_status::up : !is_missing(seed));
+           || (member != nullptr && member->status() == member_status::up);
   });
   return absent;
 }
@@ -243,10 +272,33 @@ void joining::reached_itself(std::uint64_t correlation) {
   const auto seed = schedule_.ended(correlation, node_.now);
   if (!seed)
     return;
-  const bool was_first = seeds_.is_first();
-  seeds_.is_itself(*seed);
+  if (formation_.is_waiting()) {
+    echoes_.try_emplace(*seed, 0);
+    check_echo(*seed);
+    return;
+  }
   schedule_.remove(*seed);
-  formation_.is_itself(*seed, !was_first && seeds_.is_first());
+  if (seeds_.contains(*seed))
+    found_at_.insert_or_assign(*seed, node_.self.id);
+}
+
+/// No other node has responded at this seed. Returns whether the seed has led to this node before.
+bool joining::check_echo(const authority& seed) {
+  const auto found = echoes_.find(seed);
+  if (found == echoes_.end())
+    return false;
+  if (is_own_address(seed)) {
+    formation_.is_itself(seed, seeds_.first() == seed);
+  } else {
+    ++found->second;
+    ask_now(seed);
+  }
+  return true;
+}
+
+bool joining::is_own_address(const authority& seed) const {
+  const auto found = echoes_.find(seed);
+  return found != echoes_.end() && found->second >= echo_checks;
 }
 
 void joining::asked_by(const member_ref& joiner) {
@@ -285,6 +337,8 @@ void joining::admitted(const envelope& head) {
 void joining::refused(std::uint64_t correlation, const authority& seed, const node_id& by,
                       const refusal& why) {
   const auto asked = schedule_.ended(correlation, node_.now);
+  if (asked)
+    echoes_.erase(*asked);
   // An operator knows it by the address that was ordered.
   const bool is_ordered = asked && ordered_.erase(*asked) > 0;
   node_.emit(join_refused{{}, is_ordered ? *asked : seed, why.code, why.text});
@@ -322,7 +376,8 @@ void joining::tell_if_ordered(const authority& where, const std::string& why) {
 
 void joining::failed(std::uint64_t correlation, const std::string& why) {
   if (const auto seed = schedule_.ended(correlation, node_.now)) {
-    formation_.no_cluster_at(*seed);
+    if (!check_echo(*seed))
+      formation_.no_cluster_at(*seed);
     tell_if_ordered(*seed, why);
     if (waited_for_.erase(*seed) > 0 && !seeds_.contains(*seed)) { // If it lives, it asks again.
       schedule_.remove(*seed);

@@ -20,6 +20,10 @@ namespace caf_gossip {
 
 class joining final : public protocol {
 public:
+  /// A load balancer can lead a node to itself by chance. So after an echo the node asks that seed
+  /// so often again, and takes the address for its own only if no other node responds.
+  static constexpr int echo_checks = 32;
+
   joining(node_context& node, dissemination& updates)
       : node_(node),
         updates_(updates),
@@ -50,6 +54,8 @@ public:
   expected<void> join_as_ordered(const authority& who);
   /// The same for a member of a cluster that this node should belong to, as a message has shown.
   void join_through(const member_ref& member);
+  /// The same for the sender of a beacon, which is asked at once.
+  void called_by(const member_ref& member);
   /// Only this member may admit this node at its address, unless that is a seed.
   void look_for(const member_ref& member);
   /// A member still takes this node for an earlier run. Whoever has admitted this one should have
@@ -70,7 +76,7 @@ public:
   /// Sends a join request or forms a cluster, if it is time.
   void tick();
 
-  /// A join request of this node came back to it, so that a seed is this node itself.
+  /// A join request of this node came back to it.
   void reached_itself(std::uint64_t correlation);
   /// This node was asked by one that is joining as well, or has formed a cluster meanwhile.
   void asked_by(const member_ref& joiner);
@@ -99,7 +105,9 @@ public:
 
   [[nodiscard]] const std::vector<authority>& seeds() const { return seeds_.others(); }
   [[nodiscard]] bool has_seeds() const { return !seeds_.empty(); }
-  /// Returns the configured seeds at which no member is up.
+  /// Returns the seeds without those that have led only to this node.
+  [[nodiscard]] std::vector<authority> foreign_seeds() const;
+  /// Returns the configured seeds that are not the address of a member that is up.
   [[nodiscard]] std::vector<authority> absent_seeds() const;
   /// Returns why seeds are missing, for people; empty if none are.
   [[nodiscard]] std::string why_seeds_missing() const { return seeds_.why_missing(); }
@@ -132,6 +140,9 @@ private:
   bool add_contact(const authority& who);
   void request_page(const authority& from, const node_id& after);
   void ask(const authority& seed, std::uint64_t correlation);
+  void ask_now(const authority& seed);
+  bool check_echo(const authority& seed);
+  [[nodiscard]] bool is_own_address(const authority& seed) const;
   void form_cluster();
   void give_up(const authority& where);
   void tell_if_ordered(const authority& where, const std::string& why);
@@ -146,6 +157,8 @@ private:
   seed_list seeds_;
   /// The members that were found at the seeds, whose names need not be those that members use.
   std::map<authority, node_id> found_at_;
+  /// How often each seed was asked since it led to this node, and has led to no other one.
+  std::map<authority, int> echoes_;
   /// Who is looked for at addresses that nobody has configured.
   std::map<authority, node_id> looked_for_;
   /// How often nobody has answered where an operator has sent this node.
@@ -154,6 +167,8 @@ private:
   std::set<authority> waited_for_;
   /// When a seed that is no member is asked again.
   time_point next_missing_ = never;
+  /// When the next sender of a beacon may be asked out of turn.
+  time_point next_called_back_{};
   bool has_formed_ = false;
   /// When a seed has admitted this run, or when it formed a cluster.
   time_point admitted_at_ = never;

@@ -44,18 +44,12 @@ bool seed_list::remove_member(const authority& where) {
   return was_member;
 }
 
-void seed_list::is_itself(const authority& seed) {
-  own_.insert(seed);
-  arrange();
-}
-
 void seed_list::arrange() {
   others_.clear();
   for (const auto* part : {&answers_.found, &given_, &members_})
     for (const auto& one : *part)
       if (!is_in(others_, one))
         others_.push_back(one);
-  std::erase_if(own_, [&](const authority& one) { return !is_in(others_, one); });
   std::erase_if(others_, [&](const authority& one) { return is_own(one); });
 }
 
@@ -64,7 +58,7 @@ void seed_list::arrange() {
 bool seed_list::is_own(const authority& seed) const {
   const bool is_here = seed.port == self_.port && is_loopback(seed.host) && !is_loopback(self_.host)
                        && is_in(answers_.found, seed);
-  return seed == self_ || is_here || own_.contains(seed);
+  return seed == self_ || is_here;
 }
 
 bool seed_list::contains(const authority& other) const {
@@ -73,15 +67,20 @@ bool seed_list::contains(const authority& other) const {
 
 /// Names may have addresses of two families, and nodes may listen at one of them. Those like this
 /// node's own count.
-bool seed_list::is_first() const {
+std::optional<authority> seed_list::first() const {
   const auto& found = answers_.found;
   const auto alike = std::find_if(found.begin(), found.end(), [&](const authority& one) {
     return is_ipv6(one) == is_ipv6(self_);
   });
   if (alike != found.end())
-    return is_own(*alike);
-  const auto& first = found.empty() ? given_ : found;
-  return first.empty() || is_own(first.front());
+    return *alike;
+  const auto& seeds = found.empty() ? given_ : found;
+  return seeds.empty() ? std::nullopt : std::optional{seeds.front()};
+}
+
+bool seed_list::is_first() const {
+  const auto seed = first();
+  return !seed || is_own(*seed);
 }
 
 time_point seed_list::may_form_from(duration patience) const {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include <cstdint>
-#include <set>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -52,8 +52,6 @@ public:
   void add_member(const authority& where);
   /// Somebody else is where a member was. Returns whether it was one of those.
   bool remove_member(const authority& where);
-  /// This node has reached itself at a seed's address.
-  void is_itself(const authority& seed);
 
   /// Returns all but this node itself, in the order in which they are to be asked.
   [[nodiscard]] const std::vector<authority>& others() const { return others_; }
@@ -62,7 +60,9 @@ public:
   [[nodiscard]] bool empty() const {
     return given_.empty() && others_.empty() && answers_ == seed_answers{};
   }
-  /// Is this node its own first seed, or has it none?
+  /// Returns the seed that may form the cluster; nothing if there are no seeds.
+  [[nodiscard]] std::optional<authority> first() const;
+  /// Is this node's address that of its first seed, or has it none?
   [[nodiscard]] bool is_first() const;
 
   /// Returns from when on this node may form a cluster alone: `never` while there is a seed that
@@ -83,8 +83,6 @@ private:
   seed_answers answers_;
   std::vector<authority> members_;
   std::vector<authority> others_;
-  /// Other addresses at which this node has reached itself.
-  std::set<authority> own_;
   /// Since when all seeds could be looked up and some stand for nobody, or `never`.
   time_point nobody_since_ = never;
 };

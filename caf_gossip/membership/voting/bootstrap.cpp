@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <variant>
 
 #include "caf_gossip/membership/members/bootstrap_stage.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
@@ -10,73 +13,49 @@
 namespace caf_gossip::detail {
 
 void bootstrap::clear() {
-  has_voted_ = has_enough_members_ = false;
-  up_since_ = next_beacon_ = never;
+  has_enough_members_ = false;
+  up_since_ = never;
   held_until_ = {};
 }
 
 void bootstrap::changed(const member_change& change) {
-  if (!change.where)
-    return;
-  const auto& member = *node_.members.table().at(*change.where).rec;
-  if (member.id != node_.self.id || member.status != member_status::up)
-    return;
-  up_since_ = std::min(up_since_, node_.now);
-  if (member.attrs.contains(vote_attribute)) {
-    has_voted_ = true;
-    next_beacon_ = std::min(next_beacon_, node_.now + node_.cfg.reconnect_interval);
-  }
+  if (change.id == node_.self.id && change.to == member_status::up)
+    up_since_ = std::min(up_since_, node_.now);
 }
 
-// -- as a survivor ------------------------------------------------------------------------------
-
-bool bootstrap::is_beacon_sender() const {
-  // The youngest voters, because a rolling upgrade makes them the first that can.
-  std::size_t younger = 0;
-  node_.members.table().visit([&](const member_entry& entry) {
-    if (entry.status() == member_status::up && entry.rec->incarnation > node_.self.incarnation
-        && entry.rec->attrs.contains(vote_attribute))
-      ++younger;
-  });
-  return younger < beacon_senders;
-}
-
-void bootstrap::tick() {
-  if (node_.now < next_beacon_)
+void bootstrap::observe(const membership_message& message) {
+  if (message.head.is_for(node_.self)
+      || node_.members.table().find(message.head.sender.id) != nullptr)
     return;
-  next_beacon_ = node_.now + node_.cfg.reconnect_interval;
-  const auto seeds = joins_.absent_seeds();
-  if (seeds.empty() || node_.is_declared_dead() || node_.is<life::leaving>() || !is_beacon_sender())
-    return;
-  if (beacon_correlation_ == 0)
-    beacon_correlation_ = node_.new_correlation();
-  const auto& own = node_.members.table().find(node_.self.id)->rec;
-  for (const auto& seed : seeds)
-    node_.send(seed, ping{.updates = {own}}, channel::datagram, beacon_correlation_);
-}
-
-// -- as a founder -------------------------------------------------------------------------------
-
-void bootstrap::on_ping(const envelope& head, const shared_records& updates) {
-  const auto is_senders_vote = [&](const auto& rec) {
-    return rec->id == head.sender.id && vote_of(*rec);
-  };
-  if (has_voted_ || node_.members.table().find(head.sender.id) != nullptr
-      || std::none_of(updates.begin(), updates.end(), is_senders_vote))
-    return;
-  held_until_ = node_.now + survivor_wait();
-  joins_.join_through(head.sender);
+  // Pings with a tombstone go on for days, also if this address is no seed of their sender.
+  const auto is_tombstone = [](const auto& rec) { return is_final(rec->status); };
+  const auto* probe = std::get_if<ping>(&message.payload);
+  if (std::holds_alternative<heartbeat>(message.payload)
+      || (probe != nullptr && std::ranges::none_of(probe->updates, is_tombstone)))
+    survivor_heard();
 }
 
 duration bootstrap::survivor_wait() const {
   const auto& cfg = node_.cfg;
   // No survivor knows a port that the kernel has just chosen.
   const bool is_unknown = cfg.port == 0 && cfg.advertise.empty() && !joins_.has_seeds();
-  return is_unknown || cfg.bootstrap_expect == 1 ? duration{}
-                                                 : beacon_rounds * cfg.reconnect_interval;
+  if (is_unknown || cfg.bootstrap_expect == 1)
+    return {};
+  const duration two_beacons = cfg.join_retry_min * 5 / 2;
+  // On a network, the first packet to a new host can wait a second for the next ARP request.
+  return is_loopback(node_.self.address.host)
+             ? two_beacons
+             : std::max<duration>(two_beacons, cfg.reconnect_interval * 5 / 4);
 }
 
 bootstrap::progress bootstrap::advance(bool wants_to_vote) {
+  const auto result = next_stage(wants_to_vote);
+  if (result.stage != bootstrap_stage::awaits_survivors)
+    beacons_.set_founding(false);
+  return result;
+}
+
+bootstrap::progress bootstrap::next_stage(bool wants_to_vote) {
   using namespace bootstrap_stage;
   assert(up_since_ != never);
   if (has_enough_members_ && !wants_to_vote)
@@ -102,6 +81,7 @@ bootstrap::progress bootstrap::advance(bool wants_to_vote) {
     return {awaits_members};
   if (is_vote_present || !wants_to_vote)
     return {done};
+  beacons_.set_founding(node_.cfg.bootstrap_expect == 0);
   if (does_older_wait)
     return {awaits_survivors};
   // Survivors could reach the oldest member before this node came. Incarnations count microseconds.
@@ -109,7 +89,11 @@ bootstrap::progress bootstrap::advance(bool wants_to_vote) {
   const std::chrono::microseconds elapsed(
       std::min(node_.self.incarnation - oldest, static_cast<std::uint64_t>(wait.count())));
   const auto deadline = std::max<time_point>(up_since_ + wait - elapsed, held_until_);
-  return node_.now < deadline ? progress{awaits_survivors, deadline} : progress{done};
+  if (node_.now < deadline)
+    return {awaits_survivors, deadline};
+  if (!beacons_.silent_seeds().empty())
+    return {awaits_survivors, node_.now + node_.cfg.join_retry_min};
+  return {done};
 }
 
 } // namespace caf_gossip::detail

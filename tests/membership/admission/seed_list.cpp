@@ -50,9 +50,7 @@ BOOST_AUTO_TEST_CASE(a_node_is_its_own_first_seed_or_has_none) {
   BOOST_TEST(sut.is_first());
   sut.start(self, {{"name-of-self", 1}, a});
   BOOST_TEST(!sut.is_first());
-  sut.is_itself({"name-of-self", 1});
-  BOOST_TEST(sut.is_first());
-  BOOST_TEST(sut.others() == (authorities{a}));
+  BOOST_TEST((sut.first() == authority{"name-of-self", 1}));
 }
 
 BOOST_AUTO_TEST_CASE(with_two_families_the_first_seed_is_of_that_of_this_node) {

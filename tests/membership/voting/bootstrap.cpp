@@ -8,6 +8,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/membership/partition_rule.hpp"
+#include "caf_gossip/membership/readiness.hpp"
 #include "simulator/simulator.hpp"
 
 namespace caf_gossip::test {
@@ -71,7 +72,7 @@ BOOST_AUTO_TEST_CASE(does_not_delay_a_single_node) {
 
 BOOST_AUTO_TEST_CASE(lets_a_founder_wait_for_survivors_even_if_clocks_differ) {
   set_clock(1, 1h);
-  boot("01", 3900ms);
+  boot("01", 1200ms);
   BOOST_TEST(hosting() == "");
   run_for(500ms);
   BOOST_TEST(hosting() == "01");
@@ -99,6 +100,84 @@ BOOST_AUTO_TEST_CASE(lets_survivors_reach_a_restarted_seed_before_it_hosts) {
     BOOST_TEST(sut.first_seed_hosts_within(20s));
     BOOST_TEST(sut.node(0).membership->table().active_count() > 1U, "seed " << seed);
   }
+}
+
+BOOST_AUTO_TEST_CASE(brings_a_restarted_sole_seed_back_within_a_second) {
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    seeded_cluster sut{seed};
+    sut.cfg.in_partition = seed % 2 == 0 ? "majority" : "everybody";
+    for (std::uint32_t number = 0; number < 5; ++number)
+      sut.start(number, {0});
+    sut.run_for(10s);
+    if (seed % 3 == 0)
+      sut.kill(0);
+    else if (seed % 3 == 1)
+      sut.lose_host(0);
+    else
+      BOOST_TEST(sut.stop(0).has_value());
+    sut.run_for(seed * 20s);
+    sut.start(0, {0});
+    const auto is_back = [&] { return sut.node(0).membership->table().active_count() == 5; };
+    BOOST_TEST(sut.run_until(is_back, 1s, 10ms), "seed " << seed);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(holds_a_sole_seed_that_restarts_before_the_members_miss_it) {
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    seeded_cluster sut{seed};
+    sut.cfg.detector = detector_names.at(seed % detector_names.size());
+    for (std::uint32_t number = 0; number < 3; ++number)
+      sut.start(number, {0});
+    sut.run_for(10s + seed * 70ms);
+    sut.lose_host(0);
+    sut.start(0, {0});
+    BOOST_TEST(sut.first_seed_hosts_within(20s));
+    BOOST_TEST(sut.node(0).membership->table().active_count() == 3U, "seed " << seed);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(does_not_take_silent_seeds_for_absent_ones) {
+  boot("012");
+  network.set_group(0, 1);
+  boot("0", 0s);
+  BOOST_TEST(!first_seed_hosts_within(1min));
+  const auto view = node(0).membership->snapshot();
+  BOOST_TEST(view.joined, "membership stays available");
+  const auto reason = why_founder_waits(view).value();
+  BOOST_TEST(reason.advice.find("remove-voter " + to_string(address_of(1))) != std::string::npos);
+  network.heal();
+  BOOST_TEST(first_seed_hosts_within(10s));
+  BOOST_TEST(node(0).membership->table().active_count() == 3U);
+}
+
+BOOST_AUTO_TEST_CASE(holds_every_member_of_a_new_cluster_with_a_silent_seed) {
+  boot("1", 0s);
+  lose_host(1);
+  cfg.in_partition = "everybody";
+  boot("0");
+  cfg.in_partition = "majority";
+  boot("2", 1min);
+  BOOST_TEST(hosting() == "");
+}
+
+BOOST_AUTO_TEST_CASE(lets_an_operator_write_off_a_silent_seed) {
+  boot("1", 0s);
+  lose_host(1);
+  boot("0");
+  BOOST_TEST(hosting() == "");
+  const auto remove = [](sim_node& self, time_point at) {
+    return self.membership->remove_voter(address_of(1), at);
+  };
+  BOOST_TEST(call(0, remove).has_value());
+  BOOST_TEST(first_seed_hosts_within(1s));
+  cfg.bootstrap_expect = 1;
+  boot("0", 0s);
+  BOOST_TEST(first_seed_hosts_within(2s));
+}
+
+BOOST_AUTO_TEST_CASE(serves_a_cold_start_within_two_seconds) {
+  boot("210", 2s);
+  BOOST_TEST(hosting() == "012");
 }
 
 BOOST_AUTO_TEST_CASE(keeps_the_majority_if_both_seeds_fail_right_after_the_founding) {

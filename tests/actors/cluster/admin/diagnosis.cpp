@@ -125,6 +125,14 @@ BOOST_AUTO_TEST_CASE(warns_of_a_majority_that_a_restart_can_found_again) {
   BOOST_TEST(bootstrap_findings(grown, cfg).empty());
 }
 
+BOOST_AUTO_TEST_CASE(names_a_silent_seed_and_the_command_that_writes_it_off) {
+  auto now = seen_roster("a");
+  now.silent_seeds = {{"b", 1}, {"c", 1}};
+  const auto found = bootstrap_findings(now, {}).at(0);
+  BOOST_TEST(found.what.starts_with("the seed b:1 (and 1 more) does not respond"));
+  BOOST_TEST(found.advice.find("remove-voter b:1") != std::string::npos);
+}
+
 BOOST_AUTO_TEST_CASE(says_that_a_new_cluster_waits_for_members) {
   namespace stage = detail::bootstrap_stage;
   auto now = seen_roster("ab");
