@@ -32,7 +32,7 @@ register plain,release,nightly main test
 register plain,release main format scripts layers seam links site recipes api-listing api-docs
 
 register release $waiting faults transactions saga-faults upgrade
-register release,nightly main release install purity chaos entities effects sagas sanitize
+register release,nightly main release install purity chaos discovery entities effects sagas sanitize
 register release main released-samples caf-1
 
 register nightly main core-only newest-gcc newest-clang opentelemetry debian-13 deployment package
@@ -160,6 +160,7 @@ sweep() { # <scenario> <seeds for a release> <seeds at night>
 }
 
 step_chaos() { sweep chaos 100 1000; }
+step_discovery() { sweep discovery 300 6000; }
 step_entities() { sweep entities 500 10000; }
 
 step_effects() {

@@ -46,6 +46,8 @@ struct sim_message {
   std::uint32_t bytes = 0;
   /// Why it failed.
   errc failure = errc::none;
+  /// It was sent to the load balancer, which has chosen `target`.
+  bool is_balanced = false;
 };
 
 /// Takes an outbound of either plane.

@@ -4,7 +4,9 @@
 /// several, or of a stream, is the simulator's business.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <unordered_map>
 #include <unordered_set>
 #include <vector>
@@ -44,6 +46,8 @@ public:
   /// Share of datagrams that take ten times as long, and so come after later ones.
   double reordering = 0.0;
   stream_model streams = stream_model::tcp;
+  /// The network drops datagrams with more bytes, as one that drops fragments does; 0 = all.
+  std::optional<std::size_t> passing_datagram_bytes_max;
 
   /// Host n is in zone n % `zones`. A packet between two zones takes `zone_latency` longer.
   std::uint32_t zones = 1;
@@ -73,6 +77,9 @@ public:
   /// The same for a packet that opens a stream.
   [[nodiscard]] bool loses_call(host from, host to, random_source& random) const {
     return streams == stream_model::tcp && loses(from, to, random);
+  }
+  [[nodiscard]] bool filters(std::size_t datagram_bytes) const {
+    return passing_datagram_bytes_max && datagram_bytes > *passing_datagram_bytes_max;
   }
   [[nodiscard]] bool duplicates(random_source& random) const {
     return duplication > 0.0 && random.fraction() < duplication;

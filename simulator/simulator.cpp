@@ -293,6 +293,10 @@ authority simulator::address_of(std::uint32_t number) {
           first_port};
 }
 
+authority simulator::balancer_address() {
+  return {"172.16.0.1", first_port};
+}
+
 node_id simulator::id_of(std::uint32_t number) {
   auto digits = std::to_string(number);
   return "node-" + std::string(5 - std::min<std::size_t>(digits.size(), 5), '0') + digits;
@@ -392,6 +396,21 @@ void simulator::start(std::uint32_t number, const std::vector<std::uint32_t>& se
     (void)who.core->start(who.self, std::move(contacts), now);
   else
     (void)who.membership->start_member(who.self, std::move(contacts), now);
+  after_input(who, planes::both);
+}
+
+void simulator::start_with(std::uint32_t number, std::vector<authority> seeds,
+                           seed_answers answers) {
+  auto& who = nodes_[number];
+  if (who.membership)
+    kill(number);
+  launch(number, who.self.id, next_incarnation(who, now_));
+  const auto now = who.local(now_);
+  (void)who.core->begin_start(who.self.id, now);
+  auto how = who.core->listen_at(who.self.address, who.self.incarnation, now).value();
+  how.seeds = std::move(seeds);
+  how.answers = std::move(answers);
+  who.core->finish_start(who.core->enter(how, now).has_value());
   after_input(who, planes::both);
 }
 
@@ -671,14 +690,18 @@ void simulator::send(sim_node& from, sim_message&& what) {
                 what.head.correlation);
   if (!lets_pass(what))
     return;
+  if (balancer && what.via != channel::datagram && what.target == balancer_address()) {
+    what.target = nodes_[balancer(from.number)].self.address;
+    what.is_balanced = true;
+  }
   const auto* target = at_address(what.target);
   const auto to = target == nullptr ? from.number : target->number;
   if (what.via == channel::datagram && what.bytes > datagram_bytes_max) {
     what.via = channel::stream;
     ++counted_.datagrams_too_large;
   }
-  if (network.streams == stream_model::lossless && is_answer(what)
-      && what.head.correlation == asked_by_stream_)
+  if ((network.streams == stream_model::lossless || network.passing_datagram_bytes_max)
+      && is_answer(what) && what.head.correlation == asked_by_stream_)
     what.via = channel::same_stream;
   const auto via = network.streams == stream_model::like_datagrams ? channel::datagram : what.via;
   const auto slot = keep(std::move(what));
@@ -714,7 +737,7 @@ void simulator::send_datagram(std::uint64_t slot, host to) {
   const auto from = slots_[slot].from;
   count_sent(slots_[slot], to, true, false);
   for (int copies = network.duplicates(random_) ? 2 : 1; copies > 0; --copies) {
-    if (network.loses(from, to, random_)) {
+    if (network.filters(slots_[slot].bytes) || network.loses(from, to, random_)) {
       ++counted_.datagrams_lost;
       if (copies == 1)
         release(slot);
@@ -873,7 +896,8 @@ void simulator::fail_now(sim_node& who, std::uint64_t slot) {
     return;
   if (message.expects_reply && !who.requests.contains(message.head.correlation))
     return;
-  fail_request(who, message.head.correlation, {message.target, plane_of(message)},
+  fail_request(who, message.head.correlation,
+               {message.is_balanced ? balancer_address() : message.target, plane_of(message)},
                {message.failure, text_of(message.failure)});
 }
 
@@ -975,7 +999,8 @@ void simulator::observe(sim_node& who, const membership_outcome& outcome) {
     return;
   std::vector<std::string> found;
   // Whether a loss hits a node shows in nothing else.
-  if (who.is_slow() || network.loss > 0.0 || !network.is_whole())
+  if (who.is_slow() || network.loss > 0.0 || network.passing_datagram_bytes_max
+      || !network.is_whole())
     who.deaths->disturbed();
   who.deaths->check(*who.membership, outcome.events, who.local(now_), found);
   for (const auto& what : found)

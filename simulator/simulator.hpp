@@ -59,6 +59,9 @@ public:
   /// The application of a node that stops. It calls `handed_over`; without one that is done at
   /// once.
   std::function<void(const sim_node&)> on_hand_over;
+  /// The TCP load balancer at `balancer_address`: returns the node that gets a message of `sender`,
+  /// which may be `sender` itself.
+  std::function<std::uint32_t(std::uint32_t sender)> balancer;
 
   // -- nodes -------------------------------------------------------------------------------------
 
@@ -72,6 +75,9 @@ public:
   std::uint32_t add();
   /// Starts a node as a new incarnation with an empty state, joining through others.
   void start(std::uint32_t number, const std::vector<std::uint32_t>& seeds);
+  /// The same with any addresses, and with what is known so far of the seeds that are looked up.
+  /// Requires `with_state`.
+  void start_with(std::uint32_t number, std::vector<authority> seeds, seed_answers answers = {});
   /// Begins a process with this name and incarnation, in which no plane is started: `call` does
   /// that. Adds the nodes up to `number` that are missing.
   void launch(std::uint32_t number, const node_id& id, std::uint64_t incarnation);
@@ -158,6 +164,7 @@ public:
   [[nodiscard]] std::uint64_t steps() const { return steps_; }
 
   static authority address_of(std::uint32_t number);
+  static authority balancer_address();
   static node_id id_of(std::uint32_t number);
   [[nodiscard]] std::uint32_t number_of(const node_id& id) const;
 

@@ -484,7 +484,7 @@ expected<void> membership_coordinator::require_sender(const envelope& head, bool
   if (entry == nullptr || entry->rec->incarnation < sender.incarnation)
     return fail(errc::unknown_authority, to_string(sender) + " is not a member");
   if (entry->rec->incarnation > sender.incarnation || is_final(entry->rec->status)) {
-    node_.send_newer(sender, *entry);
+    node_.send_newer(sender, *entry, head.correlation);
     return fail(errc::stale_incarnation, to_string(sender) + " is gone");
   }
   if (entry->rec->address != sender.address || sender.id == node_.self.id)
@@ -840,6 +840,8 @@ void membership_coordinator::delivery_failed(std::uint64_t correlation, const au
   if (!proceed(now) || parts_->beacons.failed(correlation, why.code))
     return;
   // What this node could not even send shows nothing about others.
+  if (parts_->partition_healing.owns(correlation))
+    return;
   const bool is_own_fault = why.code == errc::limit_reached || why.code == errc::network_error;
   if (is_own_fault)
     parts_->self_check.network_failed();

@@ -27,24 +27,39 @@ constexpr std::size_t addresses_max = 4096;
 /// Look-ups at the same time: one slow name does not hold up the others.
 constexpr std::size_t lookups_at_once = 16;
 
-expected<std::vector<authority>> read_seeds(const std::string& path) {
+/// What a name, a file or the function lists. A host has addresses without ports.
+struct listing {
+  std::vector<service_host> hosts;
+  /// Names the first entry that is no address. A cluster may be behind it.
+  std::optional<error> bad_entry{};
+};
+
+/// A list of nothing but bad entries is a failure.
+expected<listing> require_usable(listing list) {
+  if (list.hosts.empty() && list.bad_entry)
+    return tl::unexpected{*list.bad_entry};
+  return list;
+}
+
+expected<listing> read_seeds(const std::string& path) {
   const auto text = read_text_file(path);
   if (!text)
     return fail(errc::invalid_config, "the seed file '" + path + "' " + text.error().text);
-  std::vector<authority> result;
+  listing result;
   for (const auto& [number, line] : lines_of(*text)) {
     auto where = parse_authority(without_comment(line));
-    if (!where || !is_reachable(*where))
-      return fail(errc::invalid_config,
-                  "line " + std::to_string(number) + " of '" + path
-                      + "': " + (where ? "'" + line + "' has no port" : where.error().text));
-    result.push_back(std::move(*where));
+    if (where && is_reachable(*where))
+      result.hosts.push_back({0, std::move(*where)});
+    else if (!result.bad_entry)
+      result.bad_entry = error{errc::invalid_config,
+                               "line " + std::to_string(number) + " of '" + path + "': "
+                                   + (where ? "'" + line + "' has no port" : where.error().text)};
   }
-  if (result.size() > addresses_max)
+  if (result.hosts.size() > addresses_max)
     return fail(errc::invalid_config,
-                "the seed file '" + path + "' has " + std::to_string(result.size())
+                "the seed file '" + path + "' has " + std::to_string(result.hosts.size())
                     + " addresses; the limit is " + std::to_string(addresses_max));
-  return result;
+  return require_usable(std::move(result));
 }
 
 /// What is asked of the name servers.
@@ -55,8 +70,7 @@ struct question {
   friend auto operator<=>(const question&, const question&) = default;
 };
 
-/// A host has addresses without ports, all of the same priority.
-using name_answer = expected<std::vector<service_host>>;
+using name_answer = expected<listing>;
 
 /// The function of the program is a service with this name, which no setting can have.
 constexpr const char* function_name = "the seed function";
@@ -75,27 +89,28 @@ name_answer call(const seed_function& function) {
   if (seeds->size() > addresses_max)
     return refuse("returned " + std::to_string(seeds->size()) + " addresses; the limit is "
                   + std::to_string(addresses_max));
-  std::vector<service_host> result;
+  listing result;
   for (const auto& seed : *seeds) {
     const auto address = parse_authority(seed);
-    if (!address || !is_reachable(*address))
-      return refuse("returned " + in_quotes(seed) + "; expected HOST:PORT");
-    result.push_back({0, *address});
+    if (address && is_reachable(*address))
+      result.hosts.push_back({0, *address});
+    else if (!result.bad_entry)
+      result.bad_entry = refuse("returned " + in_quotes(seed) + "; expected HOST:PORT").value();
   }
-  return result;
+  return require_usable(std::move(result));
 }
 
 name_answer ask(const question& what, const host_lookup& look_up) {
   if (what.is_service)
-    return hosts_of_service(what.name);
-  std::vector<service_host> result;
-  const auto add = [&](const std::string& address) { result.push_back({0, {address, 0}}); };
+    return hosts_of_service(what.name).map([](const auto& hosts) { return listing{hosts}; });
+  listing result;
+  const auto add = [&](const std::string& address) { result.hosts.push_back({0, {address, 0}}); };
   if (look_up)
     return look_up(what.name).map([&](const auto& found) {
       std::for_each(found.begin(), found.end(), add);
       return result;
     });
-  return ask_system(what.name).map([&](const addresses& found) {
+  return ask_system_for_seed(what.name).map([&](const addresses& found) {
     for (const auto& one : found)
       add(one.to_string());
     return result;
@@ -122,7 +137,9 @@ struct seed_lookup::shared : std::enable_shared_from_this<shared> {
   };
 
   struct file {
-    std::vector<authority> lines;
+    /// The last usable list.
+    std::vector<service_host> lines;
+    /// Why the last read has failed, or its first bad line.
     std::optional<error> failure;
   };
 
@@ -195,11 +212,7 @@ std::vector<service_host> seed_lookup::shared::targets_of(const seed_source& fro
   else if (read.lines.empty())
     without.push_back(
         missing(seed, {errc::unknown_authority, "no addresses in '" + from.name + "'"}));
-  std::vector<service_host> result;
-  result.reserve(read.lines.size());
-  for (const auto& line : read.lines)
-    result.push_back({0, line});
-  return result;
+  return read.lines;
 }
 
 std::vector<service_host> seed_lookup::shared::known(const question& what, const authority& seed,
@@ -214,9 +227,9 @@ std::vector<service_host> seed_lookup::shared::known(const question& what, const
                                                   : "no DNS response yet for '" + what.name + "'"});
   else if (!*one.answer)
     without.push_back(missing(seed, one.answer->error()));
-  else
-    return **one.answer;
-  return {};
+  else if (const auto& bad_entry = (*one.answer)->bad_entry)
+    without.push_back(missing(seed, *bad_entry));
+  return one.answer && *one.answer ? (*one.answer)->hosts : std::vector<service_host>{};
 }
 
 void seed_lookup::shared::begin(const question& what, name& to) {
@@ -275,9 +288,8 @@ expected<void> seed_lookup::begin() {
       continue;
     auto& file = all.files[source.name];
     auto lines = read_seeds(source.name);
-    file.failure.reset();
     if (lines) {
-      file.lines = std::move(*lines);
+      file = {std::move(lines->hosts), std::move(lines->bad_entry)};
     } else {
       file.failure = lines.error();
       result = tl::unexpected{lines.error()};

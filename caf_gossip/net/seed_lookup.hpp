@@ -34,7 +34,8 @@ struct found_seeds {
 };
 
 /// Looks up names in the background, one at a time per name, until the system's resolver answers or
-/// gives up. So an answer counts whenever it comes. It is remembered until the next one.
+/// gives up. So an answer counts whenever it comes. It is remembered until the next one. A bad
+/// entry of a file or of the function is a missing seed, and the other entries count.
 class seed_lookup {
 public:
   /// `told` is called on any thread when an answer has come. It must not call this object. Without
@@ -49,7 +50,7 @@ public:
   seed_lookup& operator=(const seed_lookup&) = delete;
 
   /// Reads the files, and begins to look up each name that is not being looked up already. Errors:
-  /// invalid_config for a file that cannot be read, or has a line that is no address.
+  /// invalid_config for a file that cannot be read, or has only lines that are no addresses.
   expected<void> begin();
 
   /// Returns what is known now.

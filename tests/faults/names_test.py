@@ -90,6 +90,26 @@ class Names(unittest.TestCase):
         self.server.use()
         self.one_cluster(node)
 
+    def test_outage_before_another_source_of_hosts(self):
+        """The system then reports the last source's "not found", as with `hosts: files dns myhostname`."""
+        self.server.switch.write_text("hosts: files dns files\n")
+        seeds = pathlib.Path(self.folder, "seeds")
+        seeds.write_text(f"nodes.test:{PORT}\n")
+        for server, seed in ((SILENT, f"dns:nodes.test:{PORT}"), ("127.0.0.3", f"file:{seeds}")):
+            self.server.use(server, options="timeout:1 attempts:1")
+            node = self.start(V4.format(1), seed, options=["--gossip.form-alone-after=0s"])
+            self.wait("the lookup has ended", lambda: "no DNS response yet" not in self.hindrance(node))
+            self.assertIn("cannot resolve 'nodes.test'", self.hindrance(node))
+            self.assertNotIn("not known", self.hindrance(node))
+            self.server.use()
+            self.one_cluster(node)  # DNS says that the name does not exist.
+            self.end(node)
+
+    def test_unknown_name_on_a_host_without_dns(self):
+        self.server.switch.write_text("hosts: files\n")
+        self.server.use(SILENT, options="timeout:1 attempts:1")
+        self.one_cluster(self.start(V4.format(1), f"dns:nodes.test:{PORT}", options=["--gossip.form-alone-after=0s"]))
+
     def test_slow_answers(self):
         self.server.delay = 1.5
         self.server.set("nodes.test", A, V4.format(1), V4.format(2))

@@ -219,10 +219,51 @@ BOOST_AUTO_TEST_CASE(a_function_that_fails_may_hide_a_cluster) {
   expect("threw an exception: broken", []() -> texts { throw std::runtime_error{"broken"}; });
   expect("threw an exception", []() -> texts { throw 7; });
   for (const std::string bad : {"", "10.0.0.2", "10.0.0.2:0", "dns:n:1"})
-    expect("returned '" + bad + "'; expected HOST:PORT", [bad] {
-      return texts{"10.0.0.1:1", bad};
-    });
+    expect("returned '" + bad + "'; expected HOST:PORT", [bad] { return texts{bad}; });
   expect("returned 4097 addresses; the limit is 4096", [] { return texts(4097, "10.0.0.1:1"); });
+}
+
+BOOST_AUTO_TEST_CASE(a_bad_entry_of_a_function_is_a_missing_seed_beside_the_good_entries) {
+  for (const std::string bad : {"", ":4711", "10.0.0.2", "10.0.0.2:0", "dns:n:1"}) {
+    net::seed_lookup sut{{},
+                         [] {},
+                         {},
+                         [bad] {
+                           return texts{"10.0.0.1:1", bad, "10.0.0.3:3", "x"};
+                         }};
+    BOOST_REQUIRE(sut.begin().has_value());
+    BOOST_TEST(eventually([&] { return found(sut) == texts{"10.0.0.1:1", "10.0.0.3:3"}; }));
+    const auto known = sut.known();
+    BOOST_REQUIRE(known.missing.size() == 1U);
+    BOOST_TEST((known.missing.front().what == missing::unknown));
+    BOOST_TEST(known.missing.front().reason
+               == "the seed function returned '" + bad + "'; expected HOST:PORT");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_bad_line_of_a_file_is_a_missing_seed_beside_the_good_lines) {
+  auto sut = look_up({{kind::file, path, 0}});
+  std::ofstream{path} << "10.0.0.1:1\n:4711\n10.0.0.3:3\n";
+  BOOST_TEST(sut.begin().has_value());
+  BOOST_TEST(found(sut) == (texts{"10.0.0.1:1", "10.0.0.3:3"}));
+  BOOST_REQUIRE(sut.known().missing.size() == 1U);
+  BOOST_TEST((sut.known().missing.front().what == missing::unknown));
+  BOOST_TEST(sut.known().missing.front().reason.starts_with("line 2 of"));
+  std::ofstream{path} << "10.0.0.1:1\n";
+  BOOST_TEST(sut.begin().has_value());
+  BOOST_TEST(sut.known().missing.empty());
+}
+
+BOOST_AUTO_TEST_CASE(finds_a_source_of_hosts_that_can_hide_a_dns_outage) {
+  for (const auto* text :
+       {"hosts: files dns myhostname", "passwd: files\nhosts:\tdns files # local\n",
+        "hosts: resolve [!UNAVAIL=return] myhostname", "hosts:dns[NOTFOUND=return] files"})
+    BOOST_TEST(net::has_source_after_dns(text), text);
+  for (const auto* text :
+       {"", "hosts: files", "hosts: files myhostname", "hosts: files dns # myhostname",
+        "hosts: files dns [ NOTFOUND=return ]", "hosts: myhostname resolve [!UNAVAIL=return] dns",
+        "# hosts: dns files\nnetworks: dns files\nhosts: files dns"})
+    BOOST_TEST(!net::has_source_after_dns(text), text);
 }
 
 BOOST_AUTO_TEST_CASE(a_function_without_addresses_stands_for_nobody) {

@@ -105,7 +105,7 @@ done
         self.environment["CAF_GOSSIP_CAF_1_PREFIX"] = str(self.root / "build/caf")
         self.write("build/caf/include/caf/actor_system.hpp", "")
         documents = "format scripts layers seam links site recipes api-listing api-docs"
-        library = "release install purity chaos entities effects sagas sanitize"
+        library = "release install purity chaos discovery entities effects sagas sanitize"
         plain = f"bootstrap test lint decoders {documents}"
         release = f"bootstrap test {documents} {library} caf-1 released-samples faults transactions saga-faults upgrade"
         self.assertCountEqual(self.steps_run(), plain.split())
@@ -135,19 +135,19 @@ class RealSweeps(Steps):
         self.write_program("build/release/tools/gossip_sim", 'echo "$*" >>build/ran')
         self.write_program("tests/simulation/planted_faults.py", "true")
         found = {}
-        for call in self.steps_run(*options, "chaos", "entities", "effects", "sagas", **environment):
+        for call in self.steps_run(*options, "chaos", "discovery", "entities", "effects", "sagas", **environment):
             scenario, first, count = re.fullmatch(r"--scenario (\w+) --seed (\d+) --seeds (\d+)", call).groups()
             found[scenario] = sorted([*found.get(scenario, []), *range(int(first), int(first) + int(count))])
         return found
 
     def test_a_release_has_the_same_seeds_on_any_machine(self):
-        counts = {"chaos": 100, "entities": 500, "effects": 500, "backlog": 216, "sagas": 500}
+        counts = {"chaos": 100, "discovery": 300, "entities": 500, "effects": 500, "backlog": 216, "sagas": 500}
         for jobs in "2", "7":
             self.assertEqual(self.seeds("--release", CAF_GOSSIP_JOBS=jobs),
                              {scenario: list(range(1, 1 + count)) for scenario, count in counts.items()})
 
     def test_the_night_has_more_seeds(self):
-        counts = {"chaos": 1000, "entities": 10000, "effects": 10000, "backlog": 216, "sagas": 10000}
+        counts = {"chaos": 1000, "discovery": 6000, "entities": 10000, "effects": 10000, "backlog": 216, "sagas": 10000}
         self.assertEqual(self.seeds("--nightly", CAF_GOSSIP_SEED="700"),
                          {scenario: list(range(700, 700 + count)) for scenario, count in counts.items()})
 

@@ -45,10 +45,10 @@ class NameServer:
         for server in self.servers:
             server.owner = self
             threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
-        switch = pathlib.Path(folder, "nsswitch.conf")
-        switch.write_text("hosts: files dns\n")
+        self.switch = pathlib.Path(folder, "nsswitch.conf")
+        self.switch.write_text("hosts: files dns\n")
         self.use()
-        for path in (self.config, switch):
+        for path in (self.config, self.switch):
             subprocess.run(["mount", "--bind", path, f"/etc/{path.name}"], check=True)
 
     def use(self, *addresses, search="", options=""):

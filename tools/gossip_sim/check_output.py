@@ -35,6 +35,7 @@ def wrong_options_are_refused():
         (["--scenario", "kill", "--expect", "violations"], "NAME<=NUMBER"),
         (["--scenario", "kill", "--expect", "violations<=none"], "NAME<=NUMBER"),
         (["--scenario", "kill", "--set", "none=1"], "none"),
+        (["--scenario", "discovery", "--arrangement", "none"], "tcp-only"),
     ]:
         result = run(*arguments)
         assert result.returncode == 2, (arguments, result)
@@ -49,6 +50,7 @@ def ignored_options_get_a_warning():
         ([*SMALL, "--types", "2"], "ignores --types"),
         ([*SMALL, "--shards", "2"], "ignores --shards"),
         ([*SMALL, "--write-through"], "ignores --write-through"),
+        ([*SMALL, "--arrangement", "dns"], "ignores --arrangement"),
         (["--scenario", "entities", "--set", "in-partition=oldest"], "ignores --set in-partition"),
         ([*SMALL, "--set", "host-weight=50"], "ignores --set host-weight"),
         ([*SMALL, "--zones", "2", "--set", "zone=east"], "ignores --set zone"),

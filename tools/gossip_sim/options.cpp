@@ -76,6 +76,9 @@ void declare_run_options(CLI::App& app, options& to) {
   app.add_option("--shards", to.shards, "shards of each type (entities, placement)")
       ->check(CLI::Range(1U, std::uint32_t{shard_count}));
   app.add_flag("--write-through", to.write_through, "a store instead of one replica (placement)");
+  app.add_option("--arrangement", to.arrangement, "how nodes find each other (discovery)")
+      ->check(CLI::IsMember(
+          std::vector<std::string>{seed_arrangements.begin(), seed_arrangements.end()}));
   app.add_flag("--without-state", to.without_state, "membership only, without shared state");
   app.add_option("--seed", to.seed, "random seed; the same seed reproduces a run")
       ->check(CLI::Range(0.0, 0x1p64).description(""));
@@ -195,6 +198,7 @@ std::vector<std::string> ignored_options(const options& chosen) {
   check("--types", chosen.types > 0, selected.honors.entity_scale);
   check("--shards", chosen.shards > 0, selected.honors.entity_scale);
   check("--write-through", chosen.write_through, selected.honors.write_through);
+  check("--arrangement", !chosen.arrangement.empty(), selected.honors.arrangement);
   check("--without-state", chosen.without_state, selected.honors.without_state);
   for (const auto& [option, value] : chosen.said) {
     if (option != "--set")
@@ -225,6 +229,8 @@ std::string command_line(const options& what, std::uint64_t seed) {
     out << " --shards " << what.shards;
   if (what.write_through)
     out << " --write-through";
+  if (!what.arrangement.empty())
+    out << " --arrangement " << what.arrangement;
   for (const auto& [name, value] : what.said)
     out << " " << name << " " << shell_word(value);
   if (what.without_state)

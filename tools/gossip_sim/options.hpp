@@ -30,6 +30,8 @@ struct options {
   std::uint32_t types = 0;
   std::uint32_t shards = 0;
   bool write_through = false;
+  /// One of `seed_arrangements`; empty = each random seed has another one.
+  std::string arrangement;
   std::uint64_t seed = 1;
   std::uint32_t seeds = 1;
   config cfg;

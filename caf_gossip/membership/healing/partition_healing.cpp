@@ -28,6 +28,16 @@ void partition_healing::ping_dead(const member_entry& dead) {
              node_.new_correlation());
 }
 
+/// The network may drop all datagrams, or those with a large tombstone. The connection is a new
+/// one, because an older one may hang since the partition began.
+void partition_healing::ping_dead_by_stream(const member_entry& dead) {
+  if (stream_correlation_ == 0)
+    stream_correlation_ = node_.new_correlation();
+  node_.send(ref_of(*dead.rec), ping{.updates = {dead.rec}}, channel::new_stream,
+             stream_correlation_);
+}
+
+/// By datagram, because a partition would need more connections at once than a node may open.
 void partition_healing::tell(const member_entry& dead) {
   if (node_.is<life::client>() || node_.is<life::leaving>() || node_.is_declared_dead())
     return;
@@ -65,8 +75,13 @@ void partition_healing::tick() {
       chosen = &entry;
   });
   // The members share the pings, and none sends more than one.
-  if (chosen != nullptr
-      && node_.random.fraction() * static_cast<double>(table.active_count()) < pings)
+  if (chosen == nullptr
+      || node_.random.fraction() * static_cast<double>(table.active_count()) >= pings)
+    return;
+  is_turn_of_stream_ = !is_turn_of_stream_;
+  if (is_turn_of_stream_)
+    ping_dead_by_stream(*chosen);
+  else
     ping_dead(*chosen);
 }
 
@@ -91,7 +106,7 @@ bool partition_healing::contradicts(const node_id& seed) {
   if (std::exchange(contradicted_, {}) == ref_of(*entry->rec))
     return false;
   contradicted_ = ref_of(*entry->rec);
-  ping_dead(*entry);
+  ping_dead_by_stream(*entry);
   return true;
 }
 

@@ -3,7 +3,7 @@
 ///
 /// Who declares a member dead, or learns of it, tells the member, which then joins again. If the
 /// message does not arrive, all members together ping each dead member about once per
-/// `reconnect-interval`. Of two sides the smaller one gives way.
+/// `reconnect-interval`, by UDP and by TCP in turn. Of two sides the smaller one gives way.
 #pragma once
 
 #include <cstdint>
@@ -47,10 +47,16 @@ public:
   /// one, tells it so and returns true. But only once: both sides may have grown meanwhile.
   [[nodiscard]] bool contradicts(const node_id& seed);
 
+  /// Is this the correlation id of a ping over TCP? A dead member is expected to be unreachable.
+  [[nodiscard]] bool owns(std::uint64_t correlation) const {
+    return correlation != 0 && correlation == stream_correlation_;
+  }
+
   [[nodiscard]] time_point next_deadline() const override;
 
 private:
   void ping_dead(const member_entry& dead);
+  void ping_dead_by_stream(const member_entry& dead);
   [[nodiscard]] double pings_per_interval(const member_entry& dead) const;
   [[nodiscard]] bool is_lost(const member_entry& entry) const;
   [[nodiscard]] bool is_larger_side() const;
@@ -58,6 +64,9 @@ private:
   node_context& node_;
   time_point next_ = never;
   member_ref contradicted_;
+  /// Shared by all pings over TCP; 0 before the first.
+  std::uint64_t stream_correlation_ = 0;
+  bool is_turn_of_stream_ = false;
 };
 
 } // namespace caf_gossip

@@ -128,7 +128,8 @@ void node_context::reply(const envelope& head, membership_payload payload, chann
   send(head.sender, std::move(payload), via, head.correlation);
 }
 
-void node_context::send_newer(const member_ref& peer, const member_entry& newer) {
+void node_context::send_newer(const member_ref& peer, const member_entry& newer,
+                              std::uint64_t correlation) {
   if (last_newer_.size() >= newer_targets_max)
     std::erase_if(last_newer_,
                   [&](const auto& item) { return item.second + newer_interval <= now; });
@@ -139,7 +140,7 @@ void node_context::send_newer(const member_ref& peer, const member_entry& newer)
     return;
   }
   last_newer_.insert_or_assign(peer.address, now);
-  send(peer, delta{0, {newer.rec}});
+  send(peer, delta{0, {newer.rec}}, channel::datagram, correlation);
 }
 
 } // namespace caf_gossip

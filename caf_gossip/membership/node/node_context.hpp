@@ -173,8 +173,9 @@ struct node_context : plane_context<membership_outcome, membership_metrics> {
   void reply(const envelope& head, membership_payload payload, channel via = channel::datagram);
 
   /// Sends a peer the tombstone, or the newer record, of a member that it has an older record of.
-  /// The same peer gets one every 200 ms at most; what is not sent is counted.
-  void send_newer(const member_ref& peer, const member_entry& newer);
+  /// The same peer gets one every 200 ms at most; what is not sent is counted. With the
+  /// `correlation` of a request, the record returns over the connection that brought the request.
+  void send_newer(const member_ref& peer, const member_entry& newer, std::uint64_t correlation = 0);
 
   /// The node has stopped.
   void clear() {

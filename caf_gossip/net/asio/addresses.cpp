@@ -4,6 +4,8 @@
 #include <boost/asio/ip/udp.hpp>
 
 #include <arpa/nameser.h>
+#include <ifaddrs.h>
+#include <net/if.h>
 #include <netdb.h>
 #include <resolv.h>
 #include <sys/socket.h>
@@ -12,10 +14,13 @@
 #include <array>
 #include <future>
 #include <memory>
+#include <sstream>
 #include <system_error>
 #include <thread>
 
+#include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/net/asio/cloexec.hpp"
+#include "caf_gossip/net/text_file.hpp"
 
 namespace caf_gossip::net {
 
@@ -43,12 +48,27 @@ void add(addresses& to, const asio::ip::address& one) {
     to.push_back(one);
 }
 
+/// Returns the response of DNS, which is empty if the name has no record of this type. Repeats the
+/// query over TCP if the response was truncated. Errors: network_error during an outage.
+expected<std::vector<std::uint8_t>> query_dns(const std::string& name, ns_type type) {
+  std::vector<std::uint8_t> message(NS_MAXMSG);
+  const int size = ::res_search(name.c_str(), ns_c_in, type, message.data(), NS_MAXMSG);
+  if (size < 0 && h_errno != HOST_NOT_FOUND && h_errno != NO_DATA)
+    return fail(errc::network_error, "cannot resolve '" + name + "': " + ::hstrerror(h_errno));
+  message.resize(static_cast<std::size_t>(std::clamp(size, 0, NS_MAXMSG)));
+  return message;
+}
+
 } // namespace
 
 std::optional<asio::ip::address> numeric(const std::string& host) {
   boost::system::error_code failure;
   const auto result = asio::ip::make_address(host, failure);
   return failure ? std::nullopt : std::optional{result};
+}
+
+bool is_link_local(const asio::ip::address& address) {
+  return address.is_v6() && address.to_v6().is_link_local();
 }
 
 expected<addresses> ask_system(const std::string& host) {
@@ -69,6 +89,42 @@ expected<addresses> ask_system(const std::string& host) {
   if (result.empty())
     return fail(errc::unknown_authority, "cannot resolve '" + host + "': no address");
   return result;
+}
+
+expected<addresses> ask_system_for_seed(const std::string& host) {
+  auto found = ask_system(host);
+  if (found || found.error().code != errc::unknown_authority
+      || !has_source_after_dns(read_text_file("/etc/nsswitch.conf").value_or("")))
+    return found;
+  for (const auto type : {ns_t_a, ns_t_aaaa}) {
+    const auto response = query_dns(host, type);
+    if (!response)
+      return tl::unexpected{response.error()};
+    if (!response->empty()) // The outage has just ended, and the next lookup has the addresses.
+      return fail(errc::network_error, found.error().text + ", although DNS has the name");
+  }
+  return found;
+}
+
+bool has_source_after_dns(std::string_view nsswitch) {
+  bool has_dns = false;
+  bool is_dns_last = false;
+  for (const auto& line : lines_of(nsswitch)) {
+    const auto text = without_comment(line.text);
+    const auto colon = text.find(':');
+    if (colon == std::string_view::npos || trimmed(text.substr(0, colon)) != "hosts")
+      continue;
+    std::string sources{text.substr(colon + 1)};
+    std::ranges::replace(sources, '[', ' ');
+    std::istringstream words{sources};
+    for (std::string word; words >> word;) {
+      if (word.find_first_of("=]") != std::string::npos) // An action: [NOTFOUND=return].
+        continue;
+      is_dns_last = word == "dns" || word == "resolve";
+      has_dns = has_dns || is_dns_last;
+    }
+  }
+  return has_dns && !is_dns_last;
 }
 
 expected<addresses> addresses_of(const std::string& host, const host_lookup& look_up) {
@@ -110,11 +166,14 @@ expected<addresses> resolve_within(const std::string& host, std::chrono::millise
 
 namespace {
 
-/// An address for documentation (RFC 5737), which the default route leads to.
-const authority internet{"192.0.2.1", 9};
+/// Addresses for documentation (RFC 5737, RFC 3849), which the default routes lead to.
+constexpr std::array internet{"192.0.2.1", "2001:db8::1"};
+/// Any port will do to look up a route.
+constexpr std::uint16_t discard_port = 9;
 
 /// A datagram socket that is connected has the address that it would send from.
-std::optional<std::string> source_for(const asio::ip::udp::endpoint& target) {
+std::optional<asio::ip::address> source_for(const asio::ip::address& address) {
+  const asio::ip::udp::endpoint target{address, discard_port};
   asio::io_context io;
   asio::ip::udp::socket socket{io};
   auto failure = open_cloexec(socket, target.protocol());
@@ -123,43 +182,70 @@ std::optional<std::string> source_for(const asio::ip::udp::endpoint& target) {
   const auto own = failure ? asio::ip::udp::endpoint{} : socket.local_endpoint(failure);
   if (failure || own.address().is_unspecified())
     return std::nullopt;
-  return own.address().to_string();
+  return own.address();
+}
+
+/// Returns the address of this family if the running interfaces have exactly one, apart from
+/// loopback and link-local addresses.
+std::optional<asio::ip::address> only_address(sa_family_t family) {
+  ifaddrs* first = nullptr;
+  if (::getifaddrs(&first) != 0)
+    return std::nullopt;
+  const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> list{first, ::freeifaddrs};
+  addresses found;
+  for (const auto* item = list.get(); item != nullptr; item = item->ifa_next) {
+    if (item->ifa_addr == nullptr || item->ifa_addr->sa_family != family
+        || (item->ifa_flags & IFF_RUNNING) == 0)
+      continue;
+    if (const auto own = to_address(item->ifa_addr); !own.is_loopback() && !is_link_local(own))
+      add(found, own);
+  }
+  return found.size() == 1 ? std::optional{found.front()} : std::nullopt;
 }
 
 } // namespace
 
-expected<std::string> address_towards(const std::vector<authority>& others,
+expected<std::string> address_towards(const std::string& wildcard,
+                                      const std::vector<authority>& others,
                                       std::chrono::milliseconds limit, const host_lookup& look_up) {
-  auto targets = others;
-  targets.push_back(internet);
+  const bool has_ipv6 = wildcard.find(':') != std::string::npos;
+  std::vector<std::string> targets;
+  targets.reserve(others.size() + internet.size());
+  for (const auto& other : others)
+    targets.push_back(other.host);
+  targets.insert(targets.end(), internet.begin(), internet.end());
   using clock = std::chrono::steady_clock;
   const auto end = clock::now() + limit;
+  std::optional<asio::ip::address> loopback;
   for (const auto& target : targets) {
     const auto left = std::max(end - clock::now(), duration{});
     const auto found = resolve_within(
-        target.host, std::chrono::duration_cast<std::chrono::milliseconds>(left), look_up);
-    for (const auto& address : found ? *found : addresses{})
-      if (auto own = source_for({address, target.port}))
-        return *own;
+        target, std::chrono::duration_cast<std::chrono::milliseconds>(left), look_up);
+    for (const auto& address : found.value_or(addresses{})) {
+      const auto own = address.is_v4() || has_ipv6 ? source_for(address) : std::nullopt;
+      // A host may know its own name by addresses that other hosts do not use: 127.0.1.1, fe80::1.
+      if (!own || (is_link_local(*own) && !(is_link_local(address) && numeric(target))))
+        continue;
+      if (!own->is_loopback())
+        return own->to_string();
+      if (!loopback && is_loopback(target))
+        loopback = own;
+    }
   }
+  for (const auto& own :
+       {only_address(AF_INET), has_ipv6 ? only_address(AF_INET6) : std::nullopt, loopback})
+    if (own)
+      return own->to_string();
   return fail(errc::network_error, "this host has no route to other hosts");
 }
 
 // -- services ------------------------------------------------------------------------------------
 
 expected<std::vector<service_host>> hosts_of_service(const std::string& name) {
-  const auto refuse = [&](errc code, const std::string& why) {
-    return fail(code, "cannot resolve '" + name + "': " + why);
-  };
-  std::vector<std::uint8_t> message(NS_MAXMSG);
-  // Repeats the question over TCP when the answer was cut.
-  const int size = ::res_search(name.c_str(), ns_c_in, ns_t_srv, message.data(), NS_MAXMSG);
-  if (size < 0 && h_errno != HOST_NOT_FOUND && h_errno != NO_DATA)
-    return refuse(errc::network_error, ::hstrerror(h_errno));
-  message.resize(static_cast<std::size_t>(std::clamp(size, 0, NS_MAXMSG)));
-  auto result = srv_targets(message);
-  if (result.empty())
-    return refuse(errc::unknown_authority, "no SRV record names a host");
+  auto result = query_dns(name, ns_t_srv).map(srv_targets);
+  if (result && result->empty())
+    return fail(errc::unknown_authority,
+                "cannot resolve '" + name + "': no SRV record names a host");
   return result;
 }
 

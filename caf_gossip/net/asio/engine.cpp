@@ -61,8 +61,10 @@ expected<authority> engine::start(const authority& where, loop_runner* thread) {
     return tl::unexpected{port.error()};
   authority bound{where.host, *port};
   if (is_unspecified(where.host))
-    bound.host = address_towards(parts_.cfg.others, parts_.cfg.connect_timeout, parts_.cfg.look_up)
+    bound.host = address_towards(where.host, parts_.cfg.others, parts_.cfg.connect_timeout,
+                                 parts_.cfg.look_up)
                      .value_or(where.host);
+  names_.use_link_of(bound.host);
   parts_.name.reset(bound);
   if (auto begun = begin(thread); !begun)
     return fail(errc::network_error,

@@ -62,7 +62,8 @@ host_names::host_names(boost::asio::io_context& io, const transport_config& cfg,
 
 void host_names::find(const std::string& host, handler done) {
   if (const auto address = numeric(host))
-    return done(addresses{*address});
+    return done(is_link_local(*address) ? on_own_link(address->to_v6(), host)
+                                        : expected<addresses>{addresses{*address}});
   const auto when = now();
   const auto turn = memory_.needed(host, when);
   if (turn == name_memory::turn::no_room) {
@@ -82,6 +83,23 @@ void host_names::find(const std::string& host, handler done) {
   }
   wait(host, std::move(done));
   refresh();
+}
+
+void host_names::use_link_of(const std::string& own_host) {
+  const auto own = numeric(own_host);
+  own_link_ = own && is_link_local(*own) ? static_cast<std::uint32_t>(own->to_v6().scope_id()) : 0;
+}
+
+expected<addresses> host_names::on_own_link(boost::asio::ip::address_v6 address,
+                                            const std::string& host) const {
+  if (own_link_ != 0)
+    address.scope_id(own_link_);
+  if (address.scope_id() == 0)
+    return fail(errc::unreachable,
+                "'" + host
+                    + "' is a link-local address and names no interface of this host; give "
+                      "all nodes a routable gossip.bind-address, or all a link-local one");
+  return addresses{address};
 }
 
 void host_names::wait(const std::string& host, handler done) {

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -131,6 +132,11 @@ public:
   /// limit_reached.
   void find(const std::string& host, handler done);
 
+  /// If this node's host is a link-local address, all link-local addresses are on its interface.
+  /// The interface name in another node's address has a meaning only on that node's host (RFC 4007,
+  /// 6).
+  void use_link_of(const std::string& own_host);
+
   /// Nobody answers at the addresses of this host, so they may be old.
   void doubt(const std::string& host);
 
@@ -145,6 +151,8 @@ private:
   };
   struct background;
 
+  [[nodiscard]] expected<addresses> on_own_link(boost::asio::ip::address_v6 address,
+                                                const std::string& host) const;
   void wait(const std::string& host, handler done);
   void look_up(const std::string& host);
   void ended(const std::string& host, expected<addresses> found);
@@ -153,6 +161,8 @@ private:
   const transport_config& cfg_;
   counters& counters_;
   name_memory memory_;
+  /// The interface index of this node's link-local address; 0 = it has another address.
+  std::uint32_t own_link_ = 0;
   std::multimap<std::string, std::shared_ptr<waiter>> waiting_;
   const std::shared_ptr<background> background_;
 };

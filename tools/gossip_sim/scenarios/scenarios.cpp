@@ -22,6 +22,7 @@ namespace caf_gossip::tools {
 namespace {
 
 constexpr honored_options without_loss{.loss = false};
+constexpr honored_options of_discovery{.nodes_min = 3, .without_state = false, .arrangement = true};
 constexpr honored_options of_zones{.host_settings = true, .zone = false};
 constexpr honored_options of_entities{.loss = false,
                                       .entity_scale = true,
@@ -46,7 +47,7 @@ constexpr honored_options of_placement{.loss = false,
                                        .host_settings = true,
                                        .without_state = false};
 
-constexpr std::array<scenario, 25> scenarios{{
+constexpr std::array<scenario, 26> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},
     {"kill", "a process is killed: failure detection time", 100, 0, true, run_kill},
     {"host-loss", "a host disappears: failure detection time", 100, 0, true, run_host_loss},
@@ -71,6 +72,8 @@ constexpr std::array<scenario, 25> scenarios{{
      false, run_reused_address},
     {"form", "nodes with random seeds start in random order: time to form a cluster", 5, 0, false,
      run_form, without_loss},
+    {"discovery", "arrangements of seeds under restarts and partitions: always one cluster", 5, 0,
+     false, run_discovery, of_discovery},
     {"survivors", "nearly all processes crash and restart: time to form one cluster again", 5, 0,
      false, run_survivors},
     {"clocks", "nodes with skewed clocks join and leave: agreement on the oldest member", 5, 5,

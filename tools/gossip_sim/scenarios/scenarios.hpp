@@ -1,6 +1,7 @@
 /// The scenarios: what is done to a cluster, and what is measured.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -29,7 +30,12 @@ struct honored_options {
   /// The setting `zone`.
   bool zone = true;
   bool without_state = true;
+  bool arrangement = false;
 };
+
+/// The values of --arrangement.
+inline constexpr std::array<std::string_view, 6> seed_arrangements{"sole", "list",     "balancer",
+                                                                   "dns",  "tcp-only", "small-mtu"};
 
 struct scenario {
   std::string_view name;
@@ -66,6 +72,7 @@ void run_pause(test::simulator& world, const options& how, outcome& result);
 void run_unheard(test::simulator& world, const options& how, outcome& result);
 void run_reused_address(test::simulator& world, const options& how, outcome& result);
 void run_form(test::simulator& world, const options& how, outcome& result);
+void run_discovery(test::simulator& world, const options& how, outcome& result);
 void run_survivors(test::simulator& world, const options& how, outcome& result);
 void run_clocks(test::simulator& world, const options& how, outcome& result);
 void run_entity_schedule(test::simulator& world, const options& how, outcome& result);
