@@ -286,6 +286,7 @@ step_durability() {
   build release durability_node
   export CAF_GOSSIP_TIMING=1
   tests/durability/durability_test.py build/release/tests/durability/durability_node --all
+  tests/durability/durability_test.py build/release/tests/durability/durability_node --defaults
   tests/durability/transaction_test.py build/release/tests/durability/durability_node --rate 40
   tests/durability/saga_test.py build/release/tests/durability/durability_node --rate 20
 }

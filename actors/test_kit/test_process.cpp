@@ -63,6 +63,8 @@ test_process::test_process(virtual_world& world, const node_id& name, const auth
     : world_(world) {
   caf_gossip::load(config_);
   caf::put(config_.content, "gossip.quarantine-ttl", caf::timespan{0});
+  // The only seed never restarts, so a new cluster has no survivors to wait for.
+  caf::put(config_.content, "gossip.bootstrap-expect", 1);
   configure(config_);
   // After `configure`, which may be the program's own and call `load`.
   virtual_world::load_module(

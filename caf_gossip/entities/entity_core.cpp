@@ -54,6 +54,7 @@ void entity_core::take_over(entity_core& sender, time_point now) {
   actions_ = sender.take_actions();
   // The router needs the owners at once. Whether this node may claim is left to `set_view`.
   standing_ = sender.standing_;
+  stop_reason_ = sender.stop_reason_;
   std::erase_if(standing_.living,
                 [this](const placement_member& entry) { return entry.member == standing_.self; });
   standing_.self.reset();
@@ -81,6 +82,8 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     next.present.insert(next.present.end(), {member.rec.id, member.rec.incarnation, {}});
   has_blocked_peer_ = std::ranges::any_of(
       view.blocked, [&](const member_ref& member) { return next.present.contains(member); });
+  const auto bootstrap = bootstrap_wait_of(membership);
+  host_.buffer().bootstrap().update(bootstrap, now);
   const auto is_self = [&](const placement_member& entry) { return entry.member == self; };
   const bool awaits_states = lacks_states(view, next.living, now);
   awaits_states_since_ = awaits_states ? std::min(awaits_states_since_, now) : never;
@@ -100,13 +103,17 @@ void entity_core::set_view(const entity_view& view, time_point now) {
   }
   if (next.self || membership.mode == node_mode::stopped)
     next.may_run = may_run(view, next.living.size(), now);
+  if (!next.may_run)
+    stop_reason_ = why_stopped(partition_rule_.policy(), membership);
   has_run_ = next.may_run && (has_run_ || placement_.runs_any());
   next_poll_ = never;
   if (membership.mode == node_mode::member && !next.self)
     next_poll_ =
         now + join_poll
         + detail::placement_pace{config_.small_cluster}.view_delay(membership.members.size());
-  else if (next.self && partition_rule_.policy() != partition_policy::everybody)
+  else if (next.self
+           && (partition_rule_.policy() != partition_policy::everybody
+               || bootstrap != bootstrap_wait::none))
     next_poll_ = now + isolation_poll;
   if (next == standing_)
     return;
@@ -349,8 +356,7 @@ time_point entity_core::next_work() const {
 }
 
 error entity_core::stopped_error() const {
-  return {errc::invalid_state, "no entities run on this side of a partition: "
-                                   + std::string{why_stopped(partition_rule_.policy())}};
+  return {errc::invalid_state, "no entities run on this side of a partition: " + stop_reason_};
 }
 
 bool entity_core::is_empty() const {

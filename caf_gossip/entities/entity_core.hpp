@@ -303,6 +303,8 @@ private:
   detail::founder_gate founder_gate_;
   detail::state_quorum state_quorum_;
   standing standing_;
+  /// As of the last view in which this side had to stop.
+  std::string stop_reason_;
   /// `entity_census::has_run` at the last `set_view`.
   bool has_run_ = false;
   /// A blocked member is still in the cluster, so this node is not the last one.

@@ -948,8 +948,10 @@ void membership_coordinator::advance(time_point now) {
   const bool was_away = now > node_.now + parts_->self_check.pause_min();
   const auto due = was_away ? next_deadline() : never;
   node_.advance(now);
-  if (now > due)
+  if (now > due) {
     parts_->self_check.woke_up_late(now - due);
+    parts_->voting.woke_up_late(now - due);
+  }
   parts_->admission.tick();
 }
 
@@ -1113,6 +1115,7 @@ membership_snapshot membership_coordinator::summary() const {
   result.is_cut_off = !node_.cfg.ready_when_cut_off && parts_->self_check.is_cut_off();
   result.has_formed = has_formed();
   result.silent_seeds = parts_->beacons.silent_seeds();
+  result.lost_voters = parts_->voting.lost_voters();
   result.version = table().version();
   result.roster_hash = table().roster_hash();
   result.phase = phase();

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/membership/members/bootstrap_stage.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 
@@ -22,16 +23,53 @@ std::vector<vote> active_votes(const membership_snapshot& membership) {
 
 } // namespace
 
-partition_policy policy_of(const config& cfg, bool needs_majority) {
+partition_policy policy_of(const config& cfg, bool needs_majority, bool tolerates_split) {
+  if (needs_majority)
+    return partition_policy::majority;
+  if (cfg.in_partition == "auto")
+    return tolerates_split ? partition_policy::everybody : partition_policy::majority;
   const auto* name = std::find(partition_names.begin(), partition_names.end(), cfg.in_partition);
-  return needs_majority ? partition_policy::majority
-                        : static_cast<partition_policy>(name - partition_names.begin());
+  return static_cast<partition_policy>(name - partition_names.begin());
 }
 
-std::string_view why_stopped(partition_policy policy) {
-  return policy == partition_policy::oldest
-             ? "this node is alone, or cannot reach the oldest member"
-             : "this node cannot reach a majority of the members";
+std::string why_stopped(partition_policy policy, const membership_snapshot& membership) {
+  if (policy == partition_policy::oldest)
+    return "this node is alone, or cannot reach the oldest member";
+  const auto& lost = membership.lost_voters;
+  std::string text = "this node cannot reach a majority of the members";
+  for (const auto& voter : lost)
+    text.append(&voter == &lost.front() ? ", and has lost " : ", ")
+        .append(in_quotes(voter.id) + " at " + to_string(voter.address));
+  text += "; restart or reconnect the lost voters, or run `gossipctl remove-voter "
+          + (lost.size() == 1 ? to_string(lost.front().address) : "HOST:PORT")
+          + "` for a voter that is gone for good";
+  if (std::ranges::any_of(active_votes(membership),
+                          [](const vote& cast) { return cast.seats == 2; }))
+    text += "; with a `gossipd` as third voter, either of two nodes can fail";
+  return text;
+}
+
+bootstrap_wait bootstrap_wait_of(const membership_snapshot& membership) {
+  namespace stage = detail::bootstrap_stage;
+  auto result = bootstrap_wait::none;
+  for (const auto& member : membership.members) {
+    if (!is_active(member.rec.status))
+      continue;
+    if (member.rec.attrs.contains(vote_attribute))
+      return bootstrap_wait::none;
+    if (const auto own = stage::of(member.rec); !own.empty() && own != stage::done)
+      result = std::max(result, own == stage::awaits_survivors ? bootstrap_wait::timed
+                                                               : bootstrap_wait::open_ended);
+  }
+  return result;
+}
+
+std::string why_nothing_starts(const membership_snapshot& membership) {
+  if (bootstrap_wait_of(membership) == bootstrap_wait::open_ended)
+    return std::string{bootstrap_refusal};
+  const auto votes = active_votes(membership);
+  return votes.empty() || has_majority(votes) ? ""
+                                              : why_stopped(partition_policy::majority, membership);
 }
 
 bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now,

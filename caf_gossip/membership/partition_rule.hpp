@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <string>
 #include <string_view>
 
 #include "caf_gossip/base/config/config.hpp"
@@ -32,11 +33,34 @@ enum class partition_policy : std::uint8_t {
   oldest,
 };
 
-/// Returns that of the settings, unless one singleton or kind of entities needs the majority.
-[[nodiscard]] partition_policy policy_of(const config& cfg, bool needs_majority);
+/// Returns the policy of one singleton or entity type. `tolerates_split`: two running sides lose
+/// nothing, because a database fences them or they have no state. `auto` then stops no side, and
+/// otherwise keeps the majority.
+[[nodiscard]] partition_policy policy_of(const config& cfg, bool needs_majority,
+                                         bool tolerates_split = false);
 
-/// Returns what is wrong with a node that has to stop.
-[[nodiscard]] std::string_view why_stopped(partition_policy policy);
+/// Returns what is wrong with a node that has to stop, and what ends that.
+[[nodiscard]] std::string why_stopped(partition_policy policy,
+                                      const membership_snapshot& membership);
+
+/// What a new cluster waits for before its first vote.
+enum class bootstrap_wait : std::uint8_t {
+  none,
+  /// It gives the survivors of an earlier cluster time to reach it.
+  timed,
+  /// It waits for nodes that may never come.
+  open_ended,
+};
+
+[[nodiscard]] bootstrap_wait bootstrap_wait_of(const membership_snapshot& membership);
+
+/// For the errors of requests during an `open_ended` wait.
+inline constexpr std::string_view bootstrap_refusal =
+    "this new cluster waits for its other seeds, or for gossip.bootstrap-expect members; start or "
+    "reconnect them, or set gossip.bootstrap-expect=1 to run without them";
+
+/// Returns why this side starts nothing that needs the majority; empty if there is no such reason.
+[[nodiscard]] std::string why_nothing_starts(const membership_snapshot& membership);
 
 class partition_rule {
 public:

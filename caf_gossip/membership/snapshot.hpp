@@ -77,6 +77,8 @@ struct membership_snapshot {
   bool has_formed = false;
   /// This node casts no first vote while one of these seeds may hide an older cluster.
   std::vector<authority> silent_seeds{};
+  /// Up to 8 voters that count for the majority, but are not active. Their incarnations are 0.
+  std::vector<member_ref> lost_voters{};
 
   friend bool operator==(const membership_snapshot&, const membership_snapshot&) = default;
 };

@@ -100,12 +100,13 @@ class Cluster(contextlib.ExitStack):
     """Records every request and lease tick. `request` is thread-safe; all else is for the main thread."""
 
     def __init__(self, directory, programs, types, in_partition, security):
-        """`programs` has the path of the program for each host and client."""
+        """`programs` has the path of the program for each host and client. With `in_partition` "auto", the setting is
+        omitted, so that each release uses its own default."""
         super().__init__()
         self.directory, self.programs, self.types, self.in_partition = directory, list(programs), types, in_partition
         self.security = security
         self.bootstrap = Bootstrap()
-        self.options = {}  # further options for the nodes that start from now on
+        self.options = {}  # further options for the nodes that start from now on; None omits an option
         self.program_options = {}  # the same by program
         self.timed_types = []  # see alarms.py
         self.on_ledger_result = None  # see ledgers.py
@@ -159,7 +160,7 @@ class Cluster(contextlib.ExitStack):
             "gossip.bind-address": self.network.address(index),
             "gossip.port": PORT,
             "gossip.seeds": json.dumps([f"{self.network.address(host)}:{PORT}" for host in bootstrap.seeds]),
-            "gossip.in-partition": self.in_partition,
+            "gossip.in-partition": None if self.in_partition == "auto" else self.in_partition,
             "gossip.leave-timeout": backstop_setting(80),
             "gossip.log-file": "stderr",
             "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
@@ -174,7 +175,8 @@ class Cluster(contextlib.ExitStack):
         if bootstrap.expect:
             options["gossip.bootstrap-expect"] = bootstrap.expect
         return [*self.network.inside(index), "setpriv", "--pdeathsig=KILL", self.programs[index],
-                *(f"--{name}" if value is True else f"--{name}={value}" for name, value in options.items())]
+                *(f"--{name}" if value is True else f"--{name}={value}" for name, value in options.items()
+                  if value is not None)]
 
     def spawn(self, *indexes):
         for index in indexes:

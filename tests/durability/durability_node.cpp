@@ -88,6 +88,7 @@ struct settings : caf::actor_system_config {
         .add(ledgers, "ledgers", "those of the types whose store also has ledgers")
         .add(has_feed, "feed", "the ledgers have events, a follower and traces")
         .add(is_patient, "patient", "no entity is passivated and no lease expires during a test")
+        .add(has_defaults, "defaults", "the types and singletons set no option but their store")
         .add(retry_seconds, "retry-seconds", "retry_for of keyed calls to ledgers; 0 omits it")
         .add(provider, "provider",
              "path of the payment provider's socket; adds trips to the ledgers")
@@ -105,6 +106,7 @@ struct settings : caf::actor_system_config {
   std::string postgres;
   bool has_feed = false;
   bool is_patient = false;
+  bool has_defaults = false;
   /// By default shorter than the long faults, so that some outcomes stay unknown.
   std::int32_t retry_seconds = 10;
 };
@@ -325,6 +327,12 @@ caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const se
                     std::map<std::string, store_ptr>& stores) {
   if (get_or(cfg, "gossip.mode", "member") == "client")
     return checked(node.entities<std::int32_t>(type));
+  if (cfg.has_defaults) {
+    const auto store = stores[type] = open_store(type, cfg);
+    if (store)
+      offer_singleton(node, type, store, false);
+    return checked(node.entities<std::int32_t>(type, make_list, {.store = store}));
+  }
   caf_gossip::entity_options options;
   options.idle = cfg.is_patient ? 1h : idle_time;
   const bool is_timed = type.ends_with("-alarms") || type.ends_with("-remembered");

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Injects faults into clusters of real processes, and checks that entities lose nothing. Docs: internals/fault-test.md.
 
-Without FAULT, --all and --rotate it runs a short selection."""
+Without FAULT, --all, --rotate and --defaults it runs a short selection."""
 
 import itertools
 import os
@@ -13,7 +13,8 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from alarms import REMINDER_TYPES
 from cluster import CLIENTS, HOSTS, Bootstrap
 from credentials import SECURITY
-from faults import BOOTSTRAPS, DATABASE_FAULTS, FAULTS, RELAYED_FAULTS, database_failover, kill_all
+from faults import (BOOTSTRAPS, DATABASE_FAULTS, DEFAULT_RUNS, DOUBLE_KILLS, FAULTS, RELAYED_FAULTS, database_failover,
+                    kill_all)
 from namespaces import require_virtual_hosts
 from runner import argument_parser, can_use_postgres, report, run_all
 from scenario import Plan
@@ -31,6 +32,8 @@ def parse_arguments():
     parser.add_argument("--all", action="store_true", help="every fault under every value of in-partition")
     parser.add_argument("--rotate", type=int, metavar="SEED",
                         help="every fault once; consecutive seeds give each fault the next value of in-partition")
+    parser.add_argument("--defaults", action="store_true",
+                        help="set no option; kills, freezes, partitions and restarts, or each FAULT among them")
     parser.add_argument("--in-partition", action="append", choices=STRATEGIES, help="only this value")
     parser.add_argument("--security", action="append", choices=SECURITY,
                         help="default: keyring; with --all, faults that need a relay run with each value")
@@ -41,6 +44,9 @@ def parse_arguments():
         parser.error(f"unknown fault {', '.join(sorted(unknown))}; expected one of {', '.join(FAULTS)}")
     if arguments.rotate is not None and (arguments.all or arguments.faults or arguments.in_partition):
         parser.error("--rotate selects the faults and strategies; expected no FAULT, --all or --in-partition")
+    if arguments.defaults and (arguments.all or arguments.rotate is not None or arguments.in_partition
+                               or arguments.reminders):
+        parser.error("--defaults sets no option; expected no --all, --rotate, --in-partition or --reminders")
     return arguments
 
 
@@ -69,12 +75,23 @@ def make_plans(arguments):
                        bootstrap=BOOTSTRAPS.get(name, Bootstrap()))
 
 
+def default_plans(arguments):
+    for name, seeds in DEFAULT_RUNS:
+        if arguments.faults and name not in arguments.faults:
+            continue
+        types = ["sqlite", *["postgres"] * (not arguments.without_postgres), *["replicas"] * (name != "kill-all")]
+        for security in arguments.security or SECURITY[:1]:
+            yield Plan(name + "-sole-seed" * (len(seeds) == 1), FAULTS[name], "auto", types,
+                       [arguments.program] * len(HOSTS + CLIENTS), arguments.rate, security=security,
+                       bootstrap=Bootstrap(seeds), has_defaults=True, loses_shards=name in DOUBLE_KILLS)
+
+
 def main():
     arguments = parse_arguments()
     require_virtual_hosts()
     arguments.without_postgres = not can_use_postgres(not arguments.without_postgres)
     begin, results = time.monotonic(), []
-    for result in run_all(make_plans(arguments), arguments.jobs):
+    for result in run_all((default_plans if arguments.defaults else make_plans)(arguments), arguments.jobs):
         report(result, result.is_clean())
         results.append(result)
     findings = [found for result in results for found in result.findings.values()]

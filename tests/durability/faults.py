@@ -281,5 +281,14 @@ BOOTSTRAPS = {
 }
 FAULTS |= {f"{name}-state-dir": FAULTS[name] for name in BOOTSTRAPS}
 BOOTSTRAPS |= {f"{name}-state-dir": Bootstrap(TWO_SEEDS, has_state_dir=True) for name in BOOTSTRAPS}
+# The runs without any option: the name of each fault, and the seeds.
+THREE_SEEDS, SOLE_SEED = (0, 1, 2), (0,)
+DEFAULT_RUNS = [
+    *((name, THREE_SEEDS) for name in (
+        "kill-one", "kill-two", "kill-all", "freeze-3", "freeze-15", "freeze-15-quiet", "partition-5", "partition-20",
+        "shifting-partition", "flapping", "one-way", "rolling-restart", "restart-seeds", "restart-in-partition")),
+    *((name, SOLE_SEED) for name in ("kill-one", "rolling-restart")),
+]
+DOUBLE_KILLS = ("kill-two", "restart-seeds", "restart-in-partition")
 RELAYED_FAULTS = ("broken-link", "bridge")
 DATABASE_FAULTS = (database_restart, database_unreachable, unknown_commit, database_failover)

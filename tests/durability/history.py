@@ -37,6 +37,10 @@ class Request:
     def has_thrown(self):
         return self.must_fail() and "runtime_error" in self.reason
 
+    def is_of_lost_shard(self):
+        """No reachable host has a replica of the entity's shard."""
+        return self.outcome == NOT_DELIVERED and "accept-loss" in self.reason
+
 
 @dataclasses.dataclass
 class Findings:

@@ -11,10 +11,11 @@ import typing
 
 from alarms import Alarms, timed_types
 from cluster import APPEND, CLIENTS, HOSTS, READ, THROW, Bootstrap, Cluster, Failure
-from history import DELETE, check_leases, check_lists
+from history import DELETE, OK, check_leases, check_lists
 from timing import miss_counts
 from workload import DELETED_KEYS, KEYS, Workload
 
+STORES = ("sqlite", "postgres")
 LOAD_SECONDS = 3  # at the full rate, before and after the fault
 SETTLE_SECONDS = 3  # for late saves to do their damage, and for write-behind to save
 ACKNOWLEDGED_MIN = 0.25  # of the appends to each entity type, in a timing run
@@ -34,6 +35,8 @@ class Plan:
     bootstrap: Bootstrap = Bootstrap()
     scenario: type | None = None  # a subclass of Scenario
     with_pooler: bool = False  # only for ledgers
+    has_defaults: bool = False  # no option of entities, singletons or the shutdown is set
+    loses_shards: bool = False  # the fault can end all replicas of a shard, which must then refuse requests
 
     def is_timed(self):
         return getattr(getattr(self.fault, "func", self.fault), "is_timed", False)
@@ -67,10 +70,12 @@ class Scenario:
         self.workload = Workload(cluster, plan.rate)
         self.workload.throws = self.workload.deletes = True
         cluster.bootstrap = plan.bootstrap
+        if plan.has_defaults:
+            cluster.options |= {"defaults": True, "gossip.leave-timeout": None}
         self.alarms = Alarms(cluster, self.workload)
         self.timed_types = cluster.timed_types = timed_types(plan.reminders)
         self.workload.send_alarm = self.alarms.send_next if self.timed_types else None
-        self.stored_types = [name for name in plan.types if name != "replicas"]
+        self.stored_types = [name for name in plan.types if name.startswith(STORES)]
         self.is_quiet = False
         self.reported_losses = set()
         self.problems, self.misses, self.notes = [], [], []
@@ -98,9 +103,11 @@ class Scenario:
         self.workload.start()
         self.workload.await_acknowledgments(LOAD_SECONDS)
         self.workload.is_fault_active = True
+        self.workload.allows_lost_shards = self.plan.has_defaults  # Both replicas may be on the other side.
         self.workload.burst()
         self.plan.fault(self)
         self.workload.is_fault_active = False
+        self.workload.allows_lost_shards = self.plan.loses_shards
 
     def stop_writes(self):
         """Nothing is written from now on until the final reads are done."""
@@ -159,14 +166,20 @@ class Scenario:
             self.cluster.wait(f"the singleton '{name}' runs", lambda: ticks and ticks[-1].time > since)
 
     def _singletons(self):
-        return [name for name in self.plan.types if not name.endswith("replicas")]
+        return [name for name in self.plan.types if name in STORES]
 
     def _read_all(self, types):
         reads = self.workload.sweep(CLIENTS, is_append=False, types=types)
         for request in reads + self.workload.sweep_deleted(CLIENTS[1], READ):
-            request.is_final = True
+            (self._last_response(request) if request.is_of_lost_shard() else request).is_final = True
         self.alarms.await_remembered()
         self.alarms.read_all()
+
+    def _last_response(self, refused):
+        """Stands in for the final read of an entity whose shard is lost."""
+        return max((request for request in list(self.cluster.requests.values())
+                    if (request.type, request.key, request.outcome) == (refused.type, refused.key, OK)
+                    and request.value != DELETE), key=lambda request: request.begin)
 
     def history(self):
         return self.cluster.requests.values()
@@ -180,7 +193,10 @@ class Scenario:
             self.check_share(found.acknowledged, sent, f"appends to {name} were acknowledged")
             if self.workload.throws and not found.thrown:
                 self.problems.append(f"{name}: no request has failed with the exception of its handler")
-            if name in self.reported_losses and not found.lost:
+            refused = {request.key for request in requests if request.type == name and request.is_of_lost_shard()}
+            if refused:
+                self.notes.append(f"{len(refused)} entities of {name} were refused for lack of a replica")
+            if name in self.reported_losses and not found.lost and not refused:
                 self.problems.append(f"{name}: entity_states_lost was emitted, although nothing was lost")
         for name in self._singletons():
             ticks = self.cluster.lease_ticks[name]

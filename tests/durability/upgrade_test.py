@@ -101,6 +101,9 @@ def make_plans(old, new, rate):
     upgrade_and_rollback = functools.partial(replace_hosts, programs=[new, old])
     lists = functools.partial(plan, types=[*STORES, "replicas"], reminders=REMINDER_TYPES)
     yield lists("lists-upgrade-and-rollback", upgrade_and_rollback, all_old)
+    # Old hosts run on every side, and new hosts keep the majority for the type without a store.
+    yield plan("defaults-upgrade-and-rollback", upgrade_and_rollback, all_old, [*STORES, "one-replica"], "auto")
+    yield plan("defaults-kill-one", FAULTS["kill-one"], mixed, [*STORES, "one-replica"], "auto")
     yield lists("lists-kill-two", FAULTS["kill-two"], [old, old, new, new, new])
     # Both sides write the same rows and compete for the same leases.
     yield lists("lists-partition-20", FAULTS["partition-20"], mixed, in_partition="everybody")

@@ -31,6 +31,7 @@ class Workload:
         self.senders = HOSTS + CLIENTS * 5
         self.throws = self.deletes = False
         self.is_fault_active = False
+        self.allows_lost_shards = False  # their refusals then complete a sweep
         self.send_alarm = None  # takes the sender
         self.floods = []  # those that run; see flood.py
         self._stopped = threading.Event()
@@ -108,7 +109,8 @@ class Workload:
             if progress.has_stopped(len(unsent) + len(in_flight)):
                 raise Failure(f"{len(unsent) + len(in_flight)} keys are unavailable for {PATIENCE:.0f} s: {last_failure}")
             for request, arguments in [entry for entry in in_flight if entry[0].end < math.inf]:
-                if request.outcome == OK or request.has_thrown():
+                if (request.outcome == OK or request.has_thrown()
+                        or (self.allows_lost_shards and request.is_of_lost_shard())):
                     succeeded.append(request)
                 elif time.monotonic() > request.end + SWEEP_RETRY:
                     unsent.insert(0, arguments)

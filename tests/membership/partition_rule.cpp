@@ -31,10 +31,14 @@ BOOST_AUTO_TEST_SUITE(partition_rule)
 
 BOOST_AUTO_TEST_CASE(follows_the_setting) {
   config cfg;
+  BOOST_TEST((policy_of(cfg, false) == majority));
+  BOOST_TEST((policy_of(cfg, false, true) == everybody));
+  BOOST_TEST((policy_of(cfg, true, true) == majority));
+  cfg.in_partition = "everybody";
   BOOST_TEST((policy_of(cfg, false) == everybody));
   BOOST_TEST((policy_of(cfg, true) == majority));
   cfg.in_partition = "majority";
-  BOOST_TEST((policy_of(cfg, false) == majority));
+  BOOST_TEST((policy_of(cfg, false, true) == majority));
   cfg.in_partition = "oldest";
   BOOST_TEST((policy_of(cfg, false) == oldest));
   BOOST_TEST(watching(everybody, "abcde").sees("a", 1));

@@ -21,7 +21,8 @@ time_point at(int seconds) {
 /// Two members offer the actor.
 struct offered : singleton_rule {
   explicit offered(bool needs_majority = false)
-      : singleton_rule(1s, policy_of({}, needs_majority)) {
+      : singleton_rule(1s,
+                       needs_majority ? partition_policy::majority : partition_policy::everybody) {
     came(offers, lettered('a'), at(0));
     came(offers, lettered('b'), at(0));
   }

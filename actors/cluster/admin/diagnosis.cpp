@@ -190,15 +190,16 @@ std::vector<finding> bootstrap_findings(const membership_snapshot& now, const co
                  + std::to_string(now.members.size())
                  + " members, fewer than gossip.bootstrap-expect",
              "start the other members; if they run, check the network and gossip.seeds"}};
-  const bool uses_majority = policy_of(cfg, false) == partition_policy::majority
-                             || std::ranges::any_of(now.members, [](const member_view& member) {
-                                  return vote_of(member.rec).has_value();
-                                });
-  const bool has_minimum = cfg.bootstrap_expect > now.members.size() / 2;
-  if (!uses_majority || has_minimum || !cfg.state_dir.empty())
+  const auto& own = now.self.address;
+  const bool is_sole_seed = cfg.seeds == std::vector{to_string(own)};
+  const bool has_remote_voter = std::ranges::any_of(now.members, [&](const member_view& member) {
+    return member.rec.address.host != own.host && vote_of(member.rec).has_value();
+  });
+  if (!is_sole_seed || !has_remote_voter || cfg.bootstrap_expect > 1 || !cfg.state_dir.empty())
     return {};
-  return {{"this node can found a second majority if it restarts during a partition",
-           "set gossip.state-dir, or gossip.bootstrap-expect to more than half of the members"}};
+  return {{"this node is the only seed, so it founds a second cluster if it restarts during a "
+           "partition",
+           "list three nodes in gossip.seeds, or set gossip.state-dir"}};
 }
 
 std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit) {

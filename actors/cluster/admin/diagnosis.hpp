@@ -25,8 +25,8 @@ namespace caf_gossip {
 [[nodiscard]] std::vector<finding> told_by_events(const membership_snapshot& now,
                                                   const event_log& events);
 
-/// Returns whether a new cluster still waits for members, or a restart could found a second
-/// majority.
+/// Returns whether a new cluster still waits for members, or the restart of its only seed could
+/// found a second cluster.
 [[nodiscard]] std::vector<finding> bootstrap_findings(const membership_snapshot& now,
                                                       const config& cfg);
 

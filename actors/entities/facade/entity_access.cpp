@@ -60,8 +60,6 @@ expected<caf::strong_actor_ptr>
 cluster::add_entities(const std::string& kind, entity_kind_type type, const entity_options& how) {
   return require_entities(require_module(), owner()).and_then([&](entity_services* services) {
     const auto& all = services->directory();
-    if (how.needs_majority)
-      compat::tell(owner()->membership(), enable_voting{});
     return all->require_enabled()
         .and_then(
             [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })

@@ -16,6 +16,7 @@
 
 #include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/messages.hpp"
 #include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
@@ -108,6 +109,11 @@ entity_config entity_config_for(const config& node, const std::string& name,
   return result;
 }
 
+/// A node that only sends has no state either, and leaves refusals to the hosts.
+bool tolerates_split(const entity_kind_type& type, const entity_config& config) {
+  return !type.make || !type.is_portable || config.is_write_through();
+}
+
 entity_kind_type move_factory_to(decltype(entity_kind_type::make)& factory, entity_kind_type type) {
   if (type.make)
     factory = std::exchange(type.make, std::cref(factory));
@@ -186,10 +192,13 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       monitor_(sys, name_, reports_, config_.request_age_max.has_value()),
       storage_(*this, options.store, module_.status()->cluster_name),
       are_wakeups_paused_(module_.status()->wakeups_paused),
-      core_(std::make_unique<entity_core>(config_,
-                                          policy_of(*module_.status(), options.needs_majority),
-                                          random_origin(sys), std::move(host_wakeups))) {
+      core_(std::make_unique<entity_core>(
+          config_,
+          policy_of(*module_.status(), options.needs_majority, tolerates_split(type_, config_)),
+          random_origin(sys), std::move(host_wakeups))) {
   core_->set_wakeups_paused(are_wakeups_paused_ || !storage_.may_wake());
+  if (core_->needs_majority())
+    compat::tell(module_.membership(), enable_voting{});
 }
 
 shard_region::~shard_region() = default;

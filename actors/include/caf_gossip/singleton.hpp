@@ -51,7 +51,8 @@ struct singleton_options {
   /// The next member starts its actor when the last one has been gone for this long, and when the
   /// members that offer the actor have been the same for this long.
   std::chrono::milliseconds settle{500};
-  /// As the setting `in-partition=majority`, for this actor alone.
+  /// As the setting `in-partition=majority`, for this actor alone. Without a lease, the default
+  /// `in-partition=auto` has the same effect.
   bool needs_majority = false;
   /// What happens to messages while the actor runs nowhere.
   routing_limits waiting{};

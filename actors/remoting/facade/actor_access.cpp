@@ -208,7 +208,7 @@ expected<caf::actor> cluster::add_singleton(const std::string& name, fenced_sing
       })
       .and_then([&] { return make_router(name, {}, options.waiting, required); })
       .map([&](caf::actor proxy) {
-        if (options.needs_majority)
+        if (singleton_policy(*owner()->status(), options) == partition_policy::majority)
           compat::tell(owner()->membership(), enable_voting{});
         remoting_of(owner()).directory()->local().reserve_key(std::string{singleton_prefix} + name);
         remoting_of(owner()).directory()->local().reserve_key(name);

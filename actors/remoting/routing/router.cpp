@@ -4,13 +4,30 @@
 
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/passed_message.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "seam/actors.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip {
+
+namespace {
+
+/// Returns why no member starts the singleton with this name, as the end of an error's text.
+std::string singleton_suffix(caf::actor_system& sys, actor_directory& directory,
+                             const std::string& name) {
+  if (directory.is_closed()
+      || directory.index().find(std::string{singleton_prefix} + name)->empty())
+    return {};
+  const auto reason = why_nothing_starts(*cluster::of(sys).snapshot());
+  return reason.empty() ? "" : ": " + reason;
+}
+
+} // namespace
 
 router::router(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory,
                std::shared_ptr<shared_gossiper> state, std::string name, routing_policy how,
@@ -112,6 +129,7 @@ void router::wake() {
     if (has_no_actor) {
       auto failure = directory_->not_published(errc::actor_not_found, name_, limits_.wait);
       failure.text += filter_.selector().suffix();
+      failure.text += singleton_suffix(home_system(), *directory_, name_);
       directory_->wire()->give_up(*next, to_caf(failure));
     } else {
       forward(all, *admitted, std::move(next), nullptr);

@@ -59,6 +59,11 @@ expected<void> check_lease_options(const singleton_options& options, bool needs_
   return {};
 }
 
+partition_policy singleton_policy(const config& settings, const singleton_options& options) {
+  const bool has_lease = options.store != nullptr;
+  return policy_of(settings, options.needs_majority, has_lease);
+}
+
 singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
                                      fenced_singleton_factory make, const singleton_options& how,
                                      const caf_gossip::config& settings,
@@ -71,7 +76,7 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
       make_(std::move(make)),
       publish_(std::move(publish)),
       directory_(std::move(directory)),
-      rule_(how.settle, policy_of(settings, how.needs_majority)),
+      rule_(how.settle, singleton_policy(settings, how)),
       lease_duration_(how.lease_duration),
       lease_(how.store ? how.lease_duration : lease_rule::duration_min) {
   if (auto store = conditional_store_of(how.store))

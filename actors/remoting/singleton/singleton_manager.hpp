@@ -33,6 +33,9 @@ class actor_directory;
 [[nodiscard]] expected<void> check_lease_options(const singleton_options& options,
                                                  bool needs_token);
 
+[[nodiscard]] partition_policy singleton_policy(const config& settings,
+                                                const singleton_options& options);
+
 class singleton_manager : public caf::event_based_actor {
 public:
   /// Publishes the running actor with its name and interface.

@@ -28,8 +28,9 @@ inline constexpr std::array<std::string_view, 4> detector_names{"overdue-heartbe
 inline constexpr std::array<std::string_view, 4> trust_names{"keys", "signing", "pinned", "listed"};
 enum class trust_kind : std::uint8_t { keys, signing, pinned, listed };
 
-/// The values of the setting `in-partition`; the first is the default.
-inline constexpr std::array<std::string_view, 3> partition_names{"everybody", "majority", "oldest"};
+/// The values of the setting `in-partition`; the last is the default.
+inline constexpr std::array<std::string_view, 4> partition_names{"everybody", "majority", "oldest",
+                                                                 "auto"};
 
 /// The values of the setting `profile`. The defaults of `config` are those of "lan".
 inline constexpr std::array<std::string_view, 3> profile_names{"local", "lan", "wan"};
@@ -201,7 +202,7 @@ struct config {
   /// Keep reporting ready while no other member is reachable.
   bool ready_when_cut_off = false;
   /// Split-brain strategy for singletons and entities: one of `partition_names`.
-  std::string in_partition{partition_names.front()};
+  std::string in_partition{partition_names.back()};
 
   // -- deployment -----------------------------------------------------------------------------
 

@@ -315,7 +315,7 @@ constexpr setting settings_table[] = {
      a_text(is_optional_path, "empty, stdout, -, stderr or a path"), everyday},
     {"in-partition", &config::in_partition,
      "Split-brain strategy: which side keeps running singletons and entities",
-     a_text(is_among<partition_names>, "everybody, majority or oldest"), everyday},
+     a_text(is_among<partition_names>, "auto, everybody, majority or oldest"), everyday},
     {"bootstrap-expect", &config::bootstrap_expect,
      "Members that a new cluster needs before it runs entities and singletons; 0 = not set",
      from_to(0, 16384), everyday},

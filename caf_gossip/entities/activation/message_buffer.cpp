@@ -221,6 +221,8 @@ time_point message_buffer::expire_messages(shard_id shard, time_point now) {
   auto next = never;
   const auto& activations = table_.activations(shard);
   unbuffer(shard, [&](buffered_message& entry) {
+    if (entry.deadline <= now && !placement_.is_running(shard))
+      entry.deadline = std::max(entry.deadline, bootstrap_.earliest_expiry(now));
     if (entry.deadline <= now && may_wait_longer(shard, entry)) {
       entry.is_extended = true;
       entry.deadline += config_.handoff_timeout;
@@ -239,6 +241,8 @@ time_point message_buffer::expire_messages(shard_id shard, time_point now) {
     else if (placement_.is_running(shard))
       reason = "the entity was not activated in time: it waits for an entity that does not "
                "terminate, or does not load";
+    else
+      reason = bootstrap_.explain(reason);
     reject(std::move(entry.message), {errc::timeout, std::move(reason)});
     return true;
   });

@@ -16,6 +16,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
+#include "caf_gossip/entities/activation/bootstrap_pause.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
@@ -68,6 +69,7 @@ public:
   /// the shard, ahead of the confirmation that lets it run.
   void redirect_inherited(shard_id shard, const member_ref& owner, std::uint64_t epoch);
 
+  [[nodiscard]] bootstrap_pause& bootstrap() { return bootstrap_; }
   /// Returns the shard's next deadline.
   time_point expire_messages(shard_id shard, time_point now);
   /// The earliest deadline that was added since `take_expiry`.
@@ -123,6 +125,7 @@ private:
   const activation_table& table_;
   const output_gate& gate_;
   std::vector<shard_entry> shards_;
+  bootstrap_pause bootstrap_{config_};
   /// The number of the last recall, by origin.
   std::unordered_map<std::uint64_t, std::uint64_t> last_recalls_;
   std::size_t size_ = 0;

@@ -177,19 +177,26 @@ void shard_router::finish_recall(destination& target) {
 // -- time -----------------------------------------------------------------------------------------
 
 void shard_router::tick(time_point now) {
-  while (!buffer_.empty() && deadline_of(buffer_.begin()->second) <= now)
+  const auto& bootstrap = local_.buffer().bootstrap();
+  earliest_expiry_ = bootstrap.earliest_expiry(now);
+  while (next_expiry() <= now)
     local_.buffer().reject(
         std::move(buffer_.extract(buffer_.begin()).mapped()),
         {errc::timeout, placement_.has_hosts()
                             ? "the entity's last owner does not respond"
-                            : "no member hosts this entity type; see `gossipctl entities`, and for "
-                              "a cluster that is starting `gossipctl doctor`"});
+                            : bootstrap.explain("no member hosts this entity type; see `gossipctl "
+                                                "entities`, and for a cluster that is starting "
+                                                "`gossipctl doctor`")});
   if (now >= next_recall_)
     send_recalls(now);
 }
 
+time_point shard_router::next_expiry() const {
+  return buffer_.empty() ? never : std::max(earliest_expiry_, deadline_of(buffer_.begin()->second));
+}
+
 time_point shard_router::next_deadline() const {
-  return std::min(next_recall_, buffer_.empty() ? never : deadline_of(buffer_.begin()->second));
+  return std::min(next_recall_, next_expiry());
 }
 
 } // namespace caf_gossip

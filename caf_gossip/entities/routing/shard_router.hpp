@@ -78,6 +78,7 @@ private:
   [[nodiscard]] message_recall recall_for(const destination& target) const;
   void send_recalls(time_point now);
   void finish_recall(destination& target);
+  [[nodiscard]] time_point next_expiry() const;
 
   std::uint64_t origin_;
   const entity_config& config_;
@@ -95,6 +96,8 @@ private:
   /// Messages up to this number are awaited.
   std::uint64_t awaited_ = 0;
   time_point next_recall_ = never;
+  /// `bootstrap_pause::earliest_expiry` at the last tick.
+  time_point earliest_expiry_{};
 };
 
 } // namespace caf_gossip

@@ -83,6 +83,22 @@ void follow_node_ids(detail::voter_configuration& set, const voter_set::view& me
   }
 }
 
+/// A process with port 0 restarts at a new address. The seat keeps its node id, so that all sides
+/// break a tie alike.
+void take_refused_seats(detail::voter_configuration& set, const voter_set::view& members) {
+  for (const auto& member : members) {
+    const auto& address = member.first;
+    if (set.voters.contains(address))
+      continue;
+    const auto refused = std::ranges::find_if(set.voters, [&](const auto& entry) {
+      return entry.second.state == detail::seat_state::crashed && !members.contains(entry.first)
+             && is_same_machine(entry.first, address);
+    });
+    if (refused != set.voters.end())
+      set.voters.emplace(address, std::move(set.voters.extract(refused).mapped()));
+  }
+}
+
 /// No member has agreed to the first set, so the others know only its digest. They need its voters
 /// if the founder fails before the second set commits. The voters are the oldest members.
 void recognize_first_voters(detail::voter_configuration& set, const voter_set::view& members) {
@@ -100,6 +116,10 @@ void recognize_first_voters(detail::voter_configuration& set, const voter_set::v
 }
 
 } // namespace
+
+bool is_same_machine(const authority& lhs, const authority& rhs) {
+  return lhs.host == rhs.host || (is_loopback(lhs.host) && is_loopback(rhs.host));
+}
 
 vote voter_set::own_vote(const view& members) const {
   vote own{committed_.generation, committed_.digest, committed_.seats, committed_.is_complete};
@@ -120,6 +140,38 @@ vote voter_set::own_vote(const view& members) const {
     own.proposal_seats = proposals_.back().seats;
   }
   return own;
+}
+
+std::map<authority, voter_set::seat> voter_set::lost_seats(const view& members) const {
+  std::map<authority, seat> result;
+  const auto add = [&](const configuration& set) {
+    for (const auto& [address, holder] : set.voters)
+      if (is_counted(holder) && !members.contains(address))
+        result.emplace(address, holder);
+  };
+  add(committed_);
+  std::ranges::for_each(proposals_, add);
+  return result;
+}
+
+std::vector<member_ref> voter_set::lost(const view& members, std::size_t limit) const {
+  std::vector<member_ref> result;
+  for (const auto& [address, holder] : lost_seats(members))
+    if (result.size() < limit)
+      result.push_back({holder.id, 0, address});
+  return result;
+}
+
+std::set<authority> voter_set::worth_checking(const view& members) const {
+  std::set<authority> result;
+  if (is_restored_) // The saved voters may run at new addresses.
+    return result;
+  for (const auto& entry : lost_seats(members))
+    if (entry.second.state == seat_state::voting
+        && std::ranges::any_of(
+            members, [&](const auto& peer) { return is_same_machine(peer.first, entry.first); }))
+      result.insert(entry.first);
+  return result;
 }
 
 // -- inputs -------------------------------------------------------------------------------------
@@ -207,6 +259,7 @@ vote voter_set::update(const view& members, time_point now) {
     view_since_ = now;
   if (is_restored_) // All members may have restarted at new addresses.
     for_each_set([&](configuration& set) { follow_node_ids(set, members); });
+  for_each_set([&](configuration& set) { take_refused_seats(set, members); });
   for (const auto& [address, peer] : members)
     set_state(address, seat_state::voting);
   catch_up(members);

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "caf_gossip/base/authority.hpp"
@@ -24,6 +25,9 @@
 #include "caf_gossip/membership/members/vote.hpp"
 
 namespace caf_gossip {
+
+/// Do these addresses have the same host, or both a loopback host?
+[[nodiscard]] bool is_same_machine(const authority& lhs, const authority& rhs);
 
 class voter_set {
 public:
@@ -59,10 +63,16 @@ public:
 
   [[nodiscard]] bool empty() const { return committed_.generation == 0; }
   [[nodiscard]] bool is_voter(const authority& address) const;
+  /// Returns up to `limit` voters that count, but are not among the members.
+  [[nodiscard]] std::vector<member_ref> lost(const view& members, std::size_t limit) const;
+  /// Returns the lost voters that have refused no connection, and whose machine has a member. A
+  /// refusal would free their seats, or pass them on.
+  [[nodiscard]] std::set<authority> worth_checking(const view& members) const;
   /// The host has refused a connection. A firewall can do that too, so the seat is removed only by
-  /// the next proposal, which needs a majority.
+  /// the next proposal, which needs a majority. Until then a member without a seat on that machine
+  /// takes it.
   void crashed(const authority& address);
-  /// The member has announced its leave. Its seat stops counting at once.
+  /// The member has announced its leave, or has certainly ended. Its seat stops counting at once.
   void left(const authority& address);
   /// An operator says that the member is gone, so its seat stops counting. An address without a
   /// seat stands for a vacant seat. Errors: unknown_authority (no such seat counts), invalid_state
@@ -76,6 +86,8 @@ private:
 
   template <class Visitor>
   void for_each_set(const Visitor& visit);
+  /// Returns the seats of all sets that count, and whose addresses have no member.
+  [[nodiscard]] std::map<authority, seat> lost_seats(const view& members) const;
   void set_state(const authority& address, seat_state state);
   [[nodiscard]] configuration from_view(const view& members, std::uint64_t generation) const;
   void catch_up(const view& members);

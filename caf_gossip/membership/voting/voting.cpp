@@ -52,6 +52,8 @@ void voting::clear() {
   if (persisted_)
     voters_.restore(*persisted_);
   checks_.clear();
+  lost_voters_.clear();
+  outdated_until_.reset();
   due_ = never;
 }
 
@@ -74,27 +76,57 @@ void voting::changed(const member_change& change) {
     if (change.why.kind != cause_kind::replaced)
       voters_.left(change.was->address);
   } else if (change.why.kind == cause_kind::refused) {
-    voters_.crashed(change.was->address);
+    on_refused(change.was->address);
   } else if (voters_.is_voter(change.was->address)) {
-    check_for_crash(*entry);
+    check_for_crash(ref_of(*entry->rec), {entry->rec});
   }
 }
 
+void voting::woke_up_late(duration pause) {
+  if (pause < node_.cfg.suspicion_timeout || voters_.empty())
+    return;
+  outdated_until_ = node_.now + crash_check_ttl;
+  schedule();
+}
+
+/// No firewall lies between two processes of one machine. An advertised host may be a gateway to
+/// several machines.
+void voting::on_refused(const authority& address) {
+  const auto& own = node_.self.address;
+  const bool is_bound = node_.cfg.advertise.empty() || own.host == node_.cfg.bind_address;
+  if (is_bound && is_same_machine(own, address) && !outdated_until_)
+    voters_.left(address);
+  else
+    voters_.crashed(address);
+}
+
+/// A voter that was frozen may have been killed since, and a lost machine may be back.
+void voting::check_lost_voters(const voter_set::view& members) {
+  const auto addresses = voters_.worth_checking(members);
+  if (addresses.empty())
+    return;
+  if (node_.now >= next_check_) {
+    next_check_ = node_.now + node_.cfg.reconnect_interval;
+    for (const auto& address : addresses)
+      check_for_crash({{}, 0, address}, {});
+  }
+  due_ = std::min(due_, next_check_);
+}
+
 /// A record does not say why a member is dead, so this node asks the member's host.
-void voting::check_for_crash(const member_entry& dead) {
+void voting::check_for_crash(const member_ref& voter, shared_records updates) {
   std::erase_if(checks_, [this](const auto& check) { return check.second.expires <= node_.now; });
   if (checks_.size() >= checks_max || !node_.may_gossip() || node_.is<life::leaving>())
     return;
   const auto correlation = node_.new_correlation();
-  checks_.emplace(correlation, crash_check{dead.rec->address, node_.now + crash_check_ttl});
-  node_.send(ref_of(*dead.rec), ping{.updates = {dead.rec}}, channel::new_stream, correlation,
-             true);
+  checks_.emplace(correlation, crash_check{voter.address, node_.now + crash_check_ttl});
+  node_.send(voter, ping{.updates = std::move(updates)}, channel::new_stream, correlation, true);
 }
 
 bool voting::failed(std::uint64_t correlation, errc reason) {
   const auto check = checks_.extract(correlation);
   if (check && reason == errc::connection_refused) {
-    voters_.crashed(check.mapped().address);
+    on_refused(check.mapped().address);
     schedule();
   }
   return !check.empty();
@@ -143,6 +175,13 @@ vote voting::count() {
   });
   const auto cast = voters_.update(members, node_.now);
   due_ = voters_.next_deadline();
+  lost_voters_ = voters_.lost(members, lost_voters_max);
+  if (cast.count != vote_count::majority)
+    check_lost_voters(members);
+  else if (outdated_until_ && node_.now < *outdated_until_)
+    due_ = std::min(due_, *outdated_until_);
+  else
+    outdated_until_.reset();
   save(false);
   return cast;
 }

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "caf_gossip/membership/node/node_context.hpp"
 #include "caf_gossip/membership/voting/bootstrap.hpp"
@@ -21,6 +22,8 @@ public:
   /// Connections at once that check whether a dead voter has crashed. A voter that is not checked
   /// keeps its seat, unless another member has seen the crash.
   static constexpr std::size_t checks_max = 64;
+  /// Errors name so many lost voters.
+  static constexpr std::size_t lost_voters_max = 8;
 
   voting(node_context& node, detail::bootstrap& founding);
 
@@ -34,6 +37,11 @@ public:
   void changed(const member_change& change) override;
   void tick();
   [[nodiscard]] time_point next_deadline() const override { return due_; }
+
+  /// This process has not run for so long.
+  void woke_up_late(duration pause);
+  /// As of the last count.
+  [[nodiscard]] const std::vector<member_ref>& lost_voters() const { return lost_voters_; }
 
   /// A message was not delivered. Returns whether the message belongs to this protocol.
   bool failed(std::uint64_t correlation, errc reason);
@@ -49,7 +57,9 @@ private:
   void schedule();
   [[nodiscard]] vote count();
   void save(bool is_leaving);
-  void check_for_crash(const member_entry& dead);
+  void check_for_crash(const member_ref& voter, shared_records updates);
+  void check_lost_voters(const voter_set::view& members);
+  void on_refused(const authority& address);
 
   node_context& node_;
   detail::bootstrap& bootstrap_;
@@ -60,6 +70,11 @@ private:
   std::optional<detail::saved_voters> persisted_;
   /// By correlation id.
   std::map<std::uint64_t, crash_check> checks_;
+  time_point next_check_{};
+  std::vector<member_ref> lost_voters_;
+  /// The others may have run without this node during a pause, and may have the only current
+  /// states. A majority at this time or later shows that it has caught up.
+  std::optional<time_point> outdated_until_;
   time_point due_ = never;
 };
 

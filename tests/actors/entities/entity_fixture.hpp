@@ -51,7 +51,7 @@ inline caf::behavior count_for(caf::stateful_actor<tally>* self, const std::stri
 }
 
 struct entity_fixture : started_nodes {
-  explicit entity_fixture(const char* in_partition = "everybody")
+  explicit entity_fixture(const char* in_partition = "auto")
       : started_nodes(3, {{"actors-enabled", caf::config_value{true}},
                           {"in-partition", caf::config_value{in_partition}}}) {}
 
@@ -96,6 +96,11 @@ struct entity_fixture : started_nodes {
   }
 
   static std::string name(int i) { return "user " + std::to_string(i); }
+};
+
+/// Both sides of a partition keep running.
+struct everybody_fixture : entity_fixture {
+  everybody_fixture() : entity_fixture("everybody") {}
 };
 
 } // namespace caf_gossip::test

@@ -102,7 +102,7 @@ const std::map<std::string, samples>& texts() {
        {{"", "eu-central-1a", "Rack_7.b", std::string(63, 'z')},
         {"a b", "a,b", "a\n", "z\xc3\xbc", std::string(64, 'z')}}},
       {"profile", {{"lan"}, {"", "WAN", "internet"}}},
-      {"in-partition", {{"everybody", "majority", "oldest"}, {"", "all"}}},
+      {"in-partition", {{"auto", "everybody", "majority", "oldest"}, {"", "all"}}},
       {"security-trust", {{"keys"}, {"", "all", "Keys"}}},
       {"security-nodes-file", {{"", "nodes"}, {"a\nb"}}},
       {"admin-address", {{"", "127.0.0.1:0", "[::1]:80", "localhost:9"}, {"h", ":1", "h:65536"}}},

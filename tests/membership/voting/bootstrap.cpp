@@ -65,6 +65,7 @@ BOOST_AUTO_TEST_CASE(does_not_delay_a_single_node) {
   start(0, {});
   BOOST_TEST(first_seed_hosts_within(20ms));
   cfg = {};
+  cfg.in_partition = "everybody";
   cfg.port = 7000;
   start(0, {});
   BOOST_TEST(hosting() == "0");
@@ -210,7 +211,7 @@ BOOST_AUTO_TEST_CASE(keeps_the_majority_if_the_founder_fails_while_members_join)
 }
 
 BOOST_AUTO_TEST_CASE(lets_a_cold_start_wait_for_its_hosts_only_once) {
-  for (const auto policy : partition_names) {
+  for (const auto* policy : {"everybody", "majority", "oldest"}) {
     seeded_cluster sut;
     sut.cfg.in_partition = policy;
     sut.cfg.bootstrap_expect = 3;

@@ -66,7 +66,7 @@ CAF_GOSSIP_FIELDS(topology, joined, left, dead, members, blocked, hash)
 CAF_GOSSIP_FIELDS(member_view, rec, since, why)
 CAF_GOSSIP_FIELDS(membership_snapshot, mode, self, joined, version, roster_hash, phase,
                   confirmed_peers, peers, members, is_isolated, is_cut_off, seeds_missing,
-                  clocks_off, has_formed, silent_seeds)
+                  clocks_off, has_formed, silent_seeds, lost_voters)
 CAF_GOSSIP_METRIC_FIELDS(membership_metrics, messages_refused, members, quarantined, tombstones,
                          local_health, joined, left, dead, suspected, refuted, transitions_refused,
                          members_refused, tombstones_dropped, quarantine_dropped, records_stale,

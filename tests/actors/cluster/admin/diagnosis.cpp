@@ -1,6 +1,7 @@
 #include "actors/cluster/admin/diagnosis.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <fstream>
 #include <iterator>
@@ -10,6 +11,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/membership/members/bootstrap_stage.hpp"
+#include "caf_gossip/membership/members/vote.hpp"
 #include "tests/support/membership/seen_roster.hpp"
 
 namespace caf_gossip::test {
@@ -109,20 +111,24 @@ BOOST_AUTO_TEST_CASE(knows_of_a_death_whose_event_is_forgotten) {
   BOOST_TEST(events.lost({}, {}).size() == 1U);
 }
 
-BOOST_AUTO_TEST_CASE(warns_of_a_majority_that_a_restart_can_found_again) {
-  const auto now = seen_roster("abc");
+BOOST_AUTO_TEST_CASE(warns_of_a_sole_seed_whose_voters_are_on_other_machines) {
+  auto now = seen_roster("ab");
+  now.self.address = now.members[0].rec.address = {"10.0.0.1", 1};
+  auto& peer = now.members[1].rec;
+  peer.address = {"10.0.0.2", 1};
   config cfg;
+  cfg.seeds = {"10.0.0.1:1"};
+  BOOST_TEST(bootstrap_findings(now, cfg).empty(), "nobody votes");
+  peer.attrs[vote_attribute] = to_string(vote{.generation = 1});
+  BOOST_TEST(bootstrap_findings(now, cfg).size() == 1U);
+  auto [with_seeds, with_directory, with_minimum] = std::array{cfg, cfg, cfg};
+  with_seeds.seeds.emplace_back("10.0.0.2:1");
+  with_directory.state_dir = "/state";
+  with_minimum.bootstrap_expect = 2;
+  for (const auto& safe : {with_seeds, with_directory, with_minimum})
+    BOOST_TEST(bootstrap_findings(now, safe).empty());
+  peer.address = {"10.0.0.1", 2};
   BOOST_TEST(bootstrap_findings(now, cfg).empty());
-  cfg.in_partition = "majority";
-  for (const auto expected : {2U, 1U, 0U}) {
-    cfg.bootstrap_expect = expected;
-    BOOST_TEST(bootstrap_findings(now, cfg).empty() == (expected == 2));
-  }
-  cfg.bootstrap_expect = 2;
-  const auto grown = seen_roster("abcd");
-  BOOST_TEST(bootstrap_findings(grown, cfg).size() == 1U);
-  cfg.state_dir = "/state";
-  BOOST_TEST(bootstrap_findings(grown, cfg).empty());
 }
 
 BOOST_AUTO_TEST_CASE(names_a_silent_seed_and_the_command_that_writes_it_off) {

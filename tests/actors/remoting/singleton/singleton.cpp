@@ -186,10 +186,8 @@ BOOST_AUTO_TEST_CASE(runs_once_after_its_node_was_restarted_and_cut_off) {
 }
 
 // The two others have the majority.
-BOOST_AUTO_TEST_CASE(runs_on_one_side_of_a_partition_only_if_it_needs_the_majority) {
-  singleton_options how;
-  how.needs_majority = true;
-  offer(how);
+BOOST_AUTO_TEST_CASE(runs_on_one_side_of_a_partition) {
+  offer();
   world.advance(15s);
   cut_off(0);
   world.advance(30s);

@@ -1,0 +1,181 @@
+// `in-partition=auto`: which entity types stop in a minority, and how a new cluster starts.
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/caf_error.hpp"
+#include "caf_gossip/entities.hpp"
+#include "caf_gossip/membership/members/vote.hpp"
+#include "caf_gossip/membership/partition_rule.hpp"
+#include "tests/actors/entities/majority_fixture.hpp"
+#include "tests/support/table_store.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+struct scratch : transient_state {
+  int total = 0;
+};
+
+caf::behavior make_scratch(caf::stateful_actor<scratch>* self, const std::string&) {
+  return {[self](int more) { return compat::state_of(self).total += more; }};
+}
+
+bool has_part(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
+}
+
+struct default_nodes : entity_fixture {
+  void isolate_third() {
+    world.advance(5s);
+    cut_off(2);
+    world.advance(30s);
+  }
+
+  bool does_anybody_vote() {
+    return std::ranges::any_of(facade(0).snapshot()->members,
+                               [](const auto& member) { return vote_of(member.rec).has_value(); });
+  }
+
+  void expect_refusal() {
+    const auto reason = failure(2, caf::make_message(name(1), 1));
+    BOOST_TEST(not_delivered(reason));
+    const auto text = from_caf(reason).text;
+    BOOST_TEST(has_part(text, "'a' at 127.0.0.1:5000, 'b' at 127.0.0.1:5001"), text);
+    BOOST_TEST(has_part(text, "gossipctl remove-voter"), text);
+  }
+};
+
+/// Nodes that register their types before they start.
+struct cold_nodes {
+  void start(settings options, std::chrono::milliseconds wait) {
+    options.emplace_back("actors-enabled", caf::config_value{true});
+    options.push_back(deterministic_actors::through_first());
+    auto& node = world.add("n" + std::to_string(nodes.size()), options);
+    nodes.push_back(&node);
+    users.push_back(node.facade().entities<std::string>("user", count_for, {.wait = wait}).value());
+    BOOST_REQUIRE(node.start().code() == errc::none);
+  }
+
+  deterministic_actors world;
+  std::vector<virtual_node*> nodes;
+  std::vector<caf::actor> users;
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(default_strategy, default_nodes)
+
+BOOST_AUTO_TEST_CASE(stops_states_in_memory_on_the_smaller_side) {
+  run_on_all({.copies = 1});
+  isolate_third();
+  expect_refusal();
+  BOOST_TEST(add(0, name(1)) == 1);
+  reconnect(2);
+  world.advance(60s);
+  BOOST_TEST(add(2, name(1)) == 2);
+}
+
+BOOST_AUTO_TEST_CASE(stops_write_behind_on_the_smaller_side) {
+  run_on_all({.store = std::make_shared<table_store>(), .save_after = 1s});
+  isolate_third();
+  expect_refusal();
+}
+
+BOOST_AUTO_TEST_CASE(runs_write_through_on_both_sides_without_votes) {
+  run_on_all({.store = std::make_shared<table_store>()});
+  isolate_third();
+  BOOST_TEST(add(2, name(1)) == 1);
+  BOOST_TEST(add(0, name(2)) == 1);
+  BOOST_TEST(!does_anybody_vote());
+}
+
+BOOST_AUTO_TEST_CASE(runs_transient_states_on_both_sides_without_votes) {
+  for (std::size_t node = 0; node < 3; ++node)
+    users[node] = facade(node).entities<std::string>("user", make_scratch).value();
+  isolate_third();
+  BOOST_TEST(add(2, name(1)) == 1);
+  BOOST_TEST(add(0, name(1)) == 1);
+  BOOST_TEST(!does_anybody_vote());
+}
+
+BOOST_AUTO_TEST_CASE(resolves_each_type_on_its_own) {
+  run_on_all();
+  const entity_options stored{.store = std::make_shared<table_store>()};
+  const auto guests = facade(2).entities<std::string>("guest", count_for, stored).value();
+  isolate_third();
+  expect_refusal();
+  BOOST_TEST(nodes[2]->ask<int>(guests, name(1), 1).value() == 1);
+}
+
+BOOST_AUTO_TEST_CASE(neither_stops_a_sender_nor_makes_it_vote) {
+  run_on(2, {.store = std::make_shared<table_store>()});
+  users[0] = facade(0).entities<std::string>("user").value();
+  world.advance(5s);
+  BOOST_TEST(add(0, name(1)) == 1);
+  BOOST_TEST(!does_anybody_vote());
+}
+
+BOOST_AUTO_TEST_CASE(names_the_lost_voters_to_the_caller_of_a_singleton) {
+  const auto boss = facade(2).singleton("boss", spawn_boss).value();
+  isolate_third();
+  const auto result = nodes[2]->ask<void>(boss, 1);
+  world.advance(6s);
+  BOOST_TEST(has_part(result.text(), "'a' at 127.0.0.1:5000"), result.text());
+  BOOST_TEST(has_part(result.text(), "gossipctl remove-voter"), result.text());
+}
+
+// A host of 0.7.0 with its default behaves like one with `everybody`.
+BOOST_FIXTURE_TEST_CASE(shares_a_cluster_with_hosts_that_run_on_every_side, everybody_fixture) {
+  run_on_all({.copies = 1});
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(0, name(i)) == 1);
+  started_nodes::add({{"actors-enabled", caf::config_value{true}}});
+  users.emplace_back();
+  run_on(3, {.copies = 1});
+  world.advance(5s);
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(3, name(i)) == 2);
+  const auto left = nodes[3]->stop();
+  world.advance(5s);
+  BOOST_TEST(left.code() == errc::none);
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(0, name(i)) == 3);
+}
+
+BOOST_FIXTURE_TEST_CASE(does_not_count_the_wait_for_survivors_against_wait, cold_nodes) {
+  start({}, 150ms);
+  start({}, 150ms);
+  const auto is_waiting = [&] {
+    return bootstrap_wait_of(*nodes[0]->facade().snapshot()) == bootstrap_wait::timed;
+  };
+  BOOST_REQUIRE(world.advance_until(is_waiting, 5s));
+  std::vector<answer<int>> results;
+  for (int i = 0; i < 20; ++i)
+    results.push_back(nodes[0]->ask<int>(users[0], entity_fixture::name(i), 1));
+  world.advance(200ms);
+  for (int i = 20; i < 40; ++i)
+    results.push_back(nodes[0]->ask<int>(users[0], entity_fixture::name(i), 1));
+  BOOST_TEST(!results.front().arrived());
+  world.advance(10s);
+  for (const auto& result : results)
+    BOOST_TEST(result.code() == errc::none, result.text());
+}
+
+BOOST_FIXTURE_TEST_CASE(refuses_after_wait_while_members_are_missing, cold_nodes) {
+  for (std::size_t node = 0; node < 2; ++node) {
+    start({{"bootstrap-expect", caf::config_value{3}}}, 1s);
+    world.advance(5s);
+    const auto result = nodes[0]->ask<int>(users[0], "anna", 1);
+    world.advance(1500ms);
+    BOOST_TEST(has_part(result.text(), "gossip.bootstrap-expect=1"), result.text());
+  }
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
