@@ -216,7 +216,7 @@ struct member {
   member(const std::shared_ptr<caf_gossip::entity_store>& store,
          const std::vector<std::string>& seeds)
       : cfg(seeds) {
-    plain = checked(store ? node.entities<std::int32_t>("plain", make_counter)
+    plain = checked(store ? node.entities<std::int32_t>("plain", make_counter, {.copies = 0})
                           : node.entities<std::int32_t>("plain"));
     durable = checked(store ? node.entities<std::int32_t>("durable", make_counter, {.store = store})
                             : node.entities<std::int32_t>("durable"));

@@ -431,7 +431,8 @@ void memory(std::size_t count, std::size_t running_max) {
   caf::actor_system sys{cfg};
   auto node = cluster::of(sys);
   const auto users =
-      node.entities<std::size_t>("user", make_session, {.running_max = running_max}).value();
+      node.entities<std::size_t>("user", make_session, {.copies = 0, .running_max = running_max})
+          .value();
   (void)node.start();
   const auto used = [] { return ::mallinfo2().uordblks + ::mallinfo2().hblkhd; };
   const auto before = used();

@@ -220,8 +220,9 @@ int main(int argc, char** argv) {
     } else if (command == "find") {
       target = required(node.await("echo", 60s));
     } else if (command == "host") {
-      caf_gossip::entity_options options{.idle = 1h};
-      arguments >> options.copies;
+      std::size_t copies = 0;
+      arguments >> copies;
+      const caf_gossip::entity_options options{.idle = 1h, .copies = copies};
       target = required(node.entities<std::int64_t>("account", make_account, options));
     } else if (command == "use") {
       target = required(node.entities<std::int64_t>("account"));

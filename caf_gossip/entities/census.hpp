@@ -58,6 +58,8 @@ struct entity_census {
   std::uint64_t delivered_per_minute = 0;
   /// 1 while this host's scan for durable messages fails, and otherwise 0.
   std::uint64_t scan_failing = 0;
+  /// Shards that it refuses to run, because no member has their states.
+  std::uint64_t lost_shards = 0;
 
   friend bool operator==(const entity_census&, const entity_census&) = default;
 };

@@ -226,6 +226,14 @@ struct report_loss {
   std::optional<std::string> key{};
 };
 
+/// These shards have begun to refuse requests, because no member has their states. Unlike
+/// `report_loss` it is not final: a member with a copy may return.
+struct report_refusal {
+  std::size_t shards = 0;
+  /// Says what ends the refusal.
+  std::string remedy;
+};
+
 /// For the log: a problem of the store or, with a key, of one entity.
 struct warn {
   std::string text;
@@ -241,10 +249,10 @@ struct report_side {
   bool may_run = false;
 };
 
-using any =
-    std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate, abandon,
-                 release_shard, reap, respond, offer, write_finally, poll, report_loss, warn,
-                 report_side, deliver_durable, replay, suspend, resume, notify, hint, start_call>;
+using any = std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate,
+                         abandon, release_shard, reap, respond, offer, write_finally, poll,
+                         report_loss, warn, report_side, deliver_durable, replay, suspend, resume,
+                         notify, hint, start_call, report_refusal>;
 
 } // namespace entity_action
 

@@ -44,6 +44,8 @@ struct entity_config {
   /// Must be 0 in write-through mode.
   std::size_t replicas = 0;
   bool wait_for_replicas = true;
+  /// `entity_options::accept_loss`.
+  bool accepts_loss = false;
   store_kind store = store_kind::none;
   /// Names the store in errors.
   std::string store_name = "the store";
@@ -86,6 +88,10 @@ struct entity_config {
   [[nodiscard]] bool has_store() const { return store != store_kind::none; }
   [[nodiscard]] bool is_write_through() const { return has_store() && !save_after; }
   [[nodiscard]] bool waits_for_replicas() const { return replicas > 0 && wait_for_replicas; }
+  /// Does a used shard without a copy refuse requests, instead of starting empty?
+  [[nodiscard]] bool refuses_lost_shards() const {
+    return replicas > 0 && !has_store() && !accepts_loss;
+  }
   [[nodiscard]] bool has_effects() const { return has_groups && is_write_through(); }
   /// Errors: invalid_argument, with what `feature` needs.
   [[nodiscard]] expected<void> require_effects(const char* feature) const {

@@ -168,6 +168,12 @@ void entity_core::receive(const member_ref& from, shard_message message, time_po
   settle(now);
 }
 
+std::size_t entity_core::accept_loss(time_point now) {
+  const auto count = placement_.accept_loss();
+  settle(now);
+  return count;
+}
+
 std::size_t entity_core::finish_leave() {
   // Without a store, states end with the cluster. They stay here for the next start.
   if (!config_.has_store() && !placement_.has_peers() && !has_blocked_peer_ && standing_.may_run)

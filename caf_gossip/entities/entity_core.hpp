@@ -95,6 +95,8 @@ public:
     host_.inboxes().crash_evidence().observe(change);
   }
   void receive(const member_ref& from, shard_message message, time_point now);
+  /// The shards that this member refuses to run start without their lost states. Returns how many.
+  std::size_t accept_loss(time_point now);
   /// This node leaves, and has `limit` for that. Activations and responses get the first half. An
   /// activation that does not react is abandoned after three quarters.
   void begin_leave(duration limit, time_point now) {

@@ -58,8 +58,8 @@ int run_users(caf::actor_system& sys, const caf::actor& users) {
 
 int caf_main(caf::actor_system& sys) {
   auto node = caf_gossip::cluster::of(sys);
-  const auto users = or_throw(
-      node.entities<std::string>("user", make_session, {.copies = 1, .request_age_max = 9s}));
+  const auto users =
+      or_throw(node.entities<std::string>("user", make_session, {.request_age_max = 9s}));
   or_throw(node.start());
   or_throw(node.await_joined(60s));
   std::cout << "ready at " << to_string(node.self().address) << std::endl;

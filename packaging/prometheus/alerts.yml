@@ -52,6 +52,13 @@ groups:
         annotations:
           summary: "The store of entity type {{ $labels.type }} fails or hangs on {{ $labels.instance }}"
           description: "`gossipctl doctor` names the database and its error."
+      - alert: GossipShardsLost
+        expr: caf_gossip_entities_lost_shards > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Shards of entity type {{ $labels.type }} refuse requests on {{ $labels.instance }}"
+          description: "The hosts that had their states are gone. Wait until one returns, or run `gossipctl entities accept-loss`."
       - alert: GossipEntitiesUnhealthy
         expr: caf_gossip_entities_problem + caf_gossip_entities_unreadable + caf_gossip_entities_overdue_reminders + caf_gossip_entities_stalled_shards > 0
         for: 1m

@@ -18,6 +18,7 @@ tests:
       - {series: 'caf_gossip_entities_problem{job="c", instance="a", type="user"}', values: "0x20"}
       - {series: 'caf_gossip_entities_unreadable{job="c", instance="a", type="user"}', values: "0x8 1x12"}
       - {series: 'caf_gossip_entities_overdue_reminders{job="c", instance="a", type="user"}', values: "0x20"}
+      - {series: 'caf_gossip_entities_lost_shards{job="c", instance="a", type="user"}', values: "0x8 1x12"}
       - {series: 'caf_gossip_entities_stalled_shards{job="c", instance="a", type="user"}', values: "0x20"}
       - {series: 'caf_gossip_store_call_seconds_bucket{job="c", instance="a", type="user", call="write", le="1"}', values: "0+100x8 800x12"}
       - {series: 'caf_gossip_store_call_seconds_bucket{job="c", instance="a", type="user", call="write", le="5"}', values: "0+100x8 900+100x12"}
@@ -57,6 +58,7 @@ tests:
           - {labels: '{alertname="GossipNodeUnhealthy"}', value: 1}
           - {labels: '{alertname="GossipWrongKey"}', value: 1}
           - {labels: '{alertname="GossipStoreUnavailable"}', value: 1}
+          - {labels: '{alertname="GossipShardsLost"}', value: 1}
           - {labels: '{alertname="GossipEntitiesUnhealthy"}', value: 1}
           - {labels: '{alertname="GossipStoreSlow"}', value: 1}
           - {labels: '{alertname="GossipStoreConflicts"}', value: 1}

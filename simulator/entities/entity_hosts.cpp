@@ -48,13 +48,13 @@ void entity_hosts::join() {
   start(number);
 }
 
-/// Starts a node again whose process has ended, or ends soon. Nodes 0 and 1 are its seeds.
+/// Starts a node again whose process has ended, or ends soon.
 void entity_hosts::restart(host number) {
   for (const auto limit = world_.now() + 10s; processes_.contains(number) && world_.now() < limit;)
     run(50ms, 25ms);
   world_.kill(number);
   run(50ms, 25ms); // until all have what the last process has published
-  start_again(number, {0, 1});
+  start_again(number, restart_seeds);
 }
 
 void entity_hosts::start_again(host number, const std::vector<host>& seeds) {
@@ -165,8 +165,9 @@ void entity_hosts::leave_if_empty(process& self) {
   const auto number = self.number;
   if (is_awaited(number) || !std::ranges::all_of(self.cores, &entity_core::is_empty))
     return later(number, 5ms, [this](process& again) { leave_if_empty(again); });
-  for (auto* core : self.cores)
-    if (const auto count = core->finish_leave(); count > 0 && disputed_.empty())
+  for (auto* core : self.cores) // A host without a majority can hand nothing over, and says so.
+    if (const auto count = core->finish_leave();
+        count > 0 && disputed_.empty() && !core->is_stopped())
       report("node " + std::to_string(number) + " leaves with " + std::to_string(count)
              + " states");
   world_.handed_over(number);
@@ -323,7 +324,7 @@ std::string entity_hosts::disorder() const {
   for (const auto& [number, one] : processes_)
     for (const auto* core : one->cores) {
       const auto has = core->stats();
-      slots += has.slots;
+      slots += has.slots + has.lost_shards;
       if (!has.coming.empty() || !has.going.empty() || has.waiting > 0 || !has.problem.empty())
         return "node " + std::to_string(number) + " still waits. " + has.problem;
       if (is_drained(number)

@@ -44,6 +44,8 @@ public:
   void set_share(host number, detail::host_share share);
   void break_connection(host one, host other) { wires_.end(one, other); }
   void settle_down();
+  /// An operator gives up the states of the lost shards, after the cluster has come to rest.
+  virtual void accept_losses() {}
   void report(const std::string& what) { world_.report(world_.node(0), what); }
 
   [[nodiscard]] host any() { return staying_[world_.random().below(staying_.size())]; }
@@ -64,6 +66,8 @@ public:
   std::optional<std::set<std::string>> kept_deleted;
   /// While it is set, `run` drains hosts, and changes their weights and caps.
   bool changes_shares = false;
+  /// The seeds for `restart`.
+  std::vector<host> restart_seeds{0, 1};
   control_traffic traffic;
 
 protected:

@@ -2,7 +2,9 @@
 
 #include <chrono>
 #include <cstddef>
+#include <numeric>
 #include <set>
+#include <vector>
 
 #include "simulator/entities/entity_hosts.hpp"
 
@@ -177,20 +179,79 @@ void restart_minorities(simulator& nodes, entity_hosts& all) {
   }
 }
 
+std::vector<host> all_nodes(const simulator& nodes) {
+  std::vector<host> numbers(nodes.size());
+  std::iota(numbers.begin(), numbers.end(), host{0});
+  return numbers;
+}
+
+/// Returns at least two hosts, and leaves out at least one.
+std::set<host> several_hosts(simulator& nodes, entity_hosts& all) {
+  std::set<host> chosen;
+  for (const auto count = 2 + nodes.random().below(all.staying() - 2); chosen.size() < count;)
+    chosen.insert(all.any());
+  return chosen;
+}
+
+/// The minority can have the owner and the replica of a shard. Its hosts may crash there.
+void cut_off_two(simulator& nodes, entity_hosts& all) {
+  const std::set minority{all.any(), all.any()};
+  for (const auto number : minority)
+    nodes.network.set_group(number, 1);
+  all.run(all.up_to(20s), 20ms);
+  std::set<host> victims;
+  for (const auto number : minority)
+    if (nodes.random().below(3) == 0) {
+      all.kill(number);
+      victims.insert(number);
+    }
+  nodes.network.heal();
+  for (const auto number : victims)
+    all.restart(number);
+}
+
+/// Afterwards no process is left that has seen an earlier crash.
+void restart_in_turn(simulator& nodes, entity_hosts& all) {
+  const bool is_graceful = nodes.random().below(2) == 0;
+  for (const auto number : all_nodes(nodes)) {
+    is_graceful ? all.leave(number) : all.kill(number);
+    all.restart(number);
+    all.run(500ms, 25ms);
+    all.settle_down();
+  }
+}
+
+void suffer_outages(simulator& nodes, entity_hosts& all) {
+  all.restart_seeds = all_nodes(nodes);
+  for (int round = 0; round < 4; ++round) {
+    all.run(1s, 20ms); // until all have a seat
+    if (const auto fault = nodes.random().below(5); fault < 2)
+      restart_together(nodes, all, several_hosts(nodes, all));
+    else if (fault < 4)
+      cut_off_two(nodes, all);
+    else
+      restart_in_turn(nodes, all);
+    all.run(3s, 50ms);
+    all.settle_down();
+    if (nodes.random().below(3) == 0)
+      all.accept_losses();
+  }
+}
+
 } // namespace
 
 bool start_cluster(simulator& nodes, entity_schedule which, partition_policy policy,
                    std::uint32_t hosts) {
   using enum entity_schedule;
   nodes.cfg.in_partition = partition_names.at(static_cast<std::size_t>(policy));
-  if (which == restarts) {
+  if (which == restarts || which == outages) {
     const auto protection = nodes.random().below(3);
     nodes.with_state_dir = protection == 0;
     nodes.cfg.bootstrap_expect = protection == 1 ? hosts / 2 + 1 : 0;
     while (nodes.size() < hosts)
       nodes.add();
     for (host number = 0; number < nodes.size(); ++number)
-      nodes.start(number, {0, 1});
+      nodes.start(number, which == outages ? all_nodes(nodes) : std::vector<host>{0, 1});
   } else if (!nodes.start_converged(which <= deaths ? hosts - 1 : hosts)) {
     return false;
   }
@@ -208,8 +269,9 @@ partition_policy policy_for(entity_schedule which, const entity_config& cfg,
     return static_cast<partition_policy>(random.below(3));
   if (which == absence)
     return random.below(2) == 0 ? partition_policy::majority : partition_policy::oldest;
-  return which == majority || which == shifting || which == restarts ? partition_policy::majority
-                                                                     : partition_policy::everybody;
+  return which == majority || which == shifting || which == restarts || which == outages
+             ? partition_policy::majority
+             : partition_policy::everybody;
 }
 
 void run_schedule(simulator& nodes, entity_hosts& all, entity_schedule which) {
@@ -221,6 +283,8 @@ void run_schedule(simulator& nodes, entity_hosts& all, entity_schedule which) {
     shift_partitions(nodes, all);
   else if (which == restarts)
     restart_minorities(nodes, all);
+  else if (which == outages)
+    suffer_outages(nodes, all);
   else if (which == absence)
     change_without_one(nodes, all);
   else if (which == deaths)

@@ -29,9 +29,15 @@ enum class entity_schedule : std::uint8_t {
   /// Seeds and other minorities restart, also inside a partition, with a state directory, with
   /// `bootstrap-expect` or with neither. With two replicas the majority loses nothing.
   restarts,
+  /// The defaults: one replica, no store, and the majority goes on. Up to all hosts but one crash
+  /// at once, between partitions and rolling restarts. Only an operator's acceptance loses a
+  /// change.
+  outages,
 };
 
-inline constexpr std::uint8_t entity_schedule_count = 8;
+inline constexpr std::uint8_t entity_schedule_count = 9;
+/// Those before `outages` also run with a store.
+inline constexpr std::uint8_t store_schedule_count = 8;
 /// A minority of two hosts must leave a majority.
 inline constexpr std::uint32_t schedule_hosts_min = 5;
 

@@ -61,8 +61,8 @@ public:
     is_checking_ = has_slow_entities = false;
     // Without replicas, write-behind acknowledges a change that only the crashing host has. With
     // them, the last host may crash too, and its successor cannot know that all changes were saved.
-    may_lose_memory_ = fault == local_fault::poison_reminder && cfg_.save_after;
-    is_linearizable = !may_lose_memory_ || cfg_.replicas > 0;
+    may_lose_shards = fault == local_fault::poison_reminder && cfg_.save_after;
+    is_linearizable = !may_lose_shards || cfg_.replicas > 0;
     lost_shards_.clear();
     const auto since = requests_.size();
     const auto keys = run_local_fault(world_, *this, fault, entity_count);
@@ -117,7 +117,7 @@ public:
   entity_totals check() {
     for (auto& store : stores)
       store.has_faults = false;
-    settle_down();
+    accept_losses();
     resume_parked();
     const bool needs_rescan = cfg_.remember && cfg_.has_store();
     world_.run_for(2 * cfg_.wait + (needs_rescan ? wakeup_poller::rescan_interval : 0s));
@@ -127,6 +127,25 @@ public:
     check_states(keys, 1);
     totals_.traffic = traffic;
     return totals_;
+  }
+
+  void accept_losses() override {
+    settle_down();
+    if (!cfg_.refuses_lost_shards())
+      return;
+    world_.run_for(cfg_.wait); // until the earlier requests have their results
+    std::size_t accepted = 0;
+    is_accepting_ = true;
+    for (auto& [number, node] : parts_) {
+      for (auto* core : node.cores)
+        accepted += core->accept_loss(world_.now());
+      settle(node);
+    }
+    settle_down();
+    is_accepting_ = false;
+    if (std::exchange(accepted_crashes_, crashes_) == crashes_ && accepted > 0)
+      report(std::to_string(accepted) + " shards stay lost, although no host has crashed");
+    totals_.accepted_shards += accepted;
   }
 
   /// Drains can leave all entities to one host, which may run only four at a time.
@@ -175,17 +194,21 @@ public:
       for (auto id = deletion; requests_[deletion].deletes && id > 0; id = requests_[id].before)
         is_kept[id] = true;
     std::set<std::string> poorer;
+    std::set<std::string> unexcused;
     for (auto id = since; id < first; ++id) {
       if (requests_[id].is == result::open && parts_.contains(requests_[id].origin))
         report("request " + std::to_string(id) + " has no result");
-      if (requests_[id].is == result::answered && !requests_[id].is_read && !is_kept[id])
-        poorer.insert(requests_[id].key);
+      if (requests_[id].is != result::answered || requests_[id].is_read || is_kept[id])
+        continue;
+      poorer.insert(requests_[id].key);
+      if (!is_given_up(requests_[id].key, id))
+        unexcused.insert(requests_[id].key);
     }
     for (const auto& key : poorer)
       if (!is_reported_lost(key))
         report("entity " + key + " has lost an answered change, and nobody was told");
-    if (is_linearizable && (!poorer.empty() || (!lost_shards_.empty() && !may_lose_memory_)))
-      report(std::to_string(poorer.size()) + " entities have lost changes, and "
+    if (is_linearizable && (!unexcused.empty() || (!lost_shards_.empty() && !may_lose_shards)))
+      report(std::to_string(unexcused.size()) + " entities have lost changes, and "
              + std::to_string(lost_shards_.size()) + " shards were reported as lost");
     totals_.losses = poorer.size();
   }
@@ -208,6 +231,8 @@ public:
   std::deque<store_model> stores;
   /// No acknowledged write may be lost, and no read may miss one.
   bool is_linearizable = false;
+  /// All hosts of a shard may crash. The store keeps its states, or the shard refuses requests.
+  bool may_lose_shards = false;
   /// Now and then an entity handles no message while it awaits a response.
   bool has_slow_entities = false;
   bool has_reminders = true;
@@ -273,6 +298,12 @@ private:
   }
   [[nodiscard]] bool is_reported_lost(const std::string& key) const {
     return lost_shards_.contains({type_of(key, stores.size()), shard_of(key, cfg_.shards)});
+  }
+  /// Has an operator accepted the loss of the entity's shard after the request `id`?
+  [[nodiscard]] bool is_given_up(const std::string& key, std::size_t id) const {
+    const auto accepted =
+        accepted_losses_.find({type_of(key, stores.size()), shard_of(key, cfg_.shards)});
+    return accepted != accepted_losses_.end() && id < accepted->second;
   }
   [[nodiscard]] bool is_of_local_fault(const std::string& key) const {
     return std::stoul(key) >= entity_count;
@@ -418,7 +449,8 @@ private:
   void check_deletable(std::size_t id) {
     const auto& done = requests_[id];
     if (const auto deleted = deleted_lives_.find(done.life);
-        is_linearizable && deleted != deleted_lives_.end() && id >= deleted->second)
+        is_linearizable && deleted != deleted_lives_.end() && id >= deleted->second
+        && !is_given_up(done.key, deleted->second - 1))
       report("request " + std::to_string(id) + " has seen a deleted state of entity " + done.key);
     totals_.deleted += done.deletes ? 1 : 0;
     if (done.deletes && kept_deleted)
@@ -768,11 +800,19 @@ private:
   void carry_out(part&, type_index type, const entity_action::report_loss& step) {
     for (const auto shard : step.shards)
       lost_shards_.emplace(type, shard);
+    if (!is_accepting_)
+      return;
+    for (const auto shard : step.shards)
+      accepted_losses_[{type, shard}] = requests_.size();
+    std::erase_if(acknowledged_, [this](const auto& item) {
+      return is_given_up(item.first, requests_.size() - 1);
+    });
   }
 
   static void carry_out(part&, const entity_action::warn&) {}
   static void carry_out(part&, const entity_action::release_shard&) {}
   static void carry_out(part&, const entity_action::report_side&) {}
+  static void carry_out(part&, const entity_action::report_refusal&) {}
   // These need a transactional store (simulator/entities/effects/).
   static void carry_out(part&, const entity_action::deliver_durable&) {}
   static void carry_out(part&, const entity_action::replay&) {}
@@ -797,8 +837,10 @@ private:
   std::map<std::string, std::size_t> acknowledged_;
   /// By `request::life`: the first request after the deletion was acknowledged.
   std::map<std::size_t, std::size_t> deleted_lives_;
-  /// All hosts of a shard may crash, while the store keeps its states.
-  bool may_lose_memory_ = false;
+  /// By type and shard: the first request after an operator has last accepted its loss.
+  std::map<std::pair<std::size_t, shard_id>, std::size_t> accepted_losses_;
+  bool is_accepting_ = false;
+  std::size_t accepted_crashes_ = 0;
   std::uint64_t jobs_ = 0;
   /// The cluster has been calm and without messages for long. These entities were active then.
   bool is_checking_ = false;
@@ -814,10 +856,11 @@ entity_config config_for(entity_schedule which, std::size_t shards, random_sourc
   cfg.running_max = random.below(3) == 0 ? 4 : cfg.running_max;
   cfg.mailbox_max = 256;
   cfg.request_age_max = 5s;
-  cfg.replicas = which == shifting || which == restarts        ? 2
-                 : which == single_deaths || which == majority ? 1
-                                                               : random.below(3);
-  const auto storage = random.below(6);
+  cfg.replicas = which == shifting || which == restarts ? 2
+                 : which == single_deaths || which == majority || which == outages
+                     ? 1
+                     : random.below(3);
+  const auto storage = which == outages ? 5 : random.below(6);
   if (storage < 2) {
     cfg.store = store_kind::conditional;
     cfg.replicas = 0;
@@ -837,12 +880,14 @@ entity_config config_for(entity_schedule which, std::size_t shards, random_sourc
 
 entity_totals run_entities(simulator& nodes, entity_schedule which, const entity_scale& scale) {
   using enum entity_schedule;
-  const auto cfg = config_for(which, scale.shards, nodes.random());
+  auto cfg = config_for(which, scale.shards, nodes.random());
+  cfg.accepts_loss = scale.starts_lost_shards;
   const auto policy = policy_for(which, cfg, nodes.random());
   const bool has_started = start_cluster(nodes, which, policy, scale.hosts);
   entity_world all{nodes, cfg, policy, scale};
   all.is_linearizable = cfg.is_write_through() || which == orderly || which == single_deaths
-                        || which == shifting || which == restarts;
+                        || which == shifting || which == restarts || which == outages;
+  all.may_lose_shards = which == outages;
   for (auto& store : all.stores)
     store.has_hard_faults = which != orderly;
   all.has_slow_entities = cfg.running_max >= all.entity_count;

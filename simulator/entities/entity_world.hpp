@@ -5,9 +5,10 @@
 /// living one in common run the same entity; a request comes twice, too early, or although it was
 /// refused; it gets no result; an acknowledged change vanishes in silence. Where the settings
 /// promise it, no acknowledged change may be lost, no read may be stale, and no loss may be
-/// reported. Each reminder that a last state includes has changed it exactly once, without a
-/// message to the entity, and remembered entities run. No state includes a rolled-back change, and
-/// no deleted state returns.
+/// reported; with the default options, not until an operator accepts the loss of a shard that
+/// refuses requests. Each reminder that a last state includes has changed it exactly once, without
+/// a message to the entity, and remembered entities run. No state includes a rolled-back change,
+/// and no deleted state returns.
 #pragma once
 
 #include <cstddef>
@@ -30,6 +31,8 @@ struct entity_scale {
   std::size_t shards = 16;
   /// During the schedule, hosts are also drained and change their weights.
   bool changes_shares = false;
+  /// Lost shards start empty at once, as in 0.7.0, and yet the checks of the defaults apply.
+  bool starts_lost_shards = false;
 };
 
 struct entity_totals {
@@ -39,6 +42,8 @@ struct entity_totals {
   std::uint64_t moves = 0;
   /// Entities that lack an answered change at the end.
   std::uint64_t losses = 0;
+  /// Lost shards that an operator has had to start.
+  std::uint64_t accepted_shards = 0;
   /// Responses that a store's conflict or refusal, or a lost ownership, has turned into errors.
   std::uint64_t fenced = 0;
   std::uint64_t reminders_fired = 0;

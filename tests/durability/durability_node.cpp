@@ -341,10 +341,10 @@ caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const se
     stores[base] = open_store(base, cfg);
   options.store = stores[base];
   options.copies = base.ends_with("replicas") ? 2 : base == "one-replica" ? 1 : 0;
-  options.needs_majority = !options.store && options.copies != 1;
+  options.needs_majority = !options.store && options.copies != 1U;
   if (is_timed)
     return add_timed_type(node, type, options);
-  if (options.store && options.copies == 0)
+  if (options.store && options.copies == 0U)
     offer_singleton(node, type, options.store, cfg.is_patient);
   return checked(node.entities<std::int32_t>(type, make_list, options));
 }

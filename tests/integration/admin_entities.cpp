@@ -538,6 +538,17 @@ BOOST_AUTO_TEST_CASE(move_when_an_operator_drains_or_weights_their_host) {
   BOOST_TEST(mentions(run("change wakeups-paused false", 1), "`gossipctl wakeups resume`"));
   BOOST_TEST(!mentions(run("drain --seconds 0"), "is drained"));
 }
+
+BOOST_AUTO_TEST_CASE(have_a_command_and_a_metric_for_lost_shards) {
+  create<int>("order", {7});
+  operator_console console{node, true};
+  BOOST_REQUIRE(eventually([&] { return mentions(console.run("entities"), "order"); }));
+  BOOST_TEST(eventually([&] {
+    return console.run("entities accept-loss order", -1) == "accepted the loss of 0 shards\n";
+  }));
+  BOOST_TEST(mentions(console.run("entities accept-loss other", 1), "no member hosts"));
+  BOOST_TEST(mentions(http("GET /metrics").body, "entities_lost_shards{type=\"order\"} 0\n"));
+}
 #endif
 
 BOOST_AUTO_TEST_CASE(are_surveyed_without_hosts_that_hang) {

@@ -49,6 +49,7 @@ const std::map<std::string, std::string> function_of{
     {"GET /v1/top", ""},
     {"GET /v1/parked", ""},
     {"DELETE /v1/parked/", ""},
+    {"POST /v1/accept-loss/", "accept_loss"},
     {"PUT /v1/wakeups-paused/", ""},
     {"DELETE /v1/wakeups-paused/", ""},
     {"GET /v1/hosts", "hosting"},

@@ -21,6 +21,7 @@ entity_totals totals_of(entity_schedule which, std::uint64_t seeds = 20) {
     BOOST_TEST(one.answered > 100U, "seed " << seed);
     sum.moves += one.moves;
     sum.losses += one.losses;
+    sum.accepted_shards += one.accepted_shards;
     sum.reminders_fired += one.reminders_fired;
     sum.resumed += one.resumed;
     sum.inherited += one.inherited;
@@ -74,8 +75,23 @@ BOOST_AUTO_TEST_CASE(restarts_of_seeds_and_minorities_lose_nothing) {
   BOOST_TEST(losses_in(entity_schedule::restarts, 8) == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(the_defaults_lose_a_write_only_when_an_operator_accepts_it) {
+  BOOST_TEST(totals_of(entity_schedule::outages, 8).accepted_shards > 0U);
+}
+
+BOOST_AUTO_TEST_CASE(that_check_fails_if_lost_shards_start_empty) {
+  std::size_t failed_seeds = 0;
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    simulator nodes{seed};
+    const auto totals = run_entities(nodes, entity_schedule::outages, {.starts_lost_shards = true});
+    BOOST_TEST((totals.losses == 0 || !nodes.violations().empty()), "seed " << seed);
+    failed_seeds += totals.losses > 0 ? 1 : 0;
+  }
+  BOOST_TEST(failed_seeds > 0U);
+}
+
 BOOST_AUTO_TEST_CASE(requests_messages_and_transactions_take_effect_once) {
-  for (std::uint8_t seed = 0; seed < entity_schedule_count; ++seed) {
+  for (std::uint8_t seed = 0; seed < store_schedule_count; ++seed) {
     simulator nodes{seed};
     const auto totals = run_effects(nodes, static_cast<entity_schedule>(seed));
     for (const auto& violation : nodes.violations())

@@ -293,6 +293,12 @@ void resume_parked(const node& at, const entity_arguments& arguments, bool resum
     throw std::runtime_error{"the entity is not parked; see `gossipctl entities parked`"};
 }
 
+void accept_loss(const node& at, const entity_arguments& arguments) {
+  const auto response = at.ask("POST", "/v1/accept-loss/" + encode_url(arguments.type));
+  const auto shards = json::parse(response).at("shards").dump();
+  std::cout << (at.as_json ? response : "accepted the loss of " + shards + " shards\n");
+}
+
 std::string host_in_path(const node& at, const std::string& host) {
   return encode_url(host.empty() ? at.get("/v1/node").at("id").get<std::string>() : host);
 }

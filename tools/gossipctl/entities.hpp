@@ -34,6 +34,7 @@ void list_parked(const node& at);
 void purge_entities(const node& at, const entity_arguments& arguments);
 /// Also throws if the entity is not parked, or if a host may have missed the command.
 void resume_parked(const node& at, const entity_arguments& arguments, bool resumes_all);
+void accept_loss(const node& at, const entity_arguments& arguments);
 /// An empty `host` is the node itself.
 void set_wakeups_paused(const node& at, const std::string& host, bool is_paused);
 /// Returns the id of the host, or of the node if `host` is empty, as a part of a path.

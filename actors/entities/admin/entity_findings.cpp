@@ -36,7 +36,11 @@ struct count_check {
   const char* advice;
 };
 
-constexpr std::array<count_check, 5> count_checks{{
+constexpr std::array<count_check, 6> count_checks{{
+    {&entity_census::lost_shards, false, false,
+     "shards refuse requests, because the hosts that had their states are gone",
+     "wait until a host with a copy returns, as after a partition, or give up the states with "
+     "`gossipctl entities accept-loss TYPE`"},
     {&entity_census::store_conflicts, true, false, "write conflicts since the last check",
      "two hosts activated the same entity (after a pause or partition), a running durable "
      "message was discarded, or another program writes to the store"},

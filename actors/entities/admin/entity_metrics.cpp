@@ -45,6 +45,7 @@ constexpr entity_metric entity_metrics[] = {
     {"unreadable", &entity_census::unreadable, "entities whose state this host cannot read"},
     {"overdue_reminders", &entity_census::overdue_reminders, "reminders that are late"},
     {"stalled_shards", &entity_census::stalled_shards, "shards whose migration is stalled"},
+    {"lost_shards", &entity_census::lost_shards, "shards that refuse requests for lack of a copy"},
     {"store_failing", &entity_census::store_failing, "whether this host cannot use the store"},
     {"inbox_messages", &entity_census::inbox_messages, "durable messages that wait in the store",
      true},

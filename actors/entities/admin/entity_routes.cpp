@@ -175,6 +175,11 @@ http_response resume_parked(entity_route_context& at, const admin_request& reque
   return json_answer(resumed_json(*counts));
 }
 
+http_response accept_loss(entity_route_context& at, const admin_request& request) {
+  const auto shards = at.node.accept_loss(request.name);
+  return shards ? json_answer({{"shards", *shards}}) : error_response(shards.error());
+}
+
 http_response set_paused(entity_route_context& at, const admin_request& request) {
   return done(
       request_on_host(at.sys, request.name, pause_request{request.request.method == "PUT"}));
@@ -256,6 +261,8 @@ std::vector<admin_route> entity_routes(caf::actor_system& sys, const entity_type
       {"GET", "/v1/parked", "", with(parked), "list the parked entities", slow_read},
       {"DELETE", "/v1/parked/", "type", with(resume_parked),
        "resume the parked entity given by `?id=`, or all with `?all=true`"},
+      {"POST", "/v1/accept-loss/", "type", with(accept_loss),
+       "start the lost shards of a type without their states"},
       {"PUT", "/v1/wakeups-paused/", "id", with(set_paused), "pause the wakeups of a host"},
       {"DELETE", "/v1/wakeups-paused/", "id", with(set_paused), "resume the wakeups of a host"},
       {"GET", "/v1/hosts", "", with(list_hosts), "list the weight and shards of each entity host"},

@@ -6,6 +6,7 @@
 
 #include "actors/cluster/facade/blocking_request.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/inspection/loss_command.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -118,6 +119,12 @@ expected<void> cluster::delete_entity(caf_gossip::delete_entity request) {
   const auto timeout = request.timeout;
   return ask_inspector<void>(require_entities(require_module(), owner()), system(),
                              std::move(request), timeout);
+}
+
+expected<std::size_t> cluster::accept_loss(const std::string& type) {
+  return require_entities(require_module(), owner()).and_then([&](entity_services*) {
+    return detail::accept_loss_on_hosts(system(), type);
+  });
 }
 
 // -- stored messages ------------------------------------------------------------------------------

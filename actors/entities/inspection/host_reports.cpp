@@ -121,6 +121,16 @@ expected<change_count> execute_on_host(const entity_types& types, const resume_r
   });
 }
 
+expected<change_count> execute_on_host(const entity_types& types,
+                                       const accept_loss_request& request,
+                                       detail::execution_unit* ctx) {
+  change_count shards;
+  if (const auto region = types.find(request.type))
+    region->drive(ctx,
+                  [&](entity_core& core, time_point now) { shards.count = core.accept_loss(now); });
+  return shards;
+}
+
 expected<change_count> execute_on_host(const entity_types& types, const pause_request& request,
                                        detail::execution_unit* ctx) {
   change_count changed;

@@ -23,6 +23,10 @@ class entity_types;
                                                      detail::execution_unit* ctx);
 [[nodiscard]] expected<inbox_response>
 execute_on_host(const entity_types& types, const inbox_notice& notice, detail::execution_unit* ctx);
+/// Counts the shards.
+[[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
+                                                     const accept_loss_request& request,
+                                                     detail::execution_unit* ctx);
 /// Counts the hosted types.
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
                                                      const pause_request& request,

@@ -105,6 +105,12 @@ struct resume_request {
   std::optional<std::string> id;
 };
 
+/// Starts the lost shards of a host. Its response is a `change_count`. Needs
+/// `lost_shards_revision`.
+struct accept_loss_request {
+  std::string type;
+};
+
 /// Pauses or resumes the wakeups of all types of a host. Its response is a `change_count`.
 struct pause_request {
   bool is_paused = false;
@@ -145,6 +151,7 @@ CAF_GOSSIP_FIELDS(type_report, type, counter_ms, requests, failures, mailbox_buc
                   slowest, largest, parked)
 CAF_GOSSIP_FIELDS(host_report, types)
 CAF_GOSSIP_FIELDS(resume_request, type, id)
+CAF_GOSSIP_FIELDS(accept_loss_request, type)
 CAF_GOSSIP_FIELDS(pause_request, is_paused)
 CAF_GOSSIP_FIELDS(share_request, weight, is_draining)
 CAF_GOSSIP_FIELDS(change_count, count)

@@ -73,6 +73,7 @@ CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::detail::feed_request))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::detail::feed_response))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::attempts_request))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::attempts_response))
+CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::accept_loss_request))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_actors)
 

@@ -3,6 +3,7 @@
 #include "actors/entities/host_directory.hpp"
 #include "actors/entities/published_share.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip {
@@ -24,7 +25,9 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
     // that gets no shard and grants no claim, it keeps this node from starting them too.
     if (!gate->local || !directory.is_leaving())
       view.reachable.push_back(
-          {{member.id, member.incarnation, {}}, is_host && !gate->is_refused()});
+          {.member = {member.id, member.incarnation, {}},
+           .is_host = is_host && !gate->is_refused(),
+           .knows_lost_shards = gate->local || gate->revision >= lost_shards_revision});
   }
   detail::apply_shares(detail::published_shares(node), view.reachable);
   return view;

@@ -53,7 +53,7 @@ struct health_field {
   std::uint64_t entity_census::*value;
 };
 
-inline constexpr std::array<health_field, 16> health_fields{{
+inline constexpr std::array<health_field, 17> health_fields{{
     {"unsaved", &entity_census::unsaved},
     {"unreadable", &entity_census::unreadable},
     {"overdue_reminders", &entity_census::overdue_reminders},
@@ -70,6 +70,7 @@ inline constexpr std::array<health_field, 16> health_fields{{
     {"suspected_messages", &entity_census::suspected_messages},
     {"delivered_per_minute", &entity_census::delivered_per_minute},
     {"scan_failing", &entity_census::scan_failing},
+    {"lost_shards", &entity_census::lost_shards},
 }};
 
 /// Writes or removes a type's entry. Returns false if the node refuses the value.

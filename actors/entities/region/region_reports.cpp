@@ -18,6 +18,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/text/trace_label.hpp"
+#include "caf_gossip/base/text/type_label.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/trace_suffix.hpp"
@@ -53,6 +54,11 @@ void region_reports::warn_of_loss(const std::string& key, const std::string& tex
   warn(key, text);
   if (const auto* module = entity_services::of(system_))
     module->directory()->print_loss(detail::with_trace_id(label(key) + text, current_context()));
+}
+
+void region_reports::print_loss(const std::string& text) const {
+  if (const auto* module = entity_services::of(system_))
+    module->directory()->print_loss(detail::type_text(name_) + ": " + text);
 }
 
 void region_reports::note_unfinished_work(const std::string& key, const std::string& origin) {

@@ -44,6 +44,8 @@ public:
   void publish(cluster_event event) const;
   /// Writes to the log, or else to standard error. The caller limits the rate.
   void warn_of_loss(const std::string& key, const std::string& text) const;
+  /// Writes to standard error unless there is a log, for which the caller publishes an event.
+  void print_loss(const std::string& text) const;
   /// Both write to the log.
   void warn(const std::string& text) const;
   /// The line has the trace id of this thread's `trace_scope`.

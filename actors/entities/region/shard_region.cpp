@@ -62,6 +62,12 @@ constexpr std::chrono::milliseconds stats_delay{500};
 /// The regions whose executor this thread is. Such a thread must never wait for another executor.
 thread_local std::size_t executing_regions = 0;
 
+/// `checked_bytes_max` has an effect only without replicas.
+std::size_t default_replicas(const entity_options& options, const entity_kind_type& type) {
+  const bool is_always_serialized = options.checked_bytes_max == entity_options{}.checked_bytes_max;
+  return type.is_portable && !options.store && is_always_serialized ? 1 : 0;
+}
+
 entity_config entity_config_for(const config& node, const std::string& name,
                                 const entity_options& options, const entity_kind_type& type) {
   const bool is_host = type.make != nullptr;
@@ -69,8 +75,9 @@ entity_config entity_config_for(const config& node, const std::string& name,
   entity_config result{.idle = clamp_limit(options.idle),
                        .wait = clamp_limit(options.wait),
                        .handoff_timeout = clamp_limit(options.handoff_timeout),
-                       .replicas = options.copies,
+                       .replicas = options.copies.value_or(default_replicas(options, type)),
                        .wait_for_replicas = options.wait_for_copies,
+                       .accepts_loss = options.accept_loss,
                        .stale_reads = options.stale_reads,
                        .remember = options.remember,
                        .restart_on_exception = options.restart_on_exception,
@@ -800,7 +807,18 @@ void shard_region::run(entity_action::report_loss& action, const action_context&
                + "its unsaved changes were dropped, because " + config_.store_name
                + " has the state of another owner";
   }
+  // A write conflict concerns one entity, and a transient state is not meant to last.
+  if (!action.key && type_.is_portable)
+    reports_.print_loss("states are lost: " + reason);
   reports_.publish(entity_states_lost{{}, name_, std::move(action.shards), std::move(reason)});
+}
+
+void shard_region::run(entity_action::report_refusal& action, const action_context&) {
+  const auto text = std::to_string(action.shards) + " of " + std::to_string(shard_count)
+                    + " shards refuse requests, because the hosts that had their states are gone; "
+                    + action.remedy;
+  reports_.warn(text);
+  reports_.print_loss(text);
 }
 
 void shard_region::run(entity_action::warn& action, const action_context&) {

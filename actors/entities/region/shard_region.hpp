@@ -243,6 +243,7 @@ private:
   }
   void run(entity_action::report_loss& action, const action_context& context);
   void run(entity_action::warn& action, const action_context& context);
+  void run(entity_action::report_refusal& action, const action_context& context);
   void run(entity_action::report_side& action, const action_context& context);
 
   // region_effects.cpp

@@ -55,6 +55,7 @@ caf::message_handler operator_handlers(caf::event_based_actor* gate) {
           [=](const stats_request& x) { return execute_at_gate<stats_response>(gate, x); },
           [=](const resume_request& x) { return execute_at_gate<change_count>(gate, x); },
           [=](const pause_request& x) { return execute_at_gate<change_count>(gate, x); },
+          [=](const accept_loss_request& x) { return execute_at_gate<change_count>(gate, x); },
           [=](const share_request& x) {
             return to_result(detail::execute_share_request(gate->system(), x));
           },

@@ -365,6 +365,11 @@ public:
   [[nodiscard]] expected<entity_info> describe_entity(caf_gossip::describe_entity request) const;
   [[nodiscard]] expected<void> delete_entity(caf_gossip::delete_entity request);
 
+  /// Lets the lost shards of a type start without their states: those that refuse requests, because
+  /// their owner and replicas are gone. Returns how many there were. It does not cover later
+  /// losses. After an error some shards may have started; repeat the call.
+  [[nodiscard]] expected<std::size_t> accept_loss(const std::string& type);
+
   // -- stored messages (operate/dead-letters.md) --------------------------------------------------
 
   /// These work like the calls above, on one page at a time. Further errors: disabled (the store is

@@ -48,9 +48,10 @@ struct entity_options {
   /// At one node, a message waits at most this long for its entity, and a response for the store or
   /// the replicas.
   std::chrono::milliseconds wait{5000};
-  /// The number of replicas: a state survives when this many hosts crash at once. Write-through
-  /// needs none, and ignores it.
-  std::size_t copies = 0;
+  /// The number of replicas: a state survives when this many hosts crash at once. The default is 1,
+  /// but 0 with a store, a transient state or `checked_bytes_max`. Without a store, 0 makes the
+  /// state volatile: it starts empty after a crash. Write-through needs none, and ignores it.
+  std::optional<std::size_t> copies{};
   /// A response waits until the replicas have what the request has changed. Otherwise a crash can
   /// lose acknowledged changes.
   bool wait_for_copies = true;
@@ -77,6 +78,7 @@ struct entity_options {
   std::chrono::milliseconds handoff_timeout{std::chrono::minutes{1}};
   /// Without a store and replicas, a larger state is not serialized after each message, but only
   /// for its passivation. That is faster, but a failure then rolls back more than one message.
+  /// Setting it makes `copies` default to 0.
   std::size_t checked_bytes_max = std::numeric_limits<std::size_t>::max();
   /// The version of the state type. It is saved with each state. Raise it with each change of the
   /// type, and add an upgrade.
@@ -115,6 +117,9 @@ struct entity_options {
   /// 0.5.0, a transaction runs no factory: an active entity keeps its behavior, captured variables
   /// and promises, and a new participant has its default-constructed state.
   bool restart_after_transaction = true;
+  /// A shard whose owner and replicas are all gone starts empty at once. Otherwise it refuses
+  /// requests until a host with a copy returns, or until `cluster::accept_loss`.
+  bool accept_loss = false;
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state

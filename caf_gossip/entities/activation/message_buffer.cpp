@@ -103,6 +103,13 @@ void message_buffer::reject(entity_message message, error reason) {
   actions_.emplace_back(entity_action::reject{std::move(message), std::move(reason)});
 }
 
+void message_buffer::reject_all(shard_id shard, const error& reason) {
+  unbuffer(shard, [&](buffered_message& entry) {
+    reject(std::move(entry.message), reason);
+    return true;
+  });
+}
+
 // -- inherited messages ---------------------------------------------------------------------------
 
 void message_buffer::return_unread(shard_id shard, std::vector<entity_message> unread,

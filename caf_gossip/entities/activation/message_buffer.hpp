@@ -54,6 +54,7 @@ public:
   /// Is a message of that origin with a lower number buffered here?
   [[nodiscard]] bool has_messages_before(const message_recall& request) const;
   void reject(entity_message message, error reason);
+  void reject_all(shard_id shard, const error& reason);
 
   /// An activation has left these messages unread, so they are inherited.
   void return_unread(shard_id shard, std::vector<entity_message> unread, time_point now);

@@ -36,6 +36,8 @@ void shard_host::receive(entity_message message, time_point now) {
   const auto shard = shard_of(message.header.key, config_.shards);
   auto& payload = *message.payload;
   payload.arrival = std::min(payload.arrival, now);
+  if (placement_.is_lost(shard))
+    return buffer_.reject(std::move(message), lost_shard_error());
   if (message.header.is_inherited())
     return buffer_.inherit(shard, std::move(message), now);
   // Its response would come too late. The other half of the time is for the commit itself.
@@ -54,6 +56,11 @@ void shard_host::receive(entity_message message, time_point now) {
   if (auto overflow = buffer_.overflow_of(shard, payload.bytes()))
     return buffer_.reject(std::move(message), std::move(*overflow));
   buffer_.append(shard, std::move(message), now);
+}
+
+error shard_host::lost_shard_error() const {
+  return {errc::invalid_state, "the hosts that had the states of this entity's shard are gone; "
+                                   + placement_.loss_remedy()};
 }
 
 bool shard_host::try_deliver(shard_id shard, entity_message& message, time_point now) {
@@ -323,6 +330,10 @@ void shard_host::remove(activation_ref target, time_point now) {
 // -- shards ---------------------------------------------------------------------------------------
 
 bool shard_host::update_shard(shard_id shard, time_point now) {
+  if (placement_.is_lost(shard)) {
+    buffer_.reject_all(shard, lost_shard_error());
+    return true;
+  }
   auto& draining_since = draining_since_[shard];
   const bool is_draining = placement_.is_draining(shard);
   if (!is_draining && !placement_.is_running(shard))

@@ -110,6 +110,7 @@ private:
     failed_calls failed;
   };
 
+  [[nodiscard]] error lost_shard_error() const;
   /// Delivers or rejects a message. Returns false if it has to be buffered.
   bool try_deliver(shard_id shard, entity_message& message, time_point now);
   /// Takes the message, unless it is to run or to wait.

@@ -30,7 +30,8 @@ enum bundle_column : std::uint8_t {
   last_history_column,
   history_column = last_history_column + 2,
   member_column = history_column + 2,
-  bundle_columns,
+  lost_column,
+  bundle_columns = lost_column + 2,
 };
 
 template <class T>
@@ -93,6 +94,7 @@ struct bundle_layout {
     version(version_column, x.version);
     version(base_column, x.base);
     history(x.history);
+    version(lost_column, x.lost);
   }
   void visit(maybe_const<granted_shard> auto& x) {
     coder.cell(claim_column, x.claim);

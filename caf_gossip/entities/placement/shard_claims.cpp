@@ -1,5 +1,6 @@
 // How `shard_placement` claims shards, and announces that it owns them.
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "caf_gossip/entities/placement/shard_placement.hpp"
@@ -29,7 +30,9 @@ bool shard_placement::is_dormant() const {
 }
 
 void shard_placement::wake_successors() {
-  const auto is_held = [](const shard_entry& entry) { return entry.held_as != role::none; };
+  const auto is_held = [](const shard_entry& entry) {
+    return entry.held_as != role::none || entry.refused_by != 0;
+  };
   if (pace_.is_small() || std::ranges::none_of(shards_, is_held))
     return;
   for (auto& [id, other] : peers_)
@@ -39,7 +42,8 @@ void shard_placement::wake_successors() {
 
 void shard_placement::claim_more() {
   const auto migrating =
-      (phases_.claimed | (phases_.owned & ~phases_.running & ~phases_.draining)).count();
+      ((phases_.claimed & ~phases_.lost) | (phases_.owned & ~phases_.running & ~phases_.draining))
+          .count();
   auto capacity = 2 * migrating > migrating_max ? 0 : migrating_max - migrating;
   const auto unclaimed = phases_.wanted & ~phases_.claimed & ~phases_.owned & ~phases_.draining;
   if (capacity == migrating_max && unclaimed.count() <= 2 * migrating_max)
@@ -60,9 +64,10 @@ void shard_placement::claim_more() {
 }
 
 void shard_placement::withdraw_claim(shard_id shard) {
-  phases_.claimed.reset(shard);
+  phases_.claimed[shard] = phases_.lost[shard] = phases_.loss_accepted[shard] = false;
   cancel_round(shard);
-  if (shards_[shard].held_as == role::none)
+  // The members that have granted the outdated copy of a lost shard may have left since.
+  if (shards_[shard].held_as == role::none && shards_[shard].refused_by == 0)
     drop_content(shard);
 }
 
@@ -109,7 +114,7 @@ void shard_placement::cancel_round(shard_id shard) {
 /// Otherwise the acknowledgment of each replica would cause a message to every member.
 shard_set shard_placement::hold_announcements(time_point now) {
   shard_set held;
-  if (now < batch_due_ && (phases_.claimed | phases_.unreplicated).any())
+  if (now < batch_due_ && ((phases_.claimed & ~phases_.lost) | phases_.unreplicated).any())
     held = phases_.unconfirmed & ~phases_.unreplicated & phases_.unsent;
   // A grant may wait for a busy entity, which must not delay the requests of other shards.
   const bool has_request = (held & phases_.prioritized).any();
@@ -120,24 +125,35 @@ shard_set shard_placement::hold_announcements(time_point now) {
   return held;
 }
 
+/// A minority can complete new replicas. They hear of that last, because they would take the later
+/// changes for acknowledged, and keep them as orphans.
+bool shard_placement::withholds_from_replicas(shard_id shard) {
+  if (!runs_one_side_ || !phases_.unconfirmed[shard] || !(is_running(shard) || is_draining(shard)))
+    return false;
+  const auto& entry = shards_[shard];
+  const auto owes_grant = [&](const replica& copy) {
+    const auto* holder = find_peer(copy.member);
+    return holder != nullptr && holder->ungranted.contains(shard);
+  };
+  return std::cmp_greater(entry.missing_grants, std::ranges::count_if(entry.replicas, owes_grant));
+}
+
 /// A member that hears of an owner drops its copy, so the new replicas must be complete first.
-/// A minority can complete too few replicas. Its hosts hear of them last, because they would take
-/// the later changes for acknowledged, and keep them as orphans.
 void shard_placement::send_to_peers(time_point now) {
   const auto due = ~(phases_.unreplicated | hold_announcements(now));
   if (is_dormant())
     return;
   phases_.unsent &= ~due;
-  shard_set withheld;
-  if (runs_one_side_ && host_count() <= config_.replicas)
-    for (const auto& [id, other] : peers_)
-      if (!other.is_host)
-        for (const auto shard : other.ungranted)
-          withheld[shard] = phases_.unconfirmed[shard] && (is_running(shard) || is_draining(shard));
-  const auto due_to_hosts = due & ~withheld;
+  std::map<node_id, shard_set> withheld;
+  for_each_shard(phases_.unconfirmed & due, [&](shard_id shard) {
+    if (withholds_from_replicas(shard))
+      for (const auto& copy : shards_[shard].replicas)
+        withheld[copy.member.id].set(shard);
+  });
   for (auto& [id, other] : peers_) {
     send_snapshots(other);
-    send_claims(other, other.is_host ? due_to_hosts : due);
+    const auto later = withheld.find(id);
+    send_claims(other, later == withheld.end() ? due : due & ~later->second);
   }
 }
 
@@ -164,6 +180,8 @@ void shard_placement::send_claims(peer& to, const shard_set& shards) {
                               is_unused && !tracks_use, entry.deputy == to.hash});
     else
       claim.shards.push_back({shard, entry.claim, entry.content.version, 0, entry.content.base});
+    if (phases_.lost[shard] && to.knows_lost_shards)
+      claim.shards.back().lost = entry.newest;
   }
   send(to, std::move(claim));
 }
@@ -198,14 +216,15 @@ void shard_placement::on(peer& from, shard_grant& grant) {
     if (!phases_.owned[shard])
       continue;
     from.may_own.erase(shard);
+    // The withheld announcement to the replicas may be due now.
+    is_dirty_ |= runs_one_side_ && phases_.unconfirmed[shard]
+                 && entry.missing_grants <= entry.replicas.size();
     if (granted.newest.epoch > entry.content.version.epoch)
       revoke(shard);
     else if (granted.has_orphans)
       drain(shard); // The next claim fetches them.
   }
   has_progress_ = true;
-  // Withheld announcements may be due now.
-  is_dirty_ |= runs_one_side_ && !from.is_host && host_count() <= config_.replicas;
   if (from.echo == 0 && from.ungranted.empty()) {
     from.echo_interval = {};
     from.echo_due = {};
@@ -217,6 +236,8 @@ void shard_placement::note_version(shard_id shard, shard_version version) {
   if (version.epoch > entry.newest.epoch) {
     entry.announced_use = entry.granted_use = shard_use::unknown;
     phases_.with_inherited.reset(shard);
+    phases_.lost.reset(shard); // If this epoch is lost too, all members must hear of it.
+    entry.refused_by = 0;
     lose_deputy_role(shard);
   }
   entry.newest = std::max(entry.newest, version);
@@ -241,7 +262,7 @@ void shard_placement::take_ownership(const shard_set& shards) {
     const bool lacks_states = own.version < entry.newest;
     if (lacks_states || (own.version.epoch == 0 && !config_.has_store()))
       own.gap_epoch = first.epoch;
-    if (lacks_states && std::max(entry.announced_use, entry.granted_use) != shard_use::unused)
+    if (lacks_used_states(shard))
       loss.shards.push_back(shard);
     adopt_orphans(shard);
     if (own.history.size() >= history_max)
@@ -259,7 +280,8 @@ void shard_placement::take_ownership(const shard_set& shards) {
                                    : !own.states.empty() || phases_.prioritized[shard];
     has_demand_ |= phases_.used[shard];
     entry.announced_use = phases_.used[shard] ? shard_use::used : shard_use::unused;
-    entry.deputy = 0;
+    entry.deputy = entry.refused_by = 0;
+    phases_.lost[shard] = phases_.loss_accepted[shard] = false;
     phases_.deputized.reset(shard);
     phases_.claimed[shard] = phases_.abandoned[shard] = false;
     phases_.owned[shard] = phases_.unconfirmed[shard] = phases_.deputy_due[shard] = true;

@@ -19,6 +19,8 @@ void shard_placement::on(peer& from, shard_claim& claim) {
     if (entry.won_by > 0 && phases_.owned[entry.shard]
         && entry.version > content(entry.shard).version)
       revoke(entry.shard);
+    if (entry.lost.epoch > 0)
+      note_loss(from, entry);
     if (pending.empty() || pending.back().shard < entry.shard)
       pending.push_back(std::move(entry));
     else if (const auto at =
@@ -118,6 +120,7 @@ bool shard_placement::confirm_owner(const peer& sender, const claimed_shard& cla
   if (claim.version.epoch > shards_[shard].newest.epoch)
     shards_[shard].open_grants = 0;
   note_version(shard, claim.version);
+  shards_[shard].refused_by = 0;
   if (auto& use = shards_[shard].announced_use; use != shard_use::used)
     use = use_in(claim);
   if (!claim.is_deputy)

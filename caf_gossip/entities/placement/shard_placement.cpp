@@ -35,6 +35,7 @@ bool shard_placement::holds_invariants() const {
       phases_.running | phases_.unreplicated | phases_.unconfirmed | phases_.announcing;
   return (phases_.claimed & phases_.owned).none() && (phases_.running & phases_.draining).none()
          && (need_ownership & ~phases_.owned).none()
+         && ((phases_.lost | phases_.loss_accepted) & ~phases_.claimed).none()
          && (phases_.awaiting & ~(phases_.claimed | phases_.owned)).none();
 }
 
@@ -53,6 +54,7 @@ bool shard_placement::update_peers(const std::vector<placement_member>& members,
     auto& other = is_new ? peers_[entry.member.id]
                          : peers_.insert(peers_.end(), previous.extract(known))->second;
     other.is_host = entry.is_host;
+    other.knows_lost_shards = entry.knows_lost_shards;
     if (is_new) {
       other.member = entry.member;
       other.hash = detail::member_hash(entry.member);
@@ -172,7 +174,7 @@ std::vector<shard_id> shard_placement::proceed(time_point now) {
       send_grants(other);
     if (!is_dormant())
       claim_more();
-    take_ownership(phases_.claimed & ~phases_.awaiting);
+    take_ownership(refuse_lost_shards(phases_.claimed & ~phases_.awaiting));
     for_each_shard(phases_.unconfirmed & ~phases_.awaiting,
                    [this](shard_id shard) { start_running(shard); });
     for_each_shard(phases_.announcing & ~phases_.awaiting,
@@ -282,12 +284,12 @@ entity_state* shard_placement::find_state(shard_id shard, const std::string& key
 }
 
 bool shard_placement::is_redundant() const {
-  const auto unsettled = (phases_.wanted ^ phases_.running) | phases_.unreplicated
+  const auto unsettled = (phases_.wanted ^ (phases_.running | phases_.lost)) | phases_.unreplicated
                          | phases_.unconfirmed | phases_.draining;
   return host_count() > 1 && unsettled.none() && orphans_.empty()
          && std::ranges::all_of(shards_, [this](const shard_entry& entry) {
               const auto shard = entry.content.shard;
-              return entry.held_as == role::none || phases_.owned[shard]
+              return entry.held_as == role::none || phases_.owned[shard] || entry.refused_by != 0
                      || (entry.held_as == role::replica && is_owned_by_peer(shard));
             });
 }
@@ -295,26 +297,28 @@ bool shard_placement::is_redundant() const {
 bool shard_placement::is_empty() const {
   if ((phases_.claimed | phases_.owned | phases_.draining).any())
     return false;
-  const auto is_needed = [](const shard_entry& entry) { return entry.held_as != role::none; };
-  return !view_.may_run || !has_hosts()
-         || (orphans_.empty() && std::ranges::none_of(shards_, is_needed));
+  const auto is_needed = [this](const auto& entry) { return is_needed_for(entry.content.shard); };
+  return !view_.may_run || !has_hosts() || std::ranges::none_of(shards_, is_needed);
 }
 
 std::vector<const entity_states*> shard_placement::states_not_handed_over() const {
   std::vector<const entity_states*> result;
   for (const auto& entry : shards_)
-    if (entry.held_as == role::source
-        || (entry.held_as == role::replica && view_.may_run
-            && !is_owned_by_peer(entry.content.shard)))
+    if (const auto shard = entry.content.shard;
+        (entry.held_as == role::source
+         || (entry.held_as == role::replica && view_.may_run && !is_owned_by_peer(shard)))
+        && !is_refused_by_peer(shard))
       result.push_back(&entry.content.states);
   for (const auto& [shard, orphaned] : orphans_)
-    result.push_back(&orphaned.states);
+    if (!is_refused_by_peer(shard))
+      result.push_back(&orphaned.states);
   return result;
 }
 
 void shard_placement::add_to(entity_census& stats) const {
   stats.slots = phases_.running.count();
-  stats.coming = shards_in(phases_.wanted & ~phases_.running);
+  stats.coming = shards_in(phases_.wanted & ~phases_.running & ~phases_.lost);
+  stats.lost_shards = phases_.lost.count();
   stats.going = shards_in((phases_.owned | phases_.draining) & ~phases_.wanted);
 }
 

@@ -11,11 +11,13 @@
 ///
 ///     wanted -> claimed -> owned: unreplicated -> unconfirmed -> running -> draining
 ///
-/// A change of replicas makes a running shard unreplicated and unconfirmed again.
+/// A change of replicas makes a running shard unreplicated and unconfirmed again. A claimed shard
+/// is *lost* while it was used and no member has its newest states (shard_losses.cpp).
 ///
 /// Invariants (see `holds_invariants`):
 /// * A shard is at most one of claimed and owned, and at most one of running and draining.
 /// * Running, unreplicated, unconfirmed and announcing shards are owned.
+/// * Lost shards are claimed, and so have no owner.
 /// * Only claimed and owned shards await grants, and `missing_grants` counts them.
 /// * A draining shard that is not owned is *revoked*: another member may already run it.
 /// * The last owner keeps its states until a successor is confirmed to have started from them.
@@ -66,7 +68,8 @@ public:
   /// The length of `shard_content::history`.
   static constexpr std::size_t history_max = 4;
   /// The first activation in a shard waits at most this long until the witnesses know of the use.
-  /// After half of this time, all members are told.
+  /// After half of this time, all members are told. Where a use must never go unnoticed, the
+  /// activation then waits for all members.
   static constexpr std::chrono::milliseconds announce_limit{250};
   /// An owner announces its shards together. A shard with a request waits at most this long for the
   /// others' replicas.
@@ -103,6 +106,8 @@ public:
   void drained(shard_id shard);
   /// A draining shard has unread messages, at this owner or at its heir.
   void note_inherited(shard_id shard) { phases_.with_inherited.set(shard); }
+  /// The lost shards start without their newest states. Returns how many there were.
+  std::size_t accept_loss();
   void tick(time_point now);
   void expect_growth(time_point now) { pace_.expect_growth(now); }
   /// Returns a number for the view once, after `tick` has found that view settled.
@@ -136,6 +141,9 @@ public:
   [[nodiscard]] bool has_peers() const { return !peers_.empty(); }
   [[nodiscard]] bool is_running(shard_id shard) const { return phases_.running[shard]; }
   [[nodiscard]] bool is_draining(shard_id shard) const { return phases_.draining[shard]; }
+  [[nodiscard]] bool is_lost(shard_id shard) const { return phases_.lost[shard]; }
+  /// Says what lets a lost shard run again.
+  [[nodiscard]] std::string loss_remedy() const;
   [[nodiscard]] bool is_revoked(shard_id shard) const {
     return phases_.draining[shard] && !phases_.owned[shard];
   }
@@ -198,6 +206,8 @@ private:
     shard_use granted_use = shard_use::unknown;
     /// Of an owned shard: the hash of the only member that may act as its deputy; 0 = none.
     std::uint64_t deputy = 0;
+    /// The hash of the last member that has found the shard lost, until it has an owner; 0 = none.
+    std::uint64_t refused_by = 0;
     /// The first version that only the present replicas have.
     shard_version replicated_since;
     /// The changes of the own epoch that all replicas had. No later change was acknowledged.
@@ -217,6 +227,7 @@ private:
     member_ref member;
     std::uint64_t hash = 0;
     bool is_host = false;
+    bool knows_lost_shards = true;
     /// It learns of the first use of each own shard, and gets the claims of a deputy.
     bool is_witness = false;
     /// It has sent a message, so its own claims go to this member too.
@@ -282,6 +293,9 @@ private:
     /// Owned shards that were announced as used, and those whose announcement is not confirmed.
     shard_set used;
     shard_set announcing;
+    /// Claimed shards that refuse requests, and those that an operator has allowed to start.
+    shard_set lost;
+    shard_set loss_accepted;
   };
 
   [[nodiscard]] bool holds_invariants() const;
@@ -312,6 +326,7 @@ private:
   void cancel_round(shard_id shard);
   /// Returns the shards whose announcement waits for the rest of its batch.
   [[nodiscard]] shard_set hold_announcements(time_point now);
+  [[nodiscard]] bool withholds_from_replicas(shard_id shard);
   void send_to_peers(time_point now);
   void send_claims(peer& to, const shard_set& shards);
   void on(peer& from, shard_grant& grant);
@@ -319,6 +334,17 @@ private:
   [[nodiscard]] std::uint64_t next_epoch(const shard_entry& entry) const;
   void take_ownership(const shard_set& shards);
   void start_running(shard_id shard);
+
+  // shard_losses.cpp: used shards without a copy
+  /// Has an owner perhaps acknowledged changes that this member's copy lacks?
+  [[nodiscard]] bool lacks_used_states(shard_id shard) const;
+  /// Takes the shards whose claims are granted, and returns those that may start.
+  [[nodiscard]] shard_set refuse_lost_shards(shard_set granted);
+  void note_loss(const peer& claimant, const claimed_shard& claim);
+  /// Another member refuses the shard, and has what this member has of it.
+  [[nodiscard]] bool is_refused_by_peer(shard_id shard) const;
+  /// Would a copy of the shard, or the knowledge of its loss, leave with this member?
+  [[nodiscard]] bool is_needed_for(shard_id shard) const;
 
   // shard_retransmission.cpp
   void send_echoes(time_point now);

@@ -204,6 +204,7 @@ void shard_placement::on(peer& from, shard_snapshots& snapshots) {
         continue;
       adopt_if_newer(std::move(snapshot));
       shards_[shard].held_as = role::replica;
+      shards_[shard].refused_by = 0;
     }
     ack.shards.push_back(version_held(shard));
   }

@@ -65,7 +65,9 @@ void shard_placement::expire_announcements(time_point now) {
     if (expired.is_to_all) {
       finish_announcement(expired.shard);
     } else {
-      announcements_.push_back({now + announce_limit / 2, expired.shard, true});
+      // The silent members may be the majority, which would start the shard empty.
+      if (!runs_one_side_ || !config_.refuses_lost_shards())
+        announcements_.push_back({now + announce_limit / 2, expired.shard, true});
       renew_claim(expired.shard, [](const peer& other) { return !other.is_witness; });
     }
   }

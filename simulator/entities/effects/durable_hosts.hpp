@@ -166,6 +166,7 @@ private:
   static void execute(region&, entity_action::warn&) {}
   static void execute(region&, entity_action::release_shard&) {}
   static void execute(region&, entity_action::report_side&) {}
+  static void execute(region&, entity_action::report_refusal&) {}
 
   const std::vector<std::string> types_;
   const entity_config config_;

@@ -209,7 +209,7 @@ BOOST_AUTO_TEST_CASE(that_fail_come_back_with_the_state_of_their_copies) {
 }
 
 BOOST_AUTO_TEST_CASE(that_fail_without_copies_keep_a_small_state) {
-  run_on(0);
+  run_on(0, {.copies = 0});
   world.advance(1s);
   BOOST_TEST(add(0, "anna", 7) == 7);
   BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom{}))));

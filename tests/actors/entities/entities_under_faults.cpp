@@ -59,7 +59,7 @@ struct oldest_fixture : entity_fixture {
 BOOST_FIXTURE_TEST_SUITE(entities_under_faults, entity_fixture)
 
 BOOST_AUTO_TEST_CASE(survive_the_death_of_their_member_with_a_copy) {
-  run_on_all({.copies = 1});
+  run_on_all();
   const auto events = nodes[1]->subscribed();
   for (int i = 0; i < 60; ++i)
     BOOST_TEST(add(1, name(i), i) == i);
@@ -71,7 +71,7 @@ BOOST_AUTO_TEST_CASE(survive_the_death_of_their_member_with_a_copy) {
 }
 
 BOOST_AUTO_TEST_CASE(tell_when_states_are_lost_with_their_member) {
-  run_on_all();
+  run_on_all({.copies = 0});
   const auto events = nodes[1]->subscribed();
   const auto before = owners(1);
   for (const auto& [id, owner] : before)
@@ -89,7 +89,7 @@ BOOST_AUTO_TEST_CASE(tell_when_states_are_lost_with_their_member) {
 }
 
 BOOST_AUTO_TEST_CASE(report_no_loss_when_a_member_without_states_dies) {
-  run_on_all();
+  run_on_all({.copies = 0});
   const auto events = nodes[1]->subscribed();
   cut_off(2);
   world.advance(30s);

@@ -30,8 +30,9 @@ control_bundle with_every_field() {
   content.history = {{1, 2}, {epoch, 4}};
   const claimed_shard announced{9, 3, {epoch, 1}, 2, {5, 6}, true, false, content.history, true};
   const claimed_shard deputized{2, UINT32_MAX, {}, 1, {}, false, true, {}, false, true};
+  const claimed_shard refused{3, 4, {}, 0, {}, false, false, {}, false, false, {epoch, 7}};
   return {lettered('a'),
-          {{"cart", shard_claim{{announced, deputized, {}}, {1, epoch}, UINT64_MAX}},
+          {{"cart", shard_claim{{announced, deputized, refused, {}}, {1, epoch}, UINT64_MAX}},
            {"cart", shard_claim{}},
            {"cart", shard_grant{{{9, 3, {epoch, 1}, true, false, true}, {10, 4, {}, false, true}},
                                 {content},

@@ -96,6 +96,28 @@ BOOST_FIXTURE_TEST_CASE(include_no_deletion_of_such_a_minority, five_voters) {
   write_on_both_sides("abde", "quit");
 }
 
+BOOST_FIXTURE_TEST_CASE(include_no_write_of_a_minority_with_enough_hosts, five_voters) {
+  cfg.replicas = 1;
+  show("abcde", "abcde", "cd");
+  for (int id = 0; id < entities; ++id)
+    ask('c', std::to_string(id), "1");
+  intercept = [](char from, char to, shard_message&) { return (from < 'd') == (to < 'd'); };
+  show("de", "ade", "de");
+  show("abc");
+  for (int id = 0; id < entities; ++id) {
+    send('d', std::to_string(id), "x");
+    ask('c', std::to_string(id), "quit");
+  }
+  pass(2 * cfg.wait);
+  intercept = nullptr;
+  started_after = {{'d', 1min}, {'e', 1min}};
+  show("abcde");
+  pass(2s);
+  for (int id = 0; id < entities; ++id)
+    BOOST_TEST(ask('d', std::to_string(id)) == "");
+  BOOST_TEST(losses.empty());
+}
+
 BOOST_FIXTURE_TEST_CASE(include_no_write_after_a_host_has_begun_to_leave, five_voters) {
   write_on_both_sides("abcde", "x");
 }

@@ -58,6 +58,8 @@ struct core_cluster : row_database {
 
   /// The members that `show` presents as blocked.
   std::string blocked_members;
+  /// The members that `show` presents as those of 0.7.0.
+  std::string older_members;
 
   /// With `majority`, every view that `show` presents has the majority.
   partition_policy policy = partition_policy::everybody;
@@ -86,7 +88,10 @@ struct core_cluster : row_database {
         if (blocked_members.find(member) != std::string::npos)
           view.blocked.push_back(member_named(member));
         else
-          view.reachable.push_back({member_named(member), hosts.find(member) != std::string::npos});
+          view.reachable.push_back(
+              {.member = member_named(member),
+               .is_host = hosts.find(member) != std::string::npos,
+               .knows_lost_shards = older_members.find(member) == std::string::npos});
       }
       view.wall_offset = wall_offset;
       core(name).set_view(view, now);
@@ -223,6 +228,7 @@ struct core_cluster : row_database {
   std::string last_error;
   std::vector<errc> rejected;
   std::vector<entity_action::report_loss> losses;
+  std::size_t refused_shards = 0;
   std::vector<entity_action::warn> warnings;
 
 private:
@@ -400,6 +406,7 @@ private:
   }
   void execute(char, entity_action::report_loss& action) { losses.push_back(action); }
   void execute(char, entity_action::warn& action) { warnings.push_back(action); }
+  void execute(char, entity_action::report_refusal& action) { refused_shards += action.shards; }
   static void execute(char, entity_action::report_side&) {}
   // These need a transactional store.
   static void execute(char, entity_action::deliver_durable&) {}

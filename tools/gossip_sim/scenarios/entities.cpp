@@ -50,11 +50,12 @@ void run_entity_schedule(test::simulator& world, const options& how, outcome& re
   result.add("deletions", static_cast<double>(totals.deleted), "");
   result.add("resurrected entities", static_cast<double>(totals.resurrected), "");
   result.add("entities that lost changes", static_cast<double>(totals.losses), "");
+  result.add("accepted lost shards", static_cast<double>(totals.accepted_shards), "");
   add_control_traffic("control", totals.traffic, result);
 }
 
 void run_effect_schedule(test::simulator& world, const options& how, outcome& result) {
-  const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
+  const auto which = static_cast<test::entity_schedule>(result.seed % test::store_schedule_count);
   const auto totals = test::run_effects(world, which, how.nodes);
   result.add("answered requests", static_cast<double>(totals.requests), "", true);
   result.add("transactions", static_cast<double>(totals.transactions), "", true);

@@ -85,6 +85,7 @@ export const has_store_problem = (host) =>
   Boolean(host.store_failing || host.store_delay_ms || host.unreadable || host.has_new_store_errors || (host.problem && host.store_failures));
 
 export const host_problem = (host) => (has_store_problem(host) || host.scan_failing ? "store"
+  : host.lost_shards ? "lost shards"
   : host.stalled_shards ? "stalled" : host.overdue_reminders ? "reminders" : host.problem ? "problem" : "");
 
 export const is_queue_bad = (queue) => queue.overdue + queue.parked > 0 || queue.oldest_seconds >= (queue.failing > 0 ? delay_seconds : old_seconds);
