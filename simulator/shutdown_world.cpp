@@ -189,7 +189,7 @@ private:
     auto& node = nodes_[self];
     node.begun = now_;
     node.singleton_signalled = never;
-    node.core.begin(node.limit, singleton_time_min, now_);
+    node.core.begin({node.limit, node.limit, singleton_time_min}, now_);
   }
 
   void complete(std::size_t self, graceful_shutdown::task_id task) {
@@ -227,6 +227,8 @@ private:
         return await_responses(self);
       case shutdown_step::finish:
         return finish(self);
+      case shutdown_step::hurry_entities:
+        return;
     }
   }
 

@@ -103,6 +103,16 @@ public:
     host_.table().hurry_at(now + limit / 2, now + limit / 4 * 3);
     host_.work().begin_leave();
   }
+  /// The leave has stalled, and ends after `rest`. The time of activations and responses is over.
+  void hurry_leave(duration rest, time_point now) {
+    if (const auto planned = host_.table().hurry_time(); planned != never && now < planned)
+      host_.table().hurry_at(now, now + rest / 2);
+  }
+  /// Falls with each step of a handoff. A terminating activation can add a state, so it counts
+  /// twice.
+  [[nodiscard]] std::size_t handoff_backlog() const {
+    return 2 * host_.table().size() + host_.table().states() + placement_.shards_held();
+  }
   /// Counts the work that this leave has cut off, or is about to.
   [[nodiscard]] std::size_t unfinished_work() { return host_.work().unfinished(); }
   /// The time for the leave is over. Returns how many states are neither handed over nor saved.

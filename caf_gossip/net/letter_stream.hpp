@@ -34,6 +34,8 @@ public:
   virtual void close(const std::string& why) = 0;
   /// Does the key still count with which the other end has proven its id?
   [[nodiscard]] virtual bool is_trusted() const { return true; }
+  /// Grows while the peer takes bytes that had to wait for the network, and at no other time.
+  [[nodiscard]] virtual std::uint64_t backlog_progress() const { return 0; }
 };
 
 /// What follows from letters, and may take long.

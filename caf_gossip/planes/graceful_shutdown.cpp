@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cassert>
+#include <utility>
 
 namespace caf_gossip {
 
@@ -28,22 +29,60 @@ constexpr std::array<planned_step, 9> shutdown_plan{{
 
 } // namespace
 
-void graceful_shutdown::begin(std::chrono::milliseconds limit,
-                              std::chrono::milliseconds singleton_time_min, time_point now) {
-  singleton_time_min_ = singleton_time_min;
+void graceful_shutdown::begin(const drain_limits& limits, time_point now) {
+  assert(limits.stall <= limits.drain);
+  limits_ = limits;
   steps_taken_ = 0;
-  deadline_ = now + clamp_limit(limit);
+  deadline_max_ = now + clamp_limit(limits.drain);
+  next_sample_ = hurry_at_ = limits.stall < limits.drain ? now : never;
+  last_sample_.reset();
+  postpone_deadline(now);
   pending_.clear();
   enter(shutdown_plan.front().phase, now);
   assert(holds_invariants());
 }
 
+void graceful_shutdown::observe(drain_sample sample, time_point now) {
+  assert(is_sample_due(now));
+  if (std::exchange(has_completed_, false) || shows_progress(sample))
+    postpone_deadline(now);
+  if (last_sample_)
+    sample.entity_backlog = std::min(sample.entity_backlog, last_sample_->entity_backlog);
+  last_sample_ = sample;
+  next_sample_ = now + sample_interval;
+  assert(holds_invariants());
+}
+
+bool graceful_shutdown::shows_progress(const drain_sample& sample) const {
+  if (!last_sample_)
+    return false;
+  const auto& last = *last_sample_;
+  return sample.entity_backlog < last.entity_backlog || sample.transfers > last.transfers
+         || (phase_ != shutdown_phase::migrating && sample.responses_sent > last.responses_sent)
+         || (phase_ == shutdown_phase::awaiting_responses
+             && sample.requests_in_flight < last.requests_in_flight);
+}
+
+void graceful_shutdown::postpone_deadline(time_point now) {
+  const auto stall = clamp_limit(limits_.stall);
+  deadline_ = std::min<time_point>(now + stall, deadline_max_);
+  if (hurry_at_ != never)
+    hurry_at_ = now + stall / 2;
+}
+
 std::optional<shutdown_step> graceful_shutdown::next_step(time_point now) {
   if (phase_ == shutdown_phase::idle)
     return std::nullopt;
+  if (now >= deadline_)
+    next_sample_ = never;
   const auto& next = shutdown_plan.at(steps_taken_);
   if (next.phase != phase_) {
-    std::erase_if(pending_, [now](const auto& task) { return task.second <= now; });
+    if (!pending_.empty() && now >= hurry_at_) {
+      hurry_at_ = never;
+      return shutdown_step::hurry_entities;
+    }
+    std::erase_if(pending_,
+                  [&](const auto& task) { return std::min(task.second, phase_deadline()) <= now; });
     if (!pending_.empty())
       return std::nullopt;
     enter(next.phase, now);
@@ -56,20 +95,25 @@ std::optional<shutdown_step> graceful_shutdown::next_step(time_point now) {
 void graceful_shutdown::enter(shutdown_phase phase, time_point now) {
   assert(pending_.empty());
   phase_ = phase;
-  phase_deadline_ = deadline_;
   if (phase == shutdown_phase::stopping)
-    phase_deadline_ = std::max(deadline_, now + singleton_time_min_);
+    singletons_until_ = now + limits_.singletons;
+  if (phase == shutdown_phase::idle)
+    next_sample_ = hurry_at_ = never;
+}
+
+time_point graceful_shutdown::phase_deadline() const {
+  return phase_ == shutdown_phase::stopping ? std::max(deadline_, singletons_until_) : deadline_;
 }
 
 graceful_shutdown::task_id graceful_shutdown::add_task() {
   assert(phase_ != shutdown_phase::idle && steps_taken_ > 0);
-  pending_.emplace(++last_task_, phase_deadline_);
+  pending_.emplace(++last_task_, never);
   return last_task_;
 }
 
 void graceful_shutdown::complete(task_id task) {
   assert(task <= last_task_);
-  pending_.erase(task);
+  has_completed_ = pending_.erase(task) > 0 || has_completed_;
 }
 
 void graceful_shutdown::unacknowledged(task_id task, time_point now) {
@@ -82,17 +126,15 @@ void graceful_shutdown::unacknowledged(task_id task, time_point now) {
 time_point graceful_shutdown::next_deadline() const {
   if (pending_.empty())
     return never;
-  return std::ranges::max_element(pending_, {}, &decltype(pending_)::value_type::second)->second;
+  const auto last = std::ranges::max_element(pending_, {}, &decltype(pending_)::value_type::second);
+  return std::min({last->second, phase_deadline(), hurry_at_, next_sample_});
 }
 
 bool graceful_shutdown::holds_invariants() const {
   if (phase_ == shutdown_phase::idle)
-    return pending_.empty() && steps_taken_ == shutdown_plan.size();
+    return pending_.empty() && steps_taken_ == shutdown_plan.size() && next_sample_ == never;
   const auto& last = shutdown_plan.at(steps_taken_ == 0 ? 0 : steps_taken_ - 1);
-  return last.phase == phase_
-         && (phase_ == shutdown_phase::stopping || phase_deadline_ == deadline_)
-         && std::ranges::all_of(
-             pending_, [this](const auto& task) { return task.second <= phase_deadline_; });
+  return last.phase == phase_ && deadline_ <= deadline_max_;
 }
 
 } // namespace caf_gossip

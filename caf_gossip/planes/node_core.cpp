@@ -66,17 +66,16 @@ void node_core::finish_start(bool has_succeeded) {
   look_at_state();
 }
 
-expected<void> node_core::stop(time_point now) {
+expected<void> node_core::stop(time_point) {
   if (is_starting_)
     return fail(errc::invalid_state, "the gossiper is still starting");
   if (step_ != stop_step::none)
     return fail(errc::already_stopped, "the gossiper is stopping");
-  return state_.require_running().map([&] {
-    step_ = stop_step::hand_over;
-    // Who hears nobody waits for answers in vain.
-    if (std::holds_alternative<life::isolated>(membership_.life()))
-      done(step_, now);
-  });
+  return state_.require_running().map([&] { step_ = stop_step::hand_over; });
+}
+
+bool node_core::may_await_peers() const {
+  return !std::holds_alternative<life::isolated>(membership_.life());
 }
 
 void node_core::done(stop_step step, time_point now) {

@@ -1,4 +1,4 @@
-// An exit signal never leaves half a node: the node ignores the signal, or fails as a whole.
+// An exit signal never leaves half a node: the node ignores the signal, or stops as a whole.
 #include <functional>
 #include <map>
 #include <stdexcept>
@@ -36,6 +36,7 @@ struct supervised_nodes : standard_error, entity_fixture {
   virtual_node& node = *nodes[0];
   cluster sut = node.facade();
   recorder events = node.subscribed();
+  recorder peer_events = nodes[1]->subscribed();
 
   supervised_nodes() { run_on_all(); }
 
@@ -82,6 +83,24 @@ struct supervised_nodes : standard_error, entity_fixture {
     BOOST_TEST(!node.owner().supervision().failure());
     BOOST_TEST(events.told<shutdown_failed>().empty());
     BOOST_TEST(!contains(output.text(), failure_prefix), output.text());
+  }
+
+  /// After `user_shutdown`, which is the way to stop a gossiper.
+  void check_has_ended(const std::string& name) {
+    if (name != "gossiper")
+      return check_has_failed(name);
+    world.advance(1s);
+    BOOST_TEST(compat::is_terminated(*caf::actor_cast<caf::abstract_actor*>(sut.gossiper())));
+    check_has_left();
+    check_reports_no_failure();
+    BOOST_TEST(node.owner().supervision().result().has_value());
+    BOOST_TEST(contains(sut.start().error().text, "exit signal"));
+  }
+
+  void check_has_left() {
+    BOOST_TEST(!node.network().running);
+    BOOST_REQUIRE(peer_events.told<topology_updated>().size() == 1U);
+    BOOST_TEST(peer_events.told<topology_updated>().front().update.left.at(0).id == "a");
   }
 
   void check_has_failed(const std::string& name) {
@@ -172,20 +191,20 @@ BOOST_FIXTURE_TEST_CASE(a_node_outlives_a_linked_actor_that_is_killed, supervise
   check_is_whole("gossiper");
 }
 
-BOOST_AUTO_TEST_CASE(a_node_fails_after_an_anonymous_exit_signal) {
+BOOST_AUTO_TEST_CASE(a_node_stops_after_an_anonymous_exit_signal) {
   for_each_actor("region_manager", [](supervised_nodes& nodes, const std::string& name) {
     compat::send_exit(nodes.actor_named(name));
-    nodes.check_has_failed(name);
+    nodes.check_has_ended(name);
   });
 }
 
-BOOST_AUTO_TEST_CASE(a_node_fails_after_the_exit_signal_of_a_running_actor) {
+BOOST_AUTO_TEST_CASE(a_node_stops_after_the_exit_signal_of_a_running_actor) {
   for_each_actor("region_manager", [](supervised_nodes& nodes, const std::string& name) {
     const auto sender = spawn_role(nodes.node.sys(), [&](caf::event_based_actor* self) {
       self->send_exit(nodes.actor_named(name), caf::exit_reason::user_shutdown);
       return caf::behavior{[](int) {}};
     });
-    nodes.check_has_failed(name);
+    nodes.check_has_ended(name);
   });
 }
 
@@ -197,11 +216,47 @@ BOOST_AUTO_TEST_CASE(a_node_fails_when_one_of_its_actors_is_killed) {
 }
 
 BOOST_FIXTURE_TEST_CASE(a_failed_node_leaves_gracefully_while_it_can, supervised_nodes) {
-  const auto peer_events = nodes[1]->subscribed();
   compat::send_exit(sut.node_actor());
   world.advance(5s);
-  BOOST_REQUIRE(peer_events.told<topology_updated>().size() == 1U);
-  BOOST_TEST(peer_events.told<topology_updated>().front().update.left.at(0).id == "a");
+  check_has_left();
+}
+
+BOOST_FIXTURE_TEST_CASE(an_exit_signal_to_the_gossiper_migrates_the_entities, supervised_nodes) {
+  for (int i = 0; i < 30; ++i)
+    add(1, name(i), 7);
+  compat::send_exit(sut.gossiper());
+  compat::send_exit(sut.gossiper());
+  check_has_ended("gossiper");
+  for (int i = 0; i < 30; ++i)
+    BOOST_TEST(add(1, name(i)) == 8);
+}
+
+BOOST_FIXTURE_TEST_CASE(an_exit_signal_lets_a_stop_of_the_gossiper_finish, supervised_nodes) {
+  compat::tell(sut.gossiper(), stop_gossip{});
+  BOOST_REQUIRE(world.step());
+  compat::send_exit(sut.gossiper());
+  check_has_ended("gossiper");
+}
+
+BOOST_FIXTURE_TEST_CASE(a_gossiper_leaves_before_it_fails_with_an_error, supervised_nodes) {
+  compat::send_exit(sut.gossiper(), caf::exit_reason::unknown);
+  world.advance(1s);
+  check_has_left();
+  check_has_failed("gossiper");
+}
+
+BOOST_FIXTURE_TEST_CASE(a_starting_gossiper_stops_after_an_exit_signal, supervised_nodes) {
+  auto& late = world.add("late", {deterministic_actors::through_first()});
+  compat::tell(late.facade().gossiper(), start_gossip{});
+  while (!late.network().running)
+    BOOST_REQUIRE(world.step());
+  compat::send_exit(late.facade().gossiper());
+  world.advance(1min);
+  BOOST_TEST(
+      compat::is_terminated(*caf::actor_cast<caf::abstract_actor*>(late.owner().gossiper())));
+  BOOST_TEST(!late.network().running);
+  BOOST_TEST(sut.members().size() == 3U);
+  check_reports_no_failure();
 }
 
 BOOST_FIXTURE_TEST_CASE(the_first_failure_stays_the_reason, supervised_nodes) {

@@ -183,15 +183,17 @@ BOOST_AUTO_TEST_CASE(stops_a_client_without_a_leave) {
   BOOST_TEST((after(client, stop_step::hand_over) == stop_step::shut_down));
 }
 
-BOOST_AUTO_TEST_CASE(hands_nothing_over_while_it_hears_nobody) {
+BOOST_AUTO_TEST_CASE(awaits_no_peer_in_its_drain_while_it_hears_nobody) {
   simulator world{1, cfg};
   BOOST_REQUIRE(world.start_converged(4));
   for (const auto other : {1U, 2U, 3U})
     world.lose_host(other);
   auto& last = *world.node(0).core;
+  BOOST_TEST(last.may_await_peers());
   BOOST_REQUIRE(world.run_until([&] { return last.membership().summary().is_isolated; }, 20s));
   BOOST_REQUIRE(last.stop(world.now()));
-  BOOST_TEST((last.take_outcome(world.now()).stopping == stop_step::announce));
+  BOOST_TEST((last.take_outcome(world.now()).stopping == stop_step::hand_over));
+  BOOST_TEST(!last.may_await_peers());
 }
 
 BOOST_AUTO_TEST_CASE(is_taken_for_dead_by_nobody_when_it_has_stopped) {

@@ -1,5 +1,5 @@
-/// A node that gets stuck, or stays busy, in the way that the variable SCENARIO names, and returns
-/// from `main`. program_end_test.py runs it.
+/// A node that gets stuck, stays busy or loses a state, in the way that the variable SCENARIO
+/// names, and returns from `main`. program_end_test.py runs it.
 #include <atomic>
 #include <cerrno>
 #include <chrono>
@@ -22,9 +22,11 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/blocking_actor.hpp>
 #include <caf/event_based_actor.hpp>
+#include <caf/scoped_actor.hpp>
 #include <caf/stateful_actor.hpp>
 
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/cluster_main.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/leaving.hpp"
 #include "seam/runtime.hpp"
@@ -68,6 +70,40 @@ struct hanging_store final : caf_gossip::entity_store {
   caf_gossip::expected<void> save(text, text, text) override { hang(); }
   caf_gossip::expected<void> remove(text, text) override { hang(); }
 };
+
+struct unwritable_store final : caf_gossip::entity_store {
+  using text = const std::string&;
+  caf_gossip::expected<std::string> load(text, text) override { return ""; }
+  caf_gossip::expected<void> save(text, text, text) override { return remove({}, {}); }
+  caf_gossip::expected<void> remove(text, text) override {
+    return caf_gossip::fail(caf_gossip::errc::unreachable, "the disk is full");
+  }
+};
+
+caf::behavior counting_entity(caf::stateful_actor<int>* self, int) {
+  return {[self](int more) { return compat::state_of(self) += more; }};
+}
+
+void keep_unsaved_state(caf::actor_system& sys, caf_gossip::cluster& node) {
+  const caf_gossip::entity_options options{
+      .wait = 1h, .store = std::make_shared<unwritable_store>(), .save_after = 1h};
+  const caf::scoped_actor self{sys};
+  const auto counters = node.entities<int>("counter", counting_entity, options).value();
+  require(compat::call<int>(self, counters, 1h, 1, 1));
+}
+
+/// Shows that static destructors run.
+struct last_words {
+  ~last_words() { std::printf("static destructor\n"); }
+};
+
+int main_with_unsaved_state(caf::actor_system& sys) {
+  auto node = caf_gossip::cluster::of(sys);
+  require(node.start());
+  keep_unsaved_state(sys, node);
+  const char* const status = std::getenv("STATUS");
+  return status != nullptr ? std::stoi(status) : 0;
+}
 
 caf::behavior hanging_actor(caf::event_based_actor*, int) {
   return {[](int) { hang(); }};
@@ -157,6 +193,16 @@ void run_node(const std::string& scenario, caf::actor_system_config& cfg) {
   get_stuck(scenario, sys, node);
   if (scenario == "busy-actors")
     stay_busy(sys, node);
+  if (scenario.starts_with("unsaved")) {
+    static const last_words at_exit;
+    keep_unsaved_state(sys, node);
+  }
+  if (scenario == "unsaved-after-stop")
+    (void)node.stop();
+  if (scenario == "unsaved-after-exit-signal")
+    compat::send_exit(node.gossiper());
+  if (scenario == "unsaved-and-handled" && leaving && !leaving->leave())
+    say("handled");
   std::printf("buffered output\n");
   if (scenario == "continues-after-leave") {
     leaving.reset();
@@ -171,6 +217,9 @@ int main(int argc, char** argv) try {
   const std::string scenario = variable != nullptr ? variable : "";
   if (scenario == "signals")
     return follow_signals(), 0;
+  if (scenario == "unsaved-in-macro")
+    return caf_gossip::detail::main_with<>::run(caf_gossip::load, true, main_with_unsaved_state,
+                                                argc, argv);
   caf::actor_system_config cfg;
   caf_gossip::load(cfg);
   compat::set_policy(cfg, "sharing");

@@ -89,6 +89,29 @@ class ShutdownTimeout(Processes):
         self.assertRaises(subprocess.TimeoutExpired, self.unlimited.wait, max(0, self.busy_until - time.monotonic()))
 
 
+class FailedLeave(Processes):
+    def end(self, scenario, **environment):
+        """Returns the exit status and the output of a node that has reported its lost state once."""
+        process = self.start(scenario, "--gossip.leave-timeout=200ms", **environment)
+        output, errors = process.communicate(timeout=PATIENCE)
+        self.assertEqual(errors.count("caf_gossip: the leave has failed"), 1, errors)
+        self.assertIn("1 of type 'counter'", errors)
+        return process.returncode, output
+
+    def test_leave_on_return_fails_the_process_after_its_destructors(self):
+        for scenario in "unsaved", "unsaved-after-stop", "unsaved-after-exit-signal":
+            self.assertEqual(self.end(scenario), (1, "buffered output\nstatic destructor\n"), scenario)
+
+    def test_main_macro_replaces_only_the_status_0(self):
+        self.assertEqual(self.end("unsaved-in-macro")[0], 1)
+        self.assertEqual(self.end("unsaved-in-macro", STATUS="3")[0], 3)
+
+    def test_program_that_takes_the_result_keeps_its_status(self):
+        status, output = self.end("unsaved-and-handled")
+        self.assertEqual(status, 0)
+        self.assertIn("handled", output)
+
+
 class Signals(Processes):
     def start_as_process_1(self):
         """Returns the wrapper, and the program's process id outside its namespace."""

@@ -2,8 +2,8 @@
 /// those that need a seed that is always there.
 ///
 /// SIGHUP reads the keys again. SIGTERM and SIGINT leave the cluster and end the program. Exit
-/// codes: 0 = it has left, 1 = it could not start or has lost its id to a copy of its state
-/// directory, 2 = wrong settings, 70 = stuck after `shutdown-timeout`.
+/// codes: 0 = it has left, 1 = it could not start or leave, or has lost its id to a copy of its
+/// state directory, 2 = wrong settings, 70 = stuck after `shutdown-timeout`.
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
@@ -47,8 +47,9 @@ using tools::hooks;
 
 namespace {
 
-/// What leaving may take beyond its `shutdown_budget`, before the kernel ends the program.
-constexpr std::chrono::seconds end_limit{30};
+/// What leaving may take beyond its `shutdown_budget`, before the kernel ends the program. By
+/// default the sum is below `TimeoutStopSec` of gossipd.service.
+constexpr std::chrono::seconds end_limit{14};
 
 struct service_config : caf::actor_system_config {
   std::string hook;

@@ -153,9 +153,10 @@ struct directory_call {
 };
 
 /// To the delegate of this node (`cluster_module::set_delegate`). Answered when nothing is lost if
-/// the node leaves, or after about `limit`.
+/// the node leaves, after `stall` without progress, or after about `limit`.
 struct prepare_leave {
   std::chrono::milliseconds limit{};
+  std::chrono::milliseconds stall{};
 };
 
 // -- their fields, for CAF ------------------------------------------------------------------------
@@ -175,6 +176,6 @@ CAF_GOSSIP_FIELDS(run_round)
 CAF_GOSSIP_FIELDS(core_tick)
 CAF_GOSSIP_FIELDS(frames_arrived)
 CAF_GOSSIP_FIELDS(dismiss_subscribers, except)
-CAF_GOSSIP_FIELDS(prepare_leave, limit)
+CAF_GOSSIP_FIELDS(prepare_leave, limit, stall)
 
 } // namespace caf_gossip

@@ -40,9 +40,26 @@ void supervisor::stop() {
   released.swap(handler_);
 }
 
+void supervisor::set_leave_result(expected<void> result) {
+  const std::lock_guard guard{mutex_};
+  leave_result_ = std::move(result);
+}
+
+bool supervisor::is_stopped() const {
+  const std::lock_guard guard{mutex_};
+  return is_stopped_;
+}
+
 std::optional<not_ready_reason> supervisor::failure() const {
   const std::lock_guard guard{mutex_};
   return failure_;
+}
+
+expected<void> supervisor::result() const {
+  const std::lock_guard guard{mutex_};
+  if (failure_)
+    return fail(errc::invalid_state, failure_->what);
+  return leave_result_;
 }
 
 void supervisor::terminated(caf::actor_id actor, const std::string& reason) {

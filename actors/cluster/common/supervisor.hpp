@@ -1,4 +1,5 @@
-/// Notices when one of the node's own actors terminates before the node does.
+/// Notices when one of the node's own actors terminates before the node does, and keeps the result
+/// of the node's last leave.
 #pragma once
 
 #include <functional>
@@ -10,6 +11,7 @@
 
 #include <caf/actor_control_block.hpp>
 
+#include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/membership/readiness.hpp"
 
 namespace caf_gossip {
@@ -29,8 +31,12 @@ public:
   void release(caf::actor_id actor);
   /// The same for all actors, also for later ones.
   void stop();
+  void set_leave_result(expected<void> result);
 
+  [[nodiscard]] bool is_stopped() const;
   [[nodiscard]] std::optional<not_ready_reason> failure() const;
+  /// Errors: invalid_state after a `failure`; otherwise the error of the last leave.
+  [[nodiscard]] expected<void> result() const;
 
 private:
   void terminated(caf::actor_id actor, const std::string& reason);
@@ -39,6 +45,7 @@ private:
   failure_handler handler_;
   std::set<caf::actor_id> watched_;
   std::optional<not_ready_reason> failure_;
+  expected<void> leave_result_;
   bool is_stopped_ = false;
 };
 

@@ -7,6 +7,7 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/messages.hpp"
 #include "actors/cluster/facade/blocking_request.hpp"
 #include "actors/cluster/module/config_file.hpp"
@@ -52,6 +53,10 @@ void publish_first_topology(const cluster_module& module, std::chrono::milliseco
 expected<void> require_intact(const expected<void>& loaded, const cluster_module* owner) {
   if (const auto failure = loaded ? owner->supervision().failure() : std::nullopt)
     return fail(errc::invalid_state, failure->what);
+  if (loaded && owner->gossiper()
+      && has_ended(*caf::actor_cast<caf::abstract_actor*>(owner->gossiper())))
+    return fail(errc::invalid_state, "an exit signal has terminated this node's gossiper; use "
+                                     "stop() for a node that has to start again");
   return loaded;
 }
 

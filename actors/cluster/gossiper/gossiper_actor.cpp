@@ -1,11 +1,13 @@
 #include "actors/cluster/gossiper/gossiper_actor.hpp"
 
+#include <iostream>
 #include <string>
 #include <utility>
 
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
+#include <caf/exit_reason.hpp>
 
 #include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/notify.hpp"
@@ -68,6 +70,9 @@ void gossiper_actor::on_exit() {
 }
 
 gossiper_actor::behavior_type gossiper_actor::make_behavior() {
+  compat::set_exit_handler(*this, [this](caf::scheduled_actor*, caf::exit_msg& signal) {
+    on_exit_signal(signal.reason);
+  });
   auto& state = *context_.state;
   const auto read_apart = [this](const auto& what) {
     return compat::delegate(this, system().spawn<caf::hidden>(read_store, context_.state), what);
@@ -249,7 +254,7 @@ void gossiper_actor::started() {
                           caf::actor_cast<caf::strong_actor_ptr>(this));
   for (auto& answer : std::exchange(starting_, {}))
     fulfil(answer);
-  if (context_.supervision->failure()) // A starting node could not be stopped.
+  if (context_.supervision->failure() || exit_reason_) // A starting node could not be stopped.
     compat::tell(gossiper_actor_handle{this}, stop_gossip{});
 }
 
@@ -263,6 +268,7 @@ void gossiper_actor::start_failed(const caf::error& why) {
   is_autostart_ = false; // the next start is a new one
   for (auto& answer : std::exchange(starting_, {}))
     answer.deliver(why);
+  continue_exit();
 }
 
 // -- stop ---------------------------------------------------------------------------------------
@@ -300,10 +306,12 @@ void gossiper_actor::take(stop_step step) {
     case stop_step::none:
     case stop_step::announce:
       return;
-    case stop_step::hand_over:
-      return context_.directory
-                 ? have_done(step, context_.directory, budget.drain, prepare_leave{budget.drain})
-                 : done(step);
+    case stop_step::hand_over: {
+      if (!context_.directory)
+        return done(step);
+      const auto stall = context_.state->node().may_await_peers() ? budget.stall : milliseconds{};
+      return have_done(step, context_.directory, budget.drain, prepare_leave{budget.drain, stall});
+    }
     case stop_step::leave:
       return have_done<leave_finished>(step, context_.membership, budget.leave, leave_cluster{});
     case stop_step::shut_down:
@@ -323,16 +331,47 @@ void gossiper_actor::stopped() {
   unregister();
   if (has_ended(*caf::actor_cast<caf::abstract_actor*>(context_.membership))) // It has sent none.
     compat::send(this, context_.events, publish_events{{shutdown{}}});
-  auto answer = std::exchange(stopping_, std::nullopt); // none if the core has begun to stop
-  if (const auto why = std::exchange(stop_error_, {})) {
-    const auto ours = from_caf(why);
-    compat::send(this, context_.events,
-                 publish_events{{shutdown_failed{{}, ours.code, ours.text}}});
-    if (answer)
-      answer->deliver(to_caf(ours));
-  } else if (answer) {
-    fulfil(*answer);
+  const auto failure = std::exchange(stop_error_, {});
+  const auto result = failure ? tl::unexpected{from_caf(failure)} : expected<void>{};
+  report_leave(result);
+  if (auto answer = std::exchange(stopping_, std::nullopt)) { // none if the core has begun to stop
+    if (result)
+      fulfil(*answer);
+    else
+      answer->deliver(to_caf(result.error()));
   }
+  continue_exit();
+}
+
+/// Most leaves have no caller that reads the result, such as the one at the end of `main`.
+void gossiper_actor::report_leave(const expected<void>& result) {
+  context_.supervision->set_leave_result(result);
+  if (result)
+    return;
+  const auto& [code, text] = result.error();
+  compat::send(this, context_.events, publish_events{{shutdown_failed{{}, code, text}}});
+  if (context_.cfg.log_file != "stderr")
+    std::cerr << "caf_gossip: the leave has failed: " + text + '\n';
+}
+
+void gossiper_actor::on_exit_signal(const caf::error& reason) {
+  if (!reason) // CAF ignores `normal` too.
+    return;
+  if (context_.supervision->is_stopped()) // The module ends, and has waited for the leave.
+    return quit(reason);
+  exit_reason_ = reason;
+  continue_exit();
+}
+
+void gossiper_actor::continue_exit() {
+  if (!exit_reason_ || !starting_.empty())
+    return;
+  if (const auto state = context_.state->status().state;
+      state == gossiper_state::running || state == gossiper_state::stopping)
+    return compat::tell(gossiper_actor_handle{this}, stop_gossip{});
+  if (exit_reason_ == caf::exit_reason::user_shutdown)
+    context_.supervision->release(id());
+  quit(exit_reason_);
 }
 
 /// The registry neither overwrites an entry nor forgets it when its actor ends.

@@ -2,6 +2,7 @@
 ///
 /// created → running → stopping → stopped → running ... The core has the steps of a start and of a
 /// stop. This actor asks the transport and the membership for their parts, and answers the callers.
+/// An exit signal stops the node, and then terminates the actor.
 ///
 /// The core is shared. This actor lets time pass in it, hands it what the
 /// network brings, and carries out what comes out of it, whoever called it. It sends and receives
@@ -60,7 +61,7 @@ struct gossiper_context {
   /// Gets `prepare_leave` before this node leaves. May be nobody.
   caf::actor directory;
   std::shared_ptr<actor_thread> thread = nullptr;
-  std::shared_ptr<const supervisor> supervision = std::make_shared<supervisor>();
+  std::shared_ptr<supervisor> supervision = std::make_shared<supervisor>();
 };
 
 class gossiper_actor : public in_turn<gossiper_actor_handle::base> {
@@ -89,6 +90,10 @@ private:
   void have_done(stop_step step, const Handle& by, milliseconds limit, Message what);
   void done(stop_step step);
   void stopped();
+  void report_leave(const expected<void>& result);
+  void on_exit_signal(const caf::error& reason);
+  /// After an exit signal: awaits a start, stops a running node, or terminates.
+  void continue_exit();
   void unregister();
 
   [[nodiscard]] caf::result<state_metrics> metrics() const;
@@ -111,6 +116,8 @@ private:
   std::vector<void_promise> starting_;
   std::optional<void_promise> stopping_;
   caf::error stop_error_;
+  /// Of an exit signal that waits for the node to stop.
+  caf::error exit_reason_;
   /// Frames that had no time yet.
   std::deque<net::inbound> arrived_;
 };

@@ -29,6 +29,7 @@
 #include "actors/cluster/module/settings_audit.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/incarnation.hpp"
+#include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/member_access.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
 #include "seam/event_group.hpp"
@@ -389,9 +390,10 @@ void cluster_module::stop() {
   watchdog_->enter("waiting for a handler or a store call to return");
 }
 
-void cluster_module::finish() {
+expected<void> cluster_module::finish() {
   leave_and_dismiss();
   watchdog_->release();
+  return supervisor_->result();
 }
 
 void cluster_module::leave_and_dismiss() {
@@ -440,16 +442,19 @@ void cluster_module::leave() {
   caf::scoped_actor self{system_, true};
   // A node that never started answers at once.
   const auto limit = shutdown_limit();
-  const auto await_stop = [&](const caf::error& why) {
-    // No caller gets this error, which names the entity states that did not make the deadline.
-    if (why == errc::invalid_state && settings_->shutdown_timeout.count() > 0
-        && settings_->log_file.empty())
-      std::cerr << "caf_gossip: " << from_caf(why).text << '\n';
-    if (from_caf(why).code == errc::already_stopped) // Somebody else has begun it.
-      (void)state_->wait_until([this] { return state_->status().state == gossiper_state::stopped; },
-                               limit);
-  };
-  compat::request(self, gossiper_, limit, stop_gossip{}).receive([]() {}, await_stop);
+  const auto is_stopped = [this] { return state_->status().state == gossiper_state::stopped; };
+  auto code = errc::none;
+  compat::request(self, gossiper_, limit, stop_gossip{})
+      .receive([]() {}, [&code](const caf::error& failure) { code = from_caf(failure).code; });
+  if (code == errc::already_stopped && state_->wait_until(is_stopped, limit))
+    // Another caller has begun the leave. The gossiper responds after it has stored the result.
+    compat::request(self, gossiper_, end_limit, get_gossiper_status{})
+        .receive([](const gossiper_status&) {}, [](const caf::error&) {});
+  if ((code == errc::already_stopped || code == errc::timeout) && !is_stopped()) {
+    const auto reason = "it has not ended within " + rough(limit);
+    std::cerr << "caf_gossip: the leave has failed: " + reason + '\n';
+    supervisor_->set_leave_result(fail(errc::timeout, reason));
+  }
 }
 
 void cluster_module::retire(const caf::actor& actor) const {

@@ -83,12 +83,13 @@ public:
 
   void init(caf::actor_system_config& cfg) override;
   void start() override;
-  /// Leaves the cluster for at most `leave-timeout`, then ends all actors and closes all sockets.
+  /// Leaves the cluster within `shutdown_limit`, then ends all actors and closes all sockets.
   void stop() override;
   /// What the end of `main` needs before the actor system waits for its actors: leaves, and ends
   /// those that watch the cluster or are published in it. So does `stop`. Both may end the
-  /// process; see `exit_watchdog`.
-  void finish();
+  /// process; see `exit_watchdog`. Errors: those of `supervisor::result`, which are printed
+  /// already.
+  expected<void> finish();
 
   // -- for the facade -----------------------------------------------------------------------------
 

@@ -11,6 +11,7 @@
 #include <caf/config_option.hpp>
 #include <caf/config_option_set.hpp>
 
+#include "caf_gossip/base/config/list_settings.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "seam/module/options.hpp"
@@ -134,6 +135,9 @@ std::string_view similar_setting(std::string_view name) {
 
 std::string unknown_setting(std::string_view name) {
   const auto text = "unknown setting " + full_setting_name(printable(name)) + "; ";
+  if (const auto* parent = find_setting(name.substr(0, name.find('.'))))
+    if (const auto hint = detail::list_form_hint(*parent); !hint.empty())
+      return text + full_setting_name(parent->name) + " is not a group" + hint;
   if (const auto similar = similar_setting(name); !similar.empty())
     return text + "did you mean " + full_setting_name(similar) + "?";
   std::string names;

@@ -28,9 +28,9 @@
 #include "actors/cluster/module/option_names.hpp"
 #include "actors/cluster/module/program_options.hpp"
 #include "actors/cluster/module/syntax_hint.hpp"
+#include "caf_gossip/base/config/list_settings.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/config/settings_file.hpp"
-#include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/member_access.hpp"
 #include "caf_gossip/net/text_file.hpp"
@@ -72,17 +72,6 @@ concept word = requires(Field& to) {
   read_value(std::string_view{}, to);
 };
 
-/// Reads `a=1,b=2` or `[a=1, b=2]`. CAF 0.17 ends a string without quotes at '='.
-caf::config_value parse_assignments(std::string_view text) {
-  if (text.starts_with('[') && text.ends_with(']'))
-    text = text.substr(1, text.size() - 2);
-  std::vector<std::string> items;
-  std::istringstream stream{std::string{text}};
-  for (std::string item; std::getline(stream, item, ',');)
-    items.emplace_back(trimmed(item));
-  return to_caf_value(items);
-}
-
 /// Parses like CAF on the command line. What is no value of the type is taken as a file would take
 /// it, or as a text.
 template <class Field>
@@ -92,9 +81,9 @@ caf::config_value parse_anything(std::string_view text) {
       return to_caf_value(value);
   if (auto value = compat::parse_as<cli_type<Field>>(text))
     return std::move(*value);
+  // CAF 0.17 ends a string without quotes at its own punctuation, such as '=' and '['.
   if constexpr (std::is_same_v<Field, std::vector<std::string>>)
-    if (text.find('=') != std::string_view::npos && text.find('"') == std::string_view::npos)
-      return parse_assignments(text);
+    return to_caf_value(detail::split_list(text));
   if (auto value = caf::config_value::parse(view(text)))
     return std::move(*value);
   return caf::config_value{std::string{text}};
@@ -117,6 +106,13 @@ bool take(const caf::config_value& from, Field& to) {
   if (value)
     to = *value;
   return static_cast<bool>(value);
+}
+
+/// A string means what it does on the command line.
+bool take(const caf::config_value& from, std::vector<std::string>& to) {
+  using list = std::vector<std::string>;
+  const auto* text = caf::get_if<std::string>(&from);
+  return take<list>(text != nullptr ? parse_anything<list>(*text) : from, to);
 }
 
 bool take(const caf::config_value& from, double& to) {
@@ -163,11 +159,9 @@ bool take(const file_value& from, std::string& to) {
   return from.is == file_value::kind::text;
 }
 
-/// One text is a list of one.
 bool take(const file_value& from, std::vector<std::string>& to) {
-  const bool is_one = from.is == file_value::kind::text;
-  to = is_one ? std::vector{from.text} : from.items;
-  return is_one || from.is == file_value::kind::texts;
+  to = from.items;
+  return from.is == file_value::kind::texts;
 }
 
 /// For a value of another type. Says what people forget most often.
@@ -184,7 +178,7 @@ auto wrong_type(const setting& what, const Field& field, const std::string& writ
     text += "; write an integer without '.' or ','";
   else if (!word<Field> && written.find('"') == std::string::npos)
     text += "; strings need double quotes";
-  return refuse(std::move(text));
+  return refuse(text + detail::list_form_hint(what));
 }
 
 expected<void> set_field(config& to, const setting& what, const caf::config_value& value) {
@@ -325,7 +319,8 @@ expected<caf::config_value> gossip_value(std::string_view name, const file_value
     if (!(is_like_argument ? take(parse_anything<Field>(value.text), field) : take(value, field)))
       return wrong_type(*what, field, value.source);
     if (!accepts(*what, field))
-      return refuse(refusal_text(name, value.source, allowed(*what, field)));
+      return refuse(refusal_text(name, value.source,
+                                 allowed(*what, field) + detail::invalid_entry_hint(*what, field)));
     return to_caf_value(field);
   });
 }

@@ -90,7 +90,8 @@ expected<node_id> cluster::owner_of(const std::string& kind, const caf::message&
 
 expected<std::vector<entity_census>> cluster::entities_of(std::string_view kind) const {
   return require_entities(require_module(), owner()).and_then([&](entity_services* services) {
-    return services->entities().stats().read(system(), kind);
+    return services->directory()->require_joined().and_then(
+        [&] { return services->entities().stats().read(system(), kind); });
   });
 }
 

@@ -125,13 +125,15 @@ private:
     return std::max<caf::timespan>(op.deadline - clock().now(), std::chrono::milliseconds{1});
   }
 
-  /// The result is not empty. Errors: already_stopped, disabled, actor_not_found.
+  /// The result is not empty. Errors: already_stopped, disabled, not_started, actor_not_found.
   [[nodiscard]] expected<actor_listing> hosts_of(const std::string& type) const {
     const auto directory = directory_.lock();
     if (!directory)
       return fail(errc::already_stopped, "this program is terminating");
     if (const auto enabled = directory->require_enabled(); !enabled)
       return tl::unexpected<error>{enabled.error()};
+    if (const auto joined = directory->require_joined(); !joined)
+      return tl::unexpected<error>{joined.error()};
     const host_directory hosts{directory->index()};
     if (auto gates = hosts.hosts_of(type); !gates.empty())
       return gates;

@@ -19,6 +19,9 @@ namespace {
 /// The hosts of `type`, or of any type if it is empty. Unlike the registry, gossip also names the
 /// hosts that are excluded or unfit, which an operator must be able to ask.
 expected<std::set<node_id>> surveyed_hosts(caf::actor_system& sys, const std::string& type) {
+  if (const auto* services = entity_services::of(sys))
+    if (const auto joined = services->directory()->require_joined(); !joined)
+      return tl::unexpected<error>{joined.error()};
   const auto published = published_entity_hosts(cluster::of(sys), type);
   if (!published)
     return tl::unexpected<error>{published.error()};

@@ -105,7 +105,7 @@ public:
   }
 
   /// Returns all actors with this name and interface; those of this node come first, then those in
-  /// its zone.
+  /// its zone. Errors: not_started, until this node has joined.
   template <class Handle = caf::actor>
   [[nodiscard]] expected<std::vector<Handle>> find_all(std::string_view name) const {
     return find_actors(name, wanted<Handle>())
@@ -183,7 +183,8 @@ public:
 
   /// Sends a request to each selected actor, and returns when all have responded or `timeout` has
   /// passed. Delivery is at-most-once, and no actor is no error. Not for the handlers of actors:
-  /// these send their request to a `collector`. Errors: invalid_argument.
+  /// these send their request to a `collector`. Errors: invalid_argument; not_started, if this node
+  /// is not running or does not join within `timeout`.
   template <class Result, class... Values>
   [[nodiscard]] expected<std::vector<member_response<Result>>>
   ask_all(const actor_selection& actors, detail::any_duration timeout, Values&&... values) const {
@@ -191,7 +192,8 @@ public:
         .map([](const collected_responses& all) { return all.as<Result>(); });
   }
   /// Returns an actor that does the same with each request, and responds with
-  /// `collected_responses`. Give that request a longer timeout than `timeout`.
+  /// `collected_responses`. Give that request a longer timeout than `timeout`. It fails with
+  /// not_started until this node has joined.
   [[nodiscard]] expected<caf::actor> collector(const actor_selection& actors,
                                                detail::any_duration timeout) const;
 
@@ -292,7 +294,7 @@ public:
   /// Returns what each host of this kind has, or of all kinds, as it was up to a second ago.
   /// Sorted by kind and member. With more than six members it asks the hosts, and waits up to a
   /// second for them; without `gossip.actors-enabled` it then returns older values.
-  /// Errors: not_started.
+  /// Errors: not_started, until this node has joined.
   [[nodiscard]] expected<std::vector<entity_census>> entities_of(std::string_view kind = {}) const;
 
   /// Chooses a member with actors enabled. Calls are independent, so `round_robin` is random here.

@@ -23,7 +23,7 @@
 ///
 /// It calls `load_cluster`, reads the settings with `parse`, and leaves the cluster when `caf_main`
 /// ends. It prints invalid settings and exits with 2, or an exception of `caf_main` and exits
-/// with 1.
+/// with 1. A failed leave turns the status 0 into 1.
 #define CAF_GOSSIP_CLUSTER_MAIN(...)                                                               \
   int main(int argc, char** argv) { /* NOLINT(bugprone-exception-escape) */                        \
     return ::caf_gossip::detail::main_with<__VA_ARGS__>::run(::caf_gossip::load_cluster, false,    \
@@ -69,15 +69,16 @@ struct main_with {
       return 2;
     }
     caf::actor_system sys{cfg};
-    const leave_on_return leaving{sys};
+    leave_on_return leaving{sys};
+    int status = 1;
     try {
-      return body(sys, static_cast<const Config&>(cfg)...);
+      status = body(sys, static_cast<const Config&>(cfg)...);
     } catch (const tl::bad_expected_access<error>& failure) {
       std::cerr << argv[0] << ": " << failure.error().text << '\n';
     } catch (const std::exception& failure) {
       std::cerr << argv[0] << ": " << failure.what() << '\n';
     }
-    return 1;
+    return !leaving.leave() && status == 0 ? 1 : status;
   }
 };
 

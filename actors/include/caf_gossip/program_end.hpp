@@ -20,8 +20,9 @@ namespace caf_gossip {
 ///
 /// It also releases the program's factories, stores and callbacks, and so the actors they hold.
 ///
-/// With `shutdown-timeout`, a stuck handler or store call then ends the process with status 70.
-/// Docs: operate/deployment.md.
+/// If the node has failed, or its last leave has, the process exits with status 1, whatever `main`
+/// returns. With `shutdown-timeout`, a stuck handler or store call ends the process with status
+/// 70. Docs: operate/deployment.md.
 class leave_on_return {
 public:
   explicit leave_on_return(caf::actor_system& sys) : node_(member_access::of(sys)) {}
@@ -30,8 +31,13 @@ public:
   leave_on_return(const leave_on_return&) = delete;
   leave_on_return& operator=(const leave_on_return&) = delete;
 
+  /// Does the work of the destructor now, and leaves the exit status to the caller. Later calls do
+  /// nothing. Errors: those of `stop`, and invalid_state if the node has failed.
+  [[nodiscard]] expected<void> leave();
+
 private:
   member_access node_;
+  bool has_left_ = false;
 };
 
 /// Waits until the process gets SIGTERM or SIGINT, and returns the number of the signal. The next

@@ -18,6 +18,8 @@ namespace caf_gossip {
 
 namespace {
 
+constexpr const char* unjoined_hint = "; this node has not joined a cluster";
+
 std::string text_of(const actor_interface& what) {
   if (what.empty())
     return "caf::actor";
@@ -89,6 +91,13 @@ expected<void> actor_directory::require_member(std::string_view action) const {
   return {};
 }
 
+expected<void> actor_directory::require_joined() const {
+  if (knows_cluster())
+    return {};
+  return fail(errc::not_started, "this node has not joined a cluster, so it does not know the "
+                                 "other members; call await_joined, or run gossipctl doctor");
+}
+
 expected<void> actor_directory::require_open(const caf::strong_actor_ptr& actor) const {
   if (!is_closed_)
     return {};
@@ -134,7 +143,8 @@ expected<caf::strong_actor_ptr> actor_directory::find(std::string_view name,
   if (auto enabled = require_enabled(); !enabled)
     return tl::unexpected<error>{enabled.error()};
   const auto listing = own_zone_.sorted(index_->find(name));
-  expected<void> fits = fail(errc::actor_not_found, "no actor is published as " + in_quotes(name));
+  expected<void> fits = fail(errc::actor_not_found, "no actor is published as " + in_quotes(name)
+                                                        + (knows_cluster() ? "" : unjoined_hint));
   for (const auto& listed : *listing)
     if (fits = check_interface(name, listed->interface, wanted); fits)
       return listed->handle();
@@ -143,7 +153,7 @@ expected<caf::strong_actor_ptr> actor_directory::find(std::string_view name,
 
 expected<std::vector<caf::strong_actor_ptr>>
 actor_directory::find_all(std::string_view name, const actor_interface& wanted) const {
-  return require_enabled().map([&] {
+  return require_enabled().and_then([this] { return require_joined(); }).map([&] {
     std::vector<caf::strong_actor_ptr> result;
     const auto listing = own_zone_.sorted(index_->find(name));
     for (const auto& listed : *listing)
@@ -197,7 +207,7 @@ error actor_directory::not_published(errc code, std::string_view name,
   const auto text = "no actor was published as " + in_quotes(name);
   if (is_closed_)
     return {errc::already_stopped, text + " before this program terminated"};
-  return {code, text + " within " + rough(limit)};
+  return {code, text + " within " + rough(limit) + (knows_cluster() ? "" : unjoined_hint)};
 }
 
 void actor_directory::report(std::string subject, std::string reason) {

@@ -53,6 +53,10 @@ public:
   [[nodiscard]] expected<void> require_enabled() const;
   /// Errors: invalid_state on a client, which cannot do `action`.
   [[nodiscard]] expected<void> require_member(std::string_view action) const;
+  /// Does the index have the actors of the other members? Before that, "none" is no answer.
+  [[nodiscard]] bool knows_cluster() const { return state_->is_whole(); }
+  /// Errors: not_started unless `knows_cluster`.
+  [[nodiscard]] expected<void> require_joined() const;
   /// Errors: already_stopped after `close`; `actor` is terminated then.
   expected<void> require_open(const caf::strong_actor_ptr& actor) const;
 
@@ -68,7 +72,7 @@ public:
   /// wrong_interface.
   [[nodiscard]] expected<caf::strong_actor_ptr> find(std::string_view name,
                                                      const actor_interface& wanted) const;
-  /// Returns the actors with this name that have the interface.
+  /// Returns the actors with this name that have the interface. Errors: disabled, not_started.
   [[nodiscard]] expected<std::vector<caf::strong_actor_ptr>>
   find_all(std::string_view name, const actor_interface& wanted) const;
 

@@ -9,6 +9,7 @@
 
 #include "actors/cluster/common/clocks.hpp"
 #include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/cluster/facade/blocking_request.hpp"
 #include "actors/entities/entity_services.hpp"
@@ -40,6 +41,16 @@ expected<actor_directory*> directory_of(const expected<void>& loaded, const clus
       return layer->directory().get();
     return missing_full_library("this call");
   });
+}
+
+/// Does not wait on a node that is not running, or in virtual time.
+void await_join_in_progress(const cluster_module& owner, std::chrono::milliseconds limit) {
+  const auto& state = *owner.state();
+  const auto is_over = [&state] {
+    return state.is_whole() || state.status().state != gossiper_state::running;
+  };
+  if (!is_deterministic(owner.system()) && !is_over())
+    (void)state.wait_until(is_over, limit);
 }
 
 } // namespace
@@ -91,8 +102,12 @@ expected<void> cluster::await_actors(std::string_view name, std::size_t count,
                                      detail::any_duration limit) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) -> expected<void> {
     const auto& index = all->index();
-    if (index.wait_until([&] { return index.find(name)->size() >= count; }, deadline_after(limit)))
+    const auto deadline = deadline_after(limit);
+    if (index.wait_until([&] { return index.find(name)->size() >= count; }, deadline)) {
+      // The actors arrive just before the join ends, and `find_all` often follows.
+      await_join_in_progress(*owner(), time_until(deadline));
       return {};
+    }
     if (all->is_closed())
       return tl::unexpected<error>{all->not_published(errc::timeout, name, limit)};
     return fail(errc::timeout, std::to_string(index.find(name)->size()) + " of "
@@ -150,6 +165,12 @@ expected<collected_responses> cluster::collect(const actor_selection& actors,
                                                caf::message request) const {
   collected_responses result;
   const auto take = [&](collected_responses& all) { result = std::move(all); };
+  if (const auto all = directory_of(require_module(), owner());
+      all && (*all)->wire() && !(*all)->knows_cluster()) {
+    const auto deadline = deadline_after(timeout);
+    await_join_in_progress(*owner(), timeout);
+    timeout = time_until(deadline);
+  }
   return collector(actors, timeout)
       .and_then([&](const caf::actor& receiver) {
         return detail::ask_and_wait(system(), receiver,

@@ -230,6 +230,8 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
              : tl::unexpected<error>{error{errc::send_failed, "the connection is closed"}};
   if (sent)
     count_sent(content_bytes);
+  if (sent && message.mid.is_response())
+    ++wire_->counters().responses_sent;
   if (sent && *sent)
     flush_soon(stream, sys, is_own_unit ? ctx : nullptr);
   // The end of the connection may have failed the request before.

@@ -142,6 +142,8 @@ public:
   /// Returns no error unless it is blocked.
   [[nodiscard]] caf::error block_reason() const;
   [[nodiscard]] bool is_draining() const;
+  /// Counts the requests that `drain` waits for.
+  [[nodiscard]] std::size_t requests_in_flight() const { return in_flight_; }
   /// Returns the stream that this node writes to, or nothing.
   [[nodiscard]] std::shared_ptr<net::letter_stream> first_stream() const;
   [[nodiscard]] std::vector<std::shared_ptr<net::letter_stream>> streams() const;

@@ -22,6 +22,8 @@ struct link_counters {
   std::atomic<std::uint64_t> clients_refused{0};
   std::atomic<std::uint64_t> messages_sent{0};
   std::atomic<std::uint64_t> messages_received{0};
+  /// The responses among `messages_sent`.
+  std::atomic<std::uint64_t> responses_sent{0};
   std::atomic<std::uint64_t> dials_deferred{0};
   std::atomic<std::uint64_t> relay_searches_deferred{0};
   /// See `tracing_metrics`.

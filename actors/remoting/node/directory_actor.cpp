@@ -84,9 +84,9 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
     return;
   observe_links(post);
   spawner_ = std::make_shared<remote_spawner>(context_.directory, context_.counter);
-  shutdown_.emplace(shutdown_driver::dependencies{
-      *this, *wire, directory.local(), directory.remote(), *context_.entities, post,
-      directory.is_client(), shutdown_budget_of(context_.cfg).singletons});
+  shutdown_.emplace(shutdown_driver::dependencies{*this, *wire, directory.local(),
+                                                  directory.remote(), *context_.entities, post,
+                                                  directory.is_client()});
   wire->start(
       [this, post](const std::shared_ptr<peer_connection>& link) {
         post([this, link] {
@@ -449,7 +449,8 @@ caf::result<void> directory_actor::begin_shutdown(const prepare_leave& request) 
   if (!shutdown_)
     return {};
   auto promise = make_response_promise<void>();
-  shutdown_->begin(request.limit, promise);
+  const auto singletons = shutdown_budget_of(context_.cfg).singletons;
+  shutdown_->begin({request.limit, request.stall, singletons}, promise);
   tick();
   return promise;
 }

@@ -97,6 +97,8 @@ public:
       return;
     if (!request->sender || !request->mid.is_request())
       return refuse(*request, errc::invalid_argument, "a collector accepts only requests");
+    if (const auto joined = directory_->require_joined(); !joined)
+      return directory_->wire()->give_up(*request, to_caf(joined.error()));
     if (!directory_->index().has_room_for_waiter())
       return refuse(*request, errc::limit_reached, "too many requests are waiting for actors");
     auto actors = *directory_->index().find(name_);

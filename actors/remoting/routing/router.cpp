@@ -79,6 +79,8 @@ void router::forward(const zone_filter::listing_ptr& all, const actor_listing& t
 
 /// Without labels, actors that are not admitted have a wrong interface, which waiting cannot fix.
 bool router::must_wait(const actor_listing& all, const actor_listing& admitted) const {
+  if (chooser_.is_broadcast() && !directory_->knows_cluster()) // It would reach only some actors.
+    return true;
   return filter_.selector().is_enabled() ? admitted.empty() : all.empty();
 }
 
@@ -106,7 +108,8 @@ void router::wait() {
   const auto resume = [self = caf::strong_actor_ptr{ctrl()}](bool) {
     static_cast<router*>(self->get())->wake();
   };
-  if (filter_.selector().is_enabled())
+  // The index announces neither labels nor the join.
+  if (filter_.selector().is_enabled() || (chooser_.is_broadcast() && !directory_->knows_cluster()))
     directory_->await(timer_name(id()), std::min<duration>(left, label_selector::poll_interval),
                       resume);
   else
@@ -130,6 +133,9 @@ void router::wake() {
       auto failure = directory_->not_published(errc::actor_not_found, name_, limits_.wait);
       failure.text += filter_.selector().suffix();
       failure.text += singleton_suffix(home_system(), *directory_, name_);
+      if (const auto joined = directory_->require_joined();
+          !joined && chooser_.is_broadcast() && !directory_->is_closed())
+        failure = joined.error();
       directory_->wire()->give_up(*next, to_caf(failure));
     } else {
       forward(all, *admitted, std::move(next), nullptr);

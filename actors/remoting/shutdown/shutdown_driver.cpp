@@ -8,18 +8,21 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/messages/directory_messages.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "seam/errors.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
 
-void shutdown_driver::begin(std::chrono::milliseconds limit, void_promise promise) {
-  limit_ = limit;
+void shutdown_driver::begin(const drain_limits& limits, void_promise promise) {
+  limits_ = limits;
   promises_.push_back(std::move(promise));
-  core_.begin(limit, deps_.singleton_time_min, deps_.self.clock().now());
+  core_.begin(limits, deps_.self.clock().now());
 }
 
 time_point shutdown_driver::poll() {
+  if (const auto now = deps_.self.clock().now(); core_.is_sample_due(now))
+    core_.observe(sample(), now);
   while (const auto step = core_.next_step(deps_.self.clock().now()))
     execute(*step);
   assert(promises_.empty() == (core_.phase() == shutdown_phase::idle));
@@ -29,6 +32,20 @@ time_point shutdown_driver::poll() {
 void shutdown_driver::on_drain_request(const caf::node_id& peer, void_promise promise) {
   deps_.remote.drain(peer, actor_down_cause::withdrawn,
                      make_token([promise = std::move(promise)]() mutable { fulfil(promise); }));
+}
+
+drain_sample shutdown_driver::sample() const {
+  drain_sample result{.responses_sent = deps_.wire.counters().responses_sent};
+  for (const auto& type : deps_.entities.all())
+    type.region->decide([&result](const entity_core& core, time_point) {
+      result.entity_backlog += core.handoff_backlog();
+    });
+  for (const auto& peer : deps_.wire.peers()) {
+    result.requests_in_flight += peer->requests_in_flight();
+    for (const auto& stream : peer->streams())
+      result.transfers += stream->backlog_progress();
+  }
+  return result;
 }
 
 void shutdown_driver::execute(shutdown_step step) {
@@ -47,17 +64,30 @@ void shutdown_driver::execute(shutdown_step step) {
       return deps_.remote.drain({}, actor_down_cause::member_gone, token_for(core_.add_task()));
     case shutdown_step::finish:
       return finish();
+    case shutdown_step::hurry_entities:
+      return hurry_entities();
   }
 }
 
 void shutdown_driver::hand_over_entities() {
   for (const auto& type : deps_.entities.all()) {
     const auto task = core_.add_task();
-    compat::request(&deps_.self, type.manager, limit_, hand_over{})
+    compat::request(&deps_.self, type.manager, limits_.drain, hand_over{})
         .then([this, task,
                region = type.region] { region->subscriptions().delay_leave(token_for(task)); },
               [this, task](const caf::error&) { complete_later(task); });
   }
+}
+
+/// In the manager's mailbox, this follows the `hand_over` that begins the leave.
+void shutdown_driver::hurry_entities() {
+  const duration rest = limits_.stall / 2;
+  for (const auto& type : deps_.entities.all())
+    compat::tell(type.manager, directory_call{[region = type.region, rest] {
+                   region->drive(nullptr, [rest](entity_core& core, time_point now) {
+                     core.hurry_leave(rest, now);
+                   });
+                 }});
 }
 
 void shutdown_driver::drain_peers() {
@@ -77,7 +107,8 @@ void shutdown_driver::drain_peers() {
         return complete_later(task); // Without a connection no request is in flight.
       deps_.post([this, task] { core_.unacknowledged(task, deps_.self.clock().now()); });
     };
-    compat::request(&deps_.self, peer->proxy_of(remoting::gate_number, {}), limit_, farewell{})
+    compat::request(&deps_.self, peer->proxy_of(remoting::gate_number, {}), limits_.drain,
+                    farewell{})
         .then([this, task] { complete_later(task); }, on_error);
   }
 }

@@ -6,7 +6,6 @@
 /// Invariant: after `poll`, promises are open exactly while the machine is not idle.
 #pragma once
 
-#include <chrono>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -39,14 +38,13 @@ public:
     const entity_types& entities;
     local_registry::executor post;
     bool is_client = false;
-    std::chrono::milliseconds singleton_time_min{};
   };
 
   explicit shutdown_driver(dependencies deps) : deps_(std::move(deps)) {}
 
   /// Fulfils `promise` when this node may leave. Errors: invalid_state, when entity states were
   /// lost.
-  void begin(std::chrono::milliseconds limit, void_promise promise);
+  void begin(const drain_limits& limits, void_promise promise);
   /// Carries out the steps that are due. Returns the next deadline.
   time_point poll();
 
@@ -57,8 +55,10 @@ public:
 private:
   using task_id = graceful_shutdown::task_id;
 
+  [[nodiscard]] drain_sample sample() const;
   void execute(shutdown_step step);
   void hand_over_entities();
+  void hurry_entities();
   void drain_peers();
   void stop_singletons();
   void finish();
@@ -70,7 +70,7 @@ private:
 
   const dependencies deps_;
   graceful_shutdown core_;
-  std::chrono::milliseconds limit_{};
+  drain_limits limits_;
   std::vector<void_promise> promises_;
   expected<void> result_;
 };

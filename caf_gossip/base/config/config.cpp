@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "caf_gossip/base/authority.hpp"
+#include "caf_gossip/base/config/list_settings.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/labels.hpp"
 
@@ -18,7 +19,8 @@ expected<void> check_bounds(const config& cfg) {
   expected<void> result;
   for_each_setting(cfg, [&result](const setting& what, const auto& value) {
     if (result && !accepts(what, value))
-      result = refuse(what.name, show(value), allowed(what, value));
+      result = refuse(what.name, show(value),
+                      allowed(what, value) + detail::invalid_entry_hint(what, value));
   });
   return result;
 }

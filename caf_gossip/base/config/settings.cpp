@@ -320,8 +320,8 @@ constexpr setting settings_table[] = {
      "Members that a new cluster needs before it runs entities and singletons; 0 = not set",
      from_to(0, 16384), everyday},
     {"shutdown-timeout", &config::shutdown_timeout,
-     "Upper bound for the whole graceful shutdown; 0 = derived from leave-timeout and "
-     "request-timeout",
+     "Upper bound for the whole graceful shutdown; 0 = up to 25s while the drain makes "
+     "progress",
      from_to(0, one_hour), everyday},
 
     {"security-certificate-file", &config::security_certificate_file,
@@ -462,7 +462,7 @@ constexpr setting settings_table[] = {
      "Wait before forming a cluster alone if the seeds resolve to no address", from_to(0, one_hour),
      timing},
     {"leave-timeout", &config::leave_timeout,
-     "Wait for the drain and entity handoff, and again for peers to acknowledge the leave",
+     "Wait for progress of the drain, and again for peers to acknowledge the leave",
      from_to(0, one_hour), timing},
     {"leaving-timeout", &config::leaving_timeout, "Time until a leaving member is removed",
      from_to(1, one_hour), timing},

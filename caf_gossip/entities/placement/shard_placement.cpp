@@ -301,6 +301,11 @@ bool shard_placement::is_empty() const {
   return !view_.may_run || !has_hosts() || std::ranges::none_of(shards_, is_needed);
 }
 
+std::size_t shard_placement::shards_held() const {
+  const auto unheld = std::ranges::count(shards_, role::none, &shard_entry::held_as);
+  return shards_.size() - static_cast<std::size_t>(unheld) + orphans_.size();
+}
+
 std::vector<const entity_states*> shard_placement::states_not_handed_over() const {
   std::vector<const entity_states*> result;
   for (const auto& entry : shards_)

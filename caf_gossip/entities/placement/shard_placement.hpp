@@ -160,6 +160,8 @@ public:
   [[nodiscard]] bool runs_one_side() const { return runs_one_side_; }
   /// This member owns no shards, and keeps no states that another host can still take over.
   [[nodiscard]] bool is_empty() const;
+  /// Counts the shards of which this member keeps states for others, or as their owner.
+  [[nodiscard]] std::size_t shards_held() const;
   /// Returns the states that no successor is known to have, and no living owner.
   [[nodiscard]] std::vector<const entity_states*> states_not_handed_over() const;
   /// About the bytes that these states take in a message.

@@ -148,6 +148,7 @@ void link::wait_for_room() {
                      [self = shared_from_this(), since = now()](const boost::system::error_code&) {
                        guard lock{self->mutex_};
                        assert(self->state_ == write_state::blocked);
+                       ++self->backlog_progress_;
                        self->is_network_slow_ = now() - since > slow_network_wait;
                        self->state_ = write_state::idle;
                        self->write(lock);

@@ -15,6 +15,7 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -63,6 +64,7 @@ public:
   void later(std::function<void()> task) override;
   void close(const std::string& reason) override;
   [[nodiscard]] bool is_trusted() const override { return !trust_ || trust_(); }
+  [[nodiscard]] std::uint64_t backlog_progress() const override { return backlog_progress_; }
 
 private:
   using guard = std::unique_lock<std::mutex>;
@@ -87,6 +89,8 @@ private:
   const std::shared_ptr<flush_timer> timer_;
   const std::function<bool()> trust_;
   const std::unique_ptr<tls_channel> tls_;
+  /// How often a full socket has had room again.
+  std::atomic<std::uint64_t> backlog_progress_{0};
 
   std::mutex mutex_;
   letter_queue queue_;

@@ -8,11 +8,14 @@ namespace caf_gossip::test {
 
 BOOST_AUTO_TEST_SUITE(shutdown_budget)
 
-BOOST_AUTO_TEST_CASE(follows_the_leave_timeout_by_default) {
+BOOST_AUTO_TEST_CASE(allows_25_seconds_by_default_and_the_leave_timeout_without_progress) {
   config cfg;
-  BOOST_TEST(shutdown_budget_of(cfg).total().count() == 8800);
+  BOOST_TEST(shutdown_budget_of(cfg).total().count() == 24'500);
+  BOOST_TEST(shutdown_budget_of(cfg).drain.count() == 18'700);
+  BOOST_TEST(shutdown_budget_of(cfg).stall.count() == 3000);
   cfg.leave_timeout = std::chrono::minutes{1};
   BOOST_TEST(shutdown_budget_of(cfg).drain.count() == 60'000);
+  BOOST_TEST(shutdown_budget_of(cfg).stall.count() == 60'000);
 }
 
 BOOST_AUTO_TEST_CASE(stays_within_the_shutdown_timeout_and_favours_the_drain) {
@@ -32,6 +35,7 @@ BOOST_AUTO_TEST_CASE(has_the_values_of_the_manual) {
   cfg.shutdown_timeout = std::chrono::seconds{25};
   const auto budget = shutdown_budget_of(cfg);
   BOOST_TEST(budget.drain.count() == 19'200);
+  BOOST_TEST(budget.stall.count() == 19'200);
   BOOST_TEST(budget.singletons.count() == 500);
   BOOST_TEST(budget.announce.count() == 2100);
   BOOST_TEST(budget.leave.count() == 2500);

@@ -175,6 +175,17 @@ BOOST_AUTO_TEST_CASE(lets_no_long_letter_overtake_short_ones_of_its_pair) {
   BOOST_TEST(std::ranges::is_sorted(reader->wait_for(count), {}, &received::number));
 }
 
+BOOST_AUTO_TEST_CASE(shows_progress_only_while_the_peer_reads_a_backlog) {
+  connect();
+  BOOST_REQUIRE(send(*from, 1, 2, 1, 100).has_value());
+  BOOST_TEST(from->backlog_progress() == 0U);
+  BOOST_REQUIRE(send(*from, 1, 2, 2, std::size_t{8} << 20U).has_value());
+  BOOST_TEST(from->backlog_progress() == 0U);
+  to->start(reader);
+  (void)reader->wait_for(2);
+  BOOST_TEST(from->backlog_progress() > 0U);
+}
+
 BOOST_AUTO_TEST_CASE(reads_a_burst_of_small_messages_in_small_batches) {
   constexpr std::uint64_t count = 20'000;
   connect();

@@ -248,6 +248,7 @@ bool relayed_stream::apply(const relay_frame& frame) {
       if (frame.value > unacknowledged_bytes_)
         return false;
       unacknowledged_bytes_ -= frame.value;
+      backlog_progress_ += queue_.empty() ? 0 : 1;
       return true;
     case relay_frame_type::drain:
       has_peer_drained_ = true;

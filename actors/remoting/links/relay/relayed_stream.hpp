@@ -74,6 +74,7 @@ public:
   void later(std::function<void()> task) override { cfg_.hop->later(std::move(task)); }
   void close(const std::string& reason) override;
   [[nodiscard]] bool is_trusted() const override { return session_->is_trusted(); }
+  [[nodiscard]] std::uint64_t backlog_progress() const override { return backlog_progress_; }
 
   /// The origin calls it after it has sent open.
   void start_handshake();
@@ -140,6 +141,8 @@ private:
   const std::unique_ptr<net::end_to_end_session> session_;
   const std::shared_ptr<byte_count> queued_bytes_;
   std::atomic<unsigned> silent_ticks_{0};
+  /// The credits that have arrived while messages were queued.
+  std::atomic<std::uint64_t> backlog_progress_{0};
   /// Written under the lock.
   std::atomic<state> state_;
   std::atomic<errc> refusal_{errc::none};

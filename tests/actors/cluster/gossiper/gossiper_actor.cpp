@@ -459,11 +459,11 @@ BOOST_FIXTURE_TEST_CASE(stops_although_nobody_acknowledges_its_leave, lonely_gos
 }
 
 // S1.2.5
-BOOST_FIXTURE_TEST_CASE(answers_a_stop_when_it_is_ended_in_the_middle_of_it, lonely_gossiper) {
+BOOST_FIXTURE_TEST_CASE(answers_a_stop_when_it_is_killed_in_the_middle_of_it, lonely_gossiper) {
   (void)start();
   seen->leave_is_silent = true;
   const auto stopping = stop();
-  compat::send_exit(sut, caf::exit_reason::user_shutdown);
+  compat::send_exit(sut, caf::exit_reason::kill);
   world.settle();
   BOOST_REQUIRE(stopping.arrived());
   BOOST_TEST(stopping.code() == errc::network_error);

@@ -271,6 +271,52 @@ BOOST_AUTO_TEST_CASE(takes_labels_without_quotes_from_the_command_line) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(takes_the_same_lists_from_each_source) {
+  using list = std::vector<std::string>;
+  const std::pair<std::string, list> forms[] = {
+      {"[fd09::1]:4711", {"[fd09::1]:4711"}},
+      {"[::1]:1,[::2]:2", {"[::1]:1", "[::2]:2"}},
+      {"a:1, dns:b:2, [::1]:3", {"a:1", "dns:b:2", "[::1]:3"}},
+      {"[[::1]:1, a:2]", {"[::1]:1", "a:2"}},
+      {R"("a:1",[::1]:2)", {"a:1", "[::1]:2"}},
+      {"file:/run/a[1]/{b}", {"file:/run/a[1]/{b}"}}};
+  for (const auto& [text, seeds] : forms) {
+    BOOST_REQUIRE(read("", {"--gossip.seeds=" + text}));
+    BOOST_TEST((taken().seeds == seeds), "command line: " << text);
+    BOOST_REQUIRE(read("[gossip]\nseeds='" + text + "'\n"));
+    BOOST_TEST((taken().seeds == seeds), "file: " << text);
+    caf::put(cfg.content, "gossip.seeds", text);
+    BOOST_TEST((taken().seeds == seeds), "code: " << text);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(names_the_invalid_entry_of_a_list_and_its_character) {
+  const std::pair<std::string, std::string> mistakes[] = {
+      {R"(labels=["gpu = a100"])", "entry 1, 'gpu = a100', contains a space"},
+      {R"(labels=["a=ö", "größe=xl"])",
+       "entry 2, 'größe=xl', contains the non-ASCII character 'ö' (U+00F6)"},
+      {R"(labels=["a=b\tc"])", "entry 1, 'a=b?c', contains the control character U+0009"},
+      {R"(labels=["gpu"])", "entry 1, 'gpu', does not have that form"},
+      {R"(roles=["a", "b.c"])", "entry 2, 'b.c', contains the character '.'"},
+      {R"(roles=["a", ""])", "entry 2, '', is empty"},
+      {R"(seeds=["[::1]:1", "a:1 b:2"])", "entry 2, 'a:1 b:2', contains a space"}};
+  for (const auto& [line, cause] : mistakes) {
+    const auto refusal = refusal_of("[gossip]\n" + line);
+    BOOST_TEST(refusal.ends_with(cause), refusal);
+  }
+  BOOST_REQUIRE(read("", {"--gossip.roles=a,b/c"}));
+  BOOST_TEST(read_config(cfg).error().text.ends_with("entry 2, 'b/c', contains the character '/'"));
+}
+
+BOOST_AUTO_TEST_CASE(shows_the_form_of_a_list_for_a_map_or_a_group) {
+  for (const auto* text :
+       {R"({"gossip": {"labels": {"gpu": "a100"}}})", "gossip { labels { gpu = \"a100\" } }",
+        "[gossip.labels]\ngpu=\"a100\""}) {
+    const auto refusal = refusal_of(text);
+    BOOST_TEST(refusal.ends_with(R"(such as labels = ["gpu=a100", "rack=r1"])"), refusal);
+  }
+}
+
 BOOST_AUTO_TEST_CASE(names_the_cause_of_an_almost_valid_value) {
   const auto says = [](const std::string& message, const std::string& cause) {
     BOOST_TEST(message.find(cause) != std::string::npos, message);

@@ -54,7 +54,7 @@ BOOST_FIXTURE_TEST_CASE(unreachable_peers_hold_the_dial_window_only_briefly, twe
     break_link_to(node);
   send_to_all();
   BOOST_TEST(received.numbers.empty());
-  world.advance(250ms);
+  world.advance(10ms);
   BOOST_TEST(received.numbers.size() == 8U);
   BOOST_TEST(counters().dials_deferred == 8U);
 }
@@ -93,6 +93,21 @@ BOOST_AUTO_TEST_CASE(the_dial_window_grows_with_the_queue_and_skips_connected_pe
   const auto due = dials.take_due([](int peer) { return peer > 0; }, {});
   BOOST_TEST(due.size() == 34U);
   BOOST_TEST(due.front() == 1);
+}
+
+BOOST_AUTO_TEST_CASE(silent_peers_slow_the_dials_down_only_on_a_starved_node) {
+  const auto time_to_dial = [](int peers, duration timer_delay) {
+    detail::dial_queue<int> dials;
+    for (int peer = 0; peer < peers; ++peer)
+      dials.add(peer);
+    for (time_point now;; now = dials.next_deadline() + timer_delay)
+      if (dials.take_due([](int) { return true; }, now).back() == peers - 1)
+        return now.time_since_epoch();
+  };
+  BOOST_TEST((time_to_dial(14, {}) == 30ms));
+  BOOST_TEST((time_to_dial(100, {}) < 250ms));
+  BOOST_TEST((time_to_dial(14, 1ms) == 11ms + 2 * 15ms));
+  BOOST_TEST((time_to_dial(14, 100ms) == 110ms + 2 * 350ms));
 }
 
 BOOST_FIXTURE_TEST_CASE(pings_take_turns_and_still_find_a_broken_link, twelve_servers) {

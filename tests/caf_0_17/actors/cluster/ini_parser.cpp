@@ -42,7 +42,7 @@ BOOST_AUTO_TEST_CASE(loses_nothing_when_the_program_has_read_it_with_caf) {
 }
 
 // S2.12.3
-BOOST_AUTO_TEST_CASE(converts_no_strings) {
+BOOST_AUTO_TEST_CASE(converts_no_strings_to_numbers_or_durations) {
   const auto check = [](const std::string& name, const std::string& value, const char* allowed) {
     program cfg;
     std::istringstream file{"[gossip]\n" + name + "=\"" + value + "\"\n"};
@@ -52,7 +52,7 @@ BOOST_AUTO_TEST_CASE(converts_no_strings) {
     for (const auto& part : {"gossip." + name, value, std::string{allowed}})
       BOOST_TEST(read.error().text.find(part) != std::string::npos, read.error().text);
   };
-  check("seeds", "a:1", "host:port");
+  check("port", "4711", "0 to 65535");
   check("heartbeat-expiration", "off", "disabled");
 }
 
