@@ -52,6 +52,7 @@ private:
   void start() override;
   void stop(stop_phase phase) override;
   [[nodiscard]] std::optional<not_ready_reason> why_not_ready() const override;
+  [[nodiscard]] expected<void> await_admission(std::chrono::milliseconds limit) const override;
   [[nodiscard]] std::vector<admin_route> routes() override;
   void write_metrics(std::string& text) const override;
   void diagnose(std::vector<finding>& findings, bool is_poll) override;

@@ -46,8 +46,9 @@ public:
   virtual expected<std::vector<row_status>> look_up(std::span<const std::string> keys) = 0;
   /// Reads the records of all types, as `erasure_source::scan` needs them.
   virtual expected<record_page> read_records(const row_id& cursor) = 0;
-  /// Stamps new tombstones, erases the items and responses of the due ones, and removes those that
-  /// have no receipt and pass the filter.
+  /// Stamps new tombstones, and erases the items and responses of the due ones. If a due tombstone
+  /// passes the filter, it deletes the receipts that are `kept_until_purge`, and then the tombstone
+  /// unless other receipts remain.
   virtual expected<void> sweep_page(const hash_filter& may_remove, tombstone_sweep& progress) = 0;
 };
 

@@ -78,10 +78,12 @@ SELECT ?1, ?2, ?3, CASE WHEN length(?4) > 0 THEN ?4 END, ?5, ?6
 WHERE {guarded} AND (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = 0) < ?7
 ON CONFLICT DO NOTHING RETURNING 1)";
 
-// Arguments: name, position, stamp, the range of the states that allow it, the prefix of a note.
+// Arguments: name, position, stamp, the range of the states that allow it, the prefix of a note,
+// the highest position from which it may go back.
 constexpr const char* place_follower_sql = R"(
 UPDATE caf_gossip_followers SET position = ?2, stamp = ?3, is_dropped = 0
 WHERE name = ?1 AND is_dropped BETWEEN ?4 AND ?5 AND {guarded}
+  AND (position <= ?2 OR position <= ?7)
   AND (is_dropped = 0 OR (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = 0) < 1000)
 RETURNING 1)";
 
@@ -301,7 +303,7 @@ feed_sql_table make_feed_sql(bool is_postgres) {
     followers_query("followers_of_entity", "bb", "target_type = ?1 AND target_key = ?2"),
     {"follower_entities", "b", "SELECT target_key FROM caf_gossip_followers WHERE target_type = ?1"},
     {"add_follower", "tiibbbi", add_follower_sql, write, place_follower_guard},
-    {"place_follower", "tiiiit", place_follower_sql, write, place_follower_guard, {remove_obsolete_notes_sql}},
+    {"place_follower", "tiiiiti", place_follower_sql, write, place_follower_guard, {remove_obsolete_notes_sql}},
     {"rename_follower", "ttt", rename_follower_sql, write, rename_follower_guard},
     {"drop_follower", "t", drop_follower_sql, write},
     {"remove_row", "t", "DELETE FROM caf_gossip_followers WHERE name = ?1 AND source_type IS NULL RETURNING 1", write},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <iterator>
+#include <limits>
 #include <tuple>
 #include <utility>
 
@@ -14,6 +15,8 @@
 namespace caf_gossip::detail {
 
 namespace {
+
+constexpr auto any_position = std::numeric_limits<std::int64_t>::max();
 
 /// Later releases may add states, which get no events either.
 follower_state to_follower_state(std::int64_t column, std::int64_t stamp) {
@@ -140,9 +143,11 @@ expected<bool> follower_table::insert(const feed_follower& follower, std::int64_
 }
 
 expected<bool> follower_table::activate(const std::string& name, std::int64_t position,
-                                        follower_state lowest, follower_state highest) const {
-  return place(position, {feed_query::place_follower,
-                          {name, 0, 0, to_column(lowest), to_column(highest), place_note_prefix}});
+                                        follower_state lowest, follower_state highest,
+                                        std::int64_t read_max) const {
+  return place(position,
+               {feed_query::place_follower,
+                {name, 0, 0, to_column(lowest), to_column(highest), place_note_prefix, read_max}});
 }
 
 /// Fails with state_not_found if the follower would lack events that it asks for.
@@ -233,7 +238,7 @@ expected<follower_change> follower_table::revive(const feed_follower& stored,
     return follower_change::none;
   return first
       .and_then([&](std::int64_t after) {
-        return activate(stored.name, after, stored.state, stored.state);
+        return activate(stored.name, after, stored.state, stored.state, any_position);
       })
       .map([&](bool is_activated) {
         if (!is_activated)
@@ -268,7 +273,25 @@ expected<void> follower_table::check_move(const feed_follower& follower,
                               "move it to end to accept the loss");
 }
 
-expected<void> follower_table::move(const std::string& name, std::int64_t position) const {
+/// Also a follower without a state repeats the calls of its handler.
+expected<void> follower_table::check_no_repetition(const feed_follower& follower,
+                                                   std::int64_t position) const {
+  if (position == feed_store::at_head || follower.state >= follower_state::deleted)
+    return {};
+  return feed_.cursor_at(position).and_then([&](feed_cursor target) -> expected<void> {
+    // While a source is set aside, the other sources are ahead of the cursor.
+    if (target.position >= follower.cursor.position && follower.cursor.stamp >= 0)
+      return {};
+    return follower_error(follower.name,
+                          "would get events after position " + std::to_string(target.position)
+                              + " a second time, and a move does not reset its state; confirm with "
+                                "--repeat (HTTP: ?repeat=true), or rebuild it as "
+                                "operate/administration.md says");
+  });
+}
+
+expected<void> follower_table::move(const std::string& name, std::int64_t position,
+                                    bool may_repeat) const {
   return find_by_name(name).and_then([&](const feed_follower& follower) {
     auto lowest = follower_state::active;
     if (position == feed_store::at_resume) { // So a repeated command changes nothing.
@@ -278,7 +301,13 @@ expected<void> follower_table::move(const std::string& name, std::int64_t positi
       lowest = follower_state::dropped;
     }
     return check_move(follower, position)
-        .and_then([&] { return activate(name, position, lowest, follower.state); })
+        .and_then(
+            [&] { return may_repeat ? expected<void>{} : check_no_repetition(follower, position); })
+        .and_then([&] {
+          // A running follower may pass the new position meanwhile.
+          return activate(name, position, lowest, follower.state,
+                          may_repeat ? any_position : follower.cursor.position);
+        })
         .and_then([&](bool is_moved) -> expected<void> {
           if (is_moved)
             return {};

@@ -3,7 +3,7 @@
 ///
 /// A row belongs to an entity and a source type, and its name is a label. Invariant: the entity's
 /// state and inbox have each event up to the cursor of an active row once, unless an operator has
-/// moved the cursor.
+/// skipped or repeated events.
 #pragma once
 
 #include <cstddef>
@@ -55,7 +55,10 @@ public:
   /// existing follower takes the name, and resumes if that repeats and skips no event. Otherwise it
   /// stays inactive, which is no error, so that the rollback of a program starts.
   expected<follower_change> add(const feed_follower& follower, std::int64_t position) const;
-  expected<void> move(const std::string& name, std::int64_t position) const;
+  /// Without `may_repeat`, it fails if the follower would get an event for the second time since
+  /// its entity was created.
+  expected<void> move(const std::string& name, std::int64_t position,
+                      bool may_repeat = false) const;
   /// Also discards the events in its inbox. A former name of a follower is only forgotten.
   expected<void> drop(const std::string& name) const;
 
@@ -71,14 +74,16 @@ private:
   expected<feed_follower> find_by_name(const std::string& name) const;
   /// These three return false if the table has changed since it was read, or is full.
   expected<bool> insert(const feed_follower& follower, std::int64_t position) const;
+  /// It moves no cursor back that has passed `read_max`.
   expected<bool> activate(const std::string& name, std::int64_t position, follower_state lowest,
-                          follower_state highest) const;
+                          follower_state highest, std::int64_t read_max) const;
   expected<bool> place(std::int64_t position, feed_statement request) const;
   expected<std::int64_t> first_position(const feed_follower& follower, std::int64_t position) const;
   expected<follower_change> revive(const feed_follower& stored, const feed_follower& follower,
                                    std::int64_t position) const;
   expected<bool> has_state(const row_id& entity) const;
   expected<void> check_move(const feed_follower& follower, std::int64_t position) const;
+  expected<void> check_no_repetition(const feed_follower& follower, std::int64_t position) const;
   /// Without those that a deletion spares.
   expected<std::vector<feed_follower>> load_affected(const row_id& entity,
                                                      const followed_sources& followed) const;

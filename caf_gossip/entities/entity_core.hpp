@@ -132,6 +132,10 @@ public:
   /// This process is not empty until its messages so far have reached their entities, because no
   /// other process can recall them.
   void await_delivery(time_point now) { router_.await_delivery(now); }
+  /// With a reason, the messages of this process fail instead of being sent.
+  void set_refusal(std::optional<error> reason, time_point now) {
+    router_.set_refusal(std::move(reason), now);
+  }
   /// See `shard_router::may_resend`.
   [[nodiscard]] bool may_resend(const std::string& key, const member_ref* owner) const {
     return router_.may_resend(shard_of(key, config_.shards), owner);

@@ -19,6 +19,11 @@
 
 namespace caf_gossip::detail {
 
+/// The `expires_at` of a receipt that lasts until its entity is purged: a time that never comes, so
+/// every release and store keeps the receipt. A deferred response adds its delay, so such receipts
+/// have the range up to `receipt_hold::first`.
+inline constexpr wake_time kept_until_purge = wake_time{1} << 60U;
+
 struct receipt_hold {
   static constexpr wake_time first = wake_time{1} << 61U;
   /// Messages whose positions share these bits only hold each other's receipts for longer.
@@ -56,6 +61,8 @@ struct key_facts {
   const keyed_call* outer = nullptr;
   /// The receipt goes into the caller's database, and that is a built-in store.
   bool can_hold = false;
+  /// The caller has not set `lifetime`, which then does not limit a key that others can choose too.
+  bool has_default_lifetime = false;
 };
 
 /// Errors: invalid_state, if the receipt of an earlier attempt may have expired.

@@ -129,11 +129,8 @@ int caf_main(caf::actor_system& sys, const config& cfg) {
   auto node = caf_gossip::cluster::of(sys);
   const bool is_host = !get_or(cfg, "gossip.seeds", std::vector<std::string>{}).empty();
   if (is_host) {
-    const auto accounts =
-        or_throw(node.entities<int>("account", make_account,
-                                    {.store = or_throw(cfg.open_store()),
-                                     .request_age_max = 9s,
-                                     .on_poison = caf_gossip::poison_policy::block_sender}));
+    const auto accounts = or_throw(node.entities<int>(
+        "account", make_account, {.store = or_throw(cfg.open_store()), .request_age_max = 9s}));
     or_throw(caf_gossip::transaction(node, "transfer", transfer, accounts, accounts));
   }
   or_throw(node.start());

@@ -154,9 +154,7 @@ inline cg::expected<int> transfer(const party& payer, const party& payee, int am
 /// Each host calls this for each cell, in the same order.
 inline void host_cell(cg::cluster& node, std::size_t cell,
                       const std::shared_ptr<cg::entity_store>& store) {
-  const cg::entity_options options{.wait = std::chrono::minutes{1},
-                                   .store = store,
-                                   .on_poison = cg::poison_policy::block_sender};
+  const cg::entity_options options{.wait = std::chrono::minutes{1}, .store = store};
   const caf::actor accounts =
       cg::or_throw(node.entities<int>(name_in(cell, "account"), make_account, options));
   cg::or_throw(node.entities<int>(name_in(cell, "relay"), make_relay, options));

@@ -91,8 +91,10 @@ struct routes {
     const auto body = request.body().empty() ? json::object() : json::parse(request.body());
     const auto keyed = [&](const auto& receiver) { // A repetition gets the stored response.
       const auto key = request.find("Idempotency-Key");
+      // Clients choose a new key for each request, so the keys must expire.
       return key == request.end() ? once(receiver)
-                                  : once(receiver, web::unquote(std::string{key->value()}));
+                                  : once(receiver, web::unquote(std::string{key->value()}),
+                                         {.key_lifetime = std::chrono::hours{24}});
     };
     if (call == "GET /stock/ID")
       relay<stock>(client, app.stocks, id, show{});

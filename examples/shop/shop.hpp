@@ -151,10 +151,9 @@ struct handles {
 };
 
 /// Makes this node a host of the shop.
-inline handles host(caf_gossip::cluster node, caf_gossip::entity_options options,
+inline handles host(caf_gossip::cluster node, const caf_gossip::entity_options& options,
                     std::chrono::seconds reservation, const payment_provider& provider,
                     const std::string& ranking_name = "v1") {
-  options.on_poison = caf_gossip::poison_policy::block_sender;
   const auto carts = node.entities<std::string>("cart", make_cart, options).value();
   const auto stocks = node.entities<std::string>("stock", make_stock, options).value();
   const auto payments =

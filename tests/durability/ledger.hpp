@@ -219,6 +219,8 @@ inline caf::actor with_key(const caf::actor& target, const std::string& key,
 inline void add_types(caf_gossip::cluster& node, const std::string& name,
                       caf_gossip::entity_options options, handles& all) {
   options.events = all.has_feed;
+  // A sender's next message shows that its poison is parked.
+  options.on_poison = caf_gossip::poison_policy::overtake;
   const auto factory = [&all](actor* self, id) { return make(self, all); };
   for (std::size_t i = 0; i < all.types.size(); ++i) {
     const auto type = name + "-ledger-" + std::to_string(i);

@@ -261,7 +261,9 @@ class ProjectionLife:
         """Tests the check itself, with the commands that repeat and skip events on purpose."""
         with self.cluster.paused_load():
             self.expect_equal(self.first, self.renamed)
-            self.operate("feed", "move", "renamed-1", self.cluster.feed()["head"] - 1)
+            back = "feed", "move", "renamed-1", self.cluster.feed()["head"] - 1
+            self.expect_refusal("a second time", *back)
+            self.operate(*back, "--repeat")
             self.delete_first()
             for name in self.first.followers():
                 self.operate("feed", "move", name, "end")

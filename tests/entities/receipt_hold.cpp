@@ -55,6 +55,18 @@ BOOST_AUTO_TEST_CASE(a_derived_key_ends_with_a_key_that_can_be_used_again) {
   BOOST_TEST(receipt_expiry(key, now).value() == now + 40 * day);
 }
 
+BOOST_AUTO_TEST_CASE(a_chosen_key_and_the_keys_derived_from_it_last_until_a_purge) {
+  const inbox_message message{{1}, {}, {}, message_mark::none, now};
+  detail::key_facts key{std::chrono::days{1}, true, false, &message, nullptr, true, true};
+  const detail::keyed_call outer{"ksalary", 0, receipt_expiry(key, now).value()};
+  BOOST_TEST(outer.expires_at == detail::kept_until_purge);
+  BOOST_TEST(outer.expires_at + 100 * 366 * day < hold::first, "no release takes it for a hold");
+  key = {std::chrono::days{1}, false, true, nullptr, &outer, true, true};
+  BOOST_TEST(receipt_expiry(key, now).value() == outer.expires_at);
+  key.is_derived = false;
+  BOOST_TEST(receipt_expiry(key, now).value() == now + day);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

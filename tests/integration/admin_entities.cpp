@@ -22,10 +22,13 @@
 
 #include "actors/cluster/common/actor_thread.hpp"
 #include "actors/cluster/common/state/library_state.hpp"
+#include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/remoting/directory/published_actor.hpp"
+#include "actors/remoting/links/remoting.hpp"
 #include "actors/stores/follower_table.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/caf_error.hpp"
@@ -40,6 +43,7 @@
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/service.hpp"
 #include "caf_gossip/sqlite_store.hpp"
+#include "caf_gossip/state/store/key.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/standard_types.hpp"
 #include "test_seam/types.hpp"
@@ -649,7 +653,8 @@ BOOST_AUTO_TEST_CASE(reject_wrong_requests_about_the_feed) {
        {"limit=0", "limit=1001", "id=1", "type=till&id=x", "type=till&id=", "after=7", "after=-1",
         "after=99999999999999999999", "typ=till"})
     BOOST_TEST(http("GET /v1/feed-events?" + query).status == 400, query);
-  for (const std::string target : {"sum", "sum?to=-1", "sum?to=1", "sum?to=0x", "other?to=end"})
+  for (const std::string target :
+       {"sum", "sum?to=-1", "sum?to=1", "sum?to=0x", "sum?to=end&repeat=false", "other?to=end"})
     BOOST_TEST(http("PUT /v1/followers/" + target).status == 400, target);
   BOOST_TEST(http("DELETE /v1/followers/sum?to=end").status == 400);
   BOOST_TEST(mentions(http("GET /v1/feed-events?after=7-7").body, "another history"));
@@ -778,6 +783,24 @@ BOOST_AUTO_TEST_CASE(show_the_next_attempts_of_their_open_calls) {
   release.set_value();
 }
 
+BOOST_AUTO_TEST_CASE(need_the_flag_for_a_move_that_an_older_host_cannot_check) {
+  host old{{{"node-id", caf::config_value{"old"}}, {"seeds", list({node.address()})}}, true};
+  BOOST_REQUIRE(old.facade().start().has_value());
+  followed_tills shop{old, "till", store};
+  shop.add(7, 3);
+  BOOST_REQUIRE(shop.reaches(6));
+  const auto gate =
+      to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, remoting_revision_min});
+  entity_services::of(old.sys())->state()->with([&](gossiper& core, time_point now) {
+    BOOST_REQUIRE(core.set_entry(map_entry_key(actors_key, "1"), *gate, now));
+  });
+  const std::string move = "PUT /v1/followers/sum?database=till&to=";
+  BOOST_TEST(eventually([&] { return mentions(http(move + "0").body, "'old' cannot check"); }));
+  BOOST_TEST(http(move + "resume").status == 200);
+  // Such a host knows only `move`, which this one checks.
+  BOOST_TEST(mentions(http(move + "0&repeat=true").body, "a second time"));
+}
+
 BOOST_AUTO_TEST_CASE(have_their_feed_managed_through_gossipd) {
   followed_tills shop{node, "till", store};
   shop.add(7, 3);
@@ -792,7 +815,9 @@ BOOST_AUTO_TEST_CASE(have_their_feed_managed_through_gossipd) {
   BOOST_TEST((part.starts_with("4  ") && mentions(part, "--after 4-") && !mentions(part, "[2]")),
              part);
   BOOST_TEST(console.run("feed tail -n 1 --after 3") == part);
-  BOOST_TEST(console.run("feed move sum 4") == "moved to 4; it was at position 5\n");
+  for (const std::string target : {"start", "4"})
+    BOOST_TEST(mentions(console.run("feed move sum " + target, 2), "confirm with --repeat"));
+  BOOST_TEST(console.run("feed move sum 4 --repeat") == "moved to 4; it was at position 5\n");
   BOOST_TEST(shop.reaches(11));
   for (const std::string arguments : {"move sum", "move sum ''", "move sum 6", "drop ''", "drop x"})
     console.run("feed " + arguments, 2);

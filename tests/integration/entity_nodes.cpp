@@ -36,13 +36,14 @@ caf::behavior make_account(caf::stateful_actor<account>* self, int) {
 }
 
 struct bank : host {
-  bank(const entity_options& how, const host* seed)
+  bank(const entity_options& how, const host* seed, errc verdict = errc::none)
       : host({{"seeds", seed == nullptr ? list({}) : list({seed->address()})},
               {"leave-timeout", span(patience)}},
              true),
         accounts(facade().entities<int>("account", make_account, how).value()) {
     BOOST_REQUIRE(facade().start().has_value());
-    BOOST_REQUIRE(facade().await_joined(patience).has_value());
+    const auto joined = facade().await_joined(patience);
+    BOOST_REQUIRE((joined ? errc::none : joined.error().code) == verdict);
   }
 
   /// Adds 1 to each of 50 accounts.
@@ -136,8 +137,8 @@ BOOST_AUTO_TEST_CASE(are_shown_by_gossipctl_on_a_node_without_actors) {
 BOOST_AUTO_TEST_CASE(a_host_without_the_store_is_named_by_doctor_and_entities) {
   bank first{{.wait = patience, .store = sqlite_store::open(file).value()}, nullptr};
   first.expect_totals(1);
-  bank second{{.wait = patience}, &first};
-  second.expect_totals(2);
+  const bank second{{.wait = patience}, &first, errc::invalid_config};
+  first.expect_totals(2);
   host watcher{
       {{"admin-address", caf::config_value{"127.0.0.1:0"}}, {"seeds", list({first.address()})}}};
   BOOST_REQUIRE(watcher.facade().start().has_value());

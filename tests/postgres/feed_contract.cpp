@@ -126,14 +126,15 @@ void check_followers(const feed_probe& probe) {
   BOOST_TEST(mentions(error_text(probe.followers.move("other", 0)), "does not exist"));
   BOOST_CHECK(probe.followers.move("totals", feed_store::at_head));
   BOOST_TEST(mentions(error_text(probe.followers.move("totals", 6)), "expected 0 to 5"));
-  BOOST_CHECK(probe.followers.move("totals", 2));
+  BOOST_TEST(mentions(error_text(probe.followers.move("totals", 2)), "--repeat"));
+  BOOST_CHECK(probe.followers.move("totals", 2, true));
   BOOST_TEST(delivered(probe) == 2U);
   probe.sql("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 998) "
             "INSERT INTO caf_gossip_followers (name) SELECT CAST(i AS TEXT) FROM n");
   BOOST_CHECK(probe.followers.add({"last"}, 0) && !probe.followers.add({""}, 0));
   BOOST_TEST(mentions(error_text(probe.followers.add({"more"}, 0)), "limit of 1000"));
   BOOST_REQUIRE(probe.followers.drop("totals") && probe.followers.add({"more"}, 0));
-  BOOST_TEST(mentions(error_text(probe.followers.move("totals", 0)), "limit of 1000"));
+  BOOST_TEST(mentions(error_text(probe.followers.move("totals", 0, true)), "limit of 1000"));
 }
 
 void check_move_after_a_drop(const feed_probe& probe) {
@@ -149,7 +150,7 @@ void check_move_after_a_drop(const feed_probe& probe) {
     BOOST_TEST(
         mentions(error_text(probe.followers.move("totals", position)), "discarded unhandled"));
   BOOST_CHECK(probe.status().followers.empty()
-              && probe.followers.move("totals", feed_store::at_start));
+              && probe.followers.move("totals", feed_store::at_start, true));
   BOOST_TEST(delivered(probe) == 3U);
 }
 
@@ -258,7 +259,7 @@ void check_erasure(const feed_probe& probe) {
   BOOST_TEST(probe.sql("SELECT count(*) FROM caf_gossip_feed WHERE is_erased AND id IS NULL")
              == "1202");
   BOOST_CHECK(probe.followers.drop("totals") && purged(probe).unread_deletions == 0);
-  BOOST_CHECK(probe.followers.move("totals", 0));
+  BOOST_CHECK(probe.followers.move("totals", 0, true));
   BOOST_TEST(delivered(probe) + delivered(probe) == 2U);
 }
 

@@ -117,7 +117,7 @@ void check_rows_of_earlier_names(const feed_probe& probe) {
   erase_state(probe);
   for (const auto& follower : {totals, feed_follower{"third", totals.source_type, totals.target}})
     BOOST_TEST((adds(probe, follower, follower_change::none) && catch_up(probe).empty()));
-  BOOST_REQUIRE(probe.followers.move("totals", 0));
+  BOOST_REQUIRE(probe.followers.move("totals", 0, true));
   BOOST_TEST(catch_up(probe) == "abc");
 }
 
@@ -143,7 +143,7 @@ void check_deletion(const feed_probe& probe) {
   catch_up(probe);
   BOOST_REQUIRE(followers.begin_deletion(totals.target, running));
   probe.add(anna, "c");
-  BOOST_TEST((adds(probe, totals, follower_change::none) && !followers.move("totals", 0)),
+  BOOST_TEST((adds(probe, totals, follower_change::none) && !followers.move("totals", 0, true)),
              "the state still exists");
   BOOST_TEST((probe.status().followers.at(0).name == "orders" && catch_up(probe).empty()));
   erase_state(probe);
@@ -229,6 +229,7 @@ void check_held_source(const feed_probe& probe) {
   const auto lagging = probe.status().followers.at(0);
   BOOST_TEST((lagging.read_up_to == 7 && lagging.lag_ms && lagging.cursor.stamp < 0));
   BOOST_TEST(mentions(error_text(probe.followers.move("totals", 8)), "no single position"));
+  BOOST_TEST(mentions(error_text(probe.followers.move("totals", 0)), "--repeat"));
   BOOST_TEST(expire_all(probe) == 7U);
   BOOST_TEST(probe.sql("SELECT count(*) FROM caf_gossip_followers") == "2");
 

@@ -123,7 +123,7 @@ caf::behavior lingering_actor(caf::event_based_actor* self, int) {
 void get_stuck(const std::string& scenario, caf::actor_system& sys, caf_gossip::cluster& node) {
   if (scenario == "entity" || scenario == "store") {
     const auto store = scenario == "store" ? std::make_shared<hanging_store>() : nullptr;
-    const caf_gossip::entity_options options{.wait = 1h, .store = store};
+    const caf_gossip::entity_options options{.wait = 1h, .store = store, .save_after = 1s};
     compat::tell(node.entities<int>("hanging", hanging_entity, options).value(), 1, 1);
     await_stuck_threads(1);
   } else if (scenario == "published") {

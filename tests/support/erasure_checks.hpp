@@ -13,6 +13,7 @@
 
 #include "actors/stores/deletion_markers.hpp"
 #include "caf_gossip/detail/batching_store.hpp"
+#include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"
 
@@ -174,6 +175,32 @@ inline void check_purged_effects(const conformance::group_probe& probe) {
   }
 }
 
+inline void check_lasting_receipts(const conformance::group_probe& probe) {
+  enable_erasure(probe);
+  for (const std::string key : {"deleted", "live", "named"}) {
+    auto turn = probe.change(key);
+    // A deferred response adds its delay.
+    for (int delay = 0; delay < (key == "deleted" ? 1100 : 1); ++delay)
+      turn.added_receipts[std::to_string(delay)] = {"response", detail::kept_until_purge + delay};
+    turn.added_receipts["emptied"] = {"", detail::kept_until_purge};
+    if (key == "named")
+      turn.sent.push_back({{probe.type, "live"}, 0, "waiting"});
+    probe.apply(turn);
+    if (key != "live")
+      probe.put(key, "", turn.row.tag);
+  }
+  BOOST_TEST(purge(probe, 2) == 0U);
+  BOOST_CHECK(probe.transactional().delete_expired_receipts(2000));
+  BOOST_TEST(probe.receipt("deleted", "1099").value().value == "response");
+  const auto result = value_or_throw(probe.transactional().purge_tombstones(probe.type, {}));
+  BOOST_TEST(result.deleted == 1U);
+  BOOST_TEST(result.kept_receipts == 2U);
+  for (const auto* id : {"0", "1099", "emptied"})
+    BOOST_CHECK(!probe.receipt("deleted", id));
+  BOOST_TEST(probe.receipt("live", "0").value().value == "response");
+  BOOST_TEST(probe.receipt("named", "0").value().value == "");
+}
+
 inline void check_purged_returns(const conformance::group_probe& probe) {
   auto& store = probe.transactional();
   const auto inboxes = dynamic_cast<detail::batching_store&>(store).inboxes();
@@ -236,9 +263,9 @@ inline void check_marker_limits(const conformance::group_probe& probe) {
 }
 
 inline void check_purges(conformance::group_probe probe) {
-  for (const auto check :
-       {check_stale_writers, check_current_writers, check_purge_pages_and_grace,
-        check_cancelled_purge, check_purged_effects, check_purged_returns, check_marker_limits}) {
+  for (const auto check : {check_stale_writers, check_current_writers, check_purge_pages_and_grace,
+                           check_cancelled_purge, check_purged_effects, check_lasting_receipts,
+                           check_purged_returns, check_marker_limits}) {
     probe.type += std::string{"\0\xff", 2};
     check(probe);
   }

@@ -1,6 +1,7 @@
 /// How remoting and entities attach to the cluster module. Docs: internals/architecture.md.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -42,6 +43,10 @@ public:
   [[nodiscard]] virtual bool is_leaving() const { return false; }
   /// For a node that the cluster layer considers ready.
   [[nodiscard]] virtual std::optional<not_ready_reason> why_not_ready() const { return {}; }
+  /// The last step of `await_joined`. It blocks for at most `limit`.
+  [[nodiscard]] virtual expected<void> await_admission(std::chrono::milliseconds /*limit*/) const {
+    return {};
+  }
 
   /// The endpoint keeps the routes until it closes, which is before `stop_phase::network_stopped`.
   [[nodiscard]] virtual std::vector<admin_route> routes() { return {}; }

@@ -136,6 +136,9 @@ expected<void> member_access::await_joined(detail::any_duration limit) const {
   if (owner()->view()->wait([](const auto& now) { return now.joined; }, limit)) {
     if (shared()->wait_until([this] { return is_joined(); }, time_until(deadline))) {
       publish_first_topology(*owner(), time_until(deadline));
+      for (const auto& layer : owner()->extensions())
+        if (auto admitted = layer->await_admission(time_until(deadline)); !admitted)
+          return admitted;
       return {};
     }
     const auto why_not = why_not_ready();

@@ -250,7 +250,7 @@ std::vector<admin_route> entity_routes(caf::actor_system& sys, const entity_type
       {"GET", "/v1/feed-events", "", on_system(feed_routes::list_events),
        "list the last events of the feed, or those behind `?after=`", slow_read},
       {"PUT", "/v1/followers/", "name", on_system(feed_routes::move_follower),
-       "move a follower; `?to=` is start, end or a position"},
+       "move a follower; `?to=` is start, end or a position; a move back needs `?repeat=true`"},
       {"DELETE", "/v1/followers/", "name", on_system(feed_routes::drop_follower),
        "drop a follower"},
       {"POST", "/v1/purge/", "type", with(start_purge),

@@ -163,10 +163,15 @@ http_response list_events(caf::actor_system& sys, const admin_request& request) 
 }
 
 http_response move_follower(caf::actor_system& sys, const admin_request& request) {
-  auto parameters = check_parameters(decode_parameters(request.request), {"database", "to"});
+  auto parameters =
+      check_parameters(decode_parameters(request.request), {"database", "to", "repeat"});
   if (!parameters)
     return error_response(parameters.error());
-  feed_request command{.operation = feed_operation::move,
+  const bool may_repeat = parameters->contains("repeat");
+  if (may_repeat && parameters->at("repeat") != "true")
+    return error_response(invalid_parameter(*parameters, "repeat", "true").value());
+  feed_request command{.operation =
+                           may_repeat ? feed_operation::move_and_repeat : feed_operation::move,
                        .store_of = (*parameters)["database"],
                        .follower = request.name};
   if (const auto& target = (*parameters)["to"]; target == "start" || target == "end")

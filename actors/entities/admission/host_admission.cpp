@@ -52,11 +52,25 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
     is_published_ |= published.has_value();
     problem_ = is_published_ ? "" : "this host cannot publish itself: " + published.error().text;
   }
+  has_hosted_ |= is_published_;
+  is_undecided_ = !view.is_joined
+                  || !(is_published_ || !problem_.empty() || is_leaving
+                       || view.membership->mode == node_mode::stopped);
+  if (required_store_ && store_check_)
+    store_check_->reject(*required_store_, manager);
   announce_candidacy(!is_excluded_ && !is_unfit && !is_leaving);
   for (auto& entry : view.reachable)
     if (entry.member.id == view.membership->self.id)
       entry.is_host = is_published_;
   return is_complete;
+}
+
+/// It stays pending until the store has its record, because the program may then terminate.
+admission_status host_admission::status() const {
+  admission_status result{is_undecided_ || (store_check_ && store_check_->is_rejecting())};
+  if (required_store_ || was_store_rejected_)
+    result.refusal = error{errc::invalid_config, problem_};
+  return result;
 }
 
 /// The announcement outlasts the admission, because other members may learn of the region later.
@@ -139,6 +153,7 @@ bool host_admission::compare_profiles(entity_view& view) {
 /// same profile has done this check already, so a database that is away does not delay a handoff.
 bool host_admission::fits_store(const entity_view& view, caf::event_based_actor& manager) {
   const auto agrees = [&](const placement_member& entry) { return is_comparable(entry, view); };
+  was_store_rejected_ = false;
   if (!store_check_)
     return true;
   if (const auto host = std::ranges::find_if(view.reachable, agrees);
@@ -151,6 +166,7 @@ bool host_admission::fits_store(const entity_view& view, caf::event_based_actor&
   }
   auto status = store_check_->poll(manager);
   problem_ = std::move(status.problem);
+  was_store_rejected_ = status.is_rejected;
   original_name_ = status.original_name.value_or(original_name_);
   return status.is_verified;
 }
@@ -161,8 +177,14 @@ void host_admission::follow_reference(const profiled_host& reference) {
     (void)publish_profile(required_profile_key, reference.profile);
   else if (is_excluded_)
     (void)detail::library_state{node_}.remove_map_state(required_profile_key, type_);
-  if (std::exchange(is_excluded_, reason.has_value()) || reason)
+  if (std::exchange(is_excluded_, reason.has_value()) || reason) {
     problem_ = reason.value_or("");
+    was_store_rejected_ = false;
+  }
+  required_store_.reset();
+  if (has_wrong_store(profile_, reference.profile, has_hosted_))
+    required_store_ =
+        store_text(reference.profile, profile_) + " of the host " + in_quotes(reference.member.id);
 }
 
 expected<void> host_admission::publish_profile(std::string_view key, const host_profile& profile) {

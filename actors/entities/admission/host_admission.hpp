@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -11,6 +12,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
+#include "actors/entities/admission/admission_verdict.hpp"
 #include "actors/entities/admission/key_type_check.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -27,7 +29,8 @@ class shared_gossiper;
 /// region as a host.
 ///
 /// An exclusion outlasts the other hosts: a host without the store must not start entities empty
-/// when the hosts with the store are gone. Not thread-safe.
+/// when the hosts with the store are gone. An empty store even remembers it (store_rejection.hpp).
+/// Not thread-safe.
 class host_admission {
 public:
   /// `store_check` is null without a conditional store.
@@ -52,6 +55,9 @@ public:
 
   /// Why this node hosts no shards; empty if it does, or will.
   [[nodiscard]] const std::string& problem() const { return problem_; }
+
+  /// As of the last `update`.
+  [[nodiscard]] admission_status status() const;
 
   /// See `shard_region::original_name`.
   [[nodiscard]] const std::string& original_name() const { return original_name_; }
@@ -84,6 +90,13 @@ private:
   bool is_published_ = false;
   bool is_candidate_ = false;
   bool is_excluded_ = false;
+  bool has_hosted_ = false;
+  /// This node has not joined, or has been neither published nor given a `problem_` since.
+  bool is_undecided_ = true;
+  /// `problem_` says that a cluster has rejected the store in the past.
+  bool was_store_rejected_ = false;
+  /// Names the cluster's store while this host is excluded for having the wrong store.
+  std::optional<std::string> required_store_;
   std::string unfit_reason_;
   std::string problem_;
   std::string original_name_ = type_;

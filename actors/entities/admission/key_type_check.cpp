@@ -12,6 +12,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include "actors/entities/admission/store_rejection.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -52,7 +53,8 @@ expected<std::string> record_if_keys_parse(conditional_store& store, const host_
 } // namespace
 
 expected<void> verify_key_type(conditional_store& store, const host_key_type& host) {
-  return store.load_key_type(host.entity_type)
+  return check_not_rejected(store, host.entity_type)
+      .and_then([&] { return store.load_key_type(host.entity_type); })
       .and_then([&](const std::optional<std::string>& recorded) {
         return recorded ? expected<std::string>{*recorded} : record_if_keys_parse(store, host);
       })
@@ -90,6 +92,20 @@ key_type_check::status key_type_check::poll(caf::event_based_actor& manager) {
   return current;
 }
 
+void key_type_check::reject(std::string required, caf::event_based_actor& manager) {
+  if (auto unused = job_state::unused;
+      !rejection_.compare_exchange_strong(unused, job_state::running))
+    return;
+  submit_([self = shared_from_this(), required = std::move(required),
+           handle = caf::actor_cast<caf::actor>(&manager)] {
+    // The host refuses its calls even if the store fails.
+    (void)thrown_by(
+        [&] { (void)record_rejection(*self->store_, self->host_.entity_type, required); });
+    self->rejection_ = job_state::done;
+    compat::tell(handle, caf::tick_atom{});
+  });
+}
+
 void key_type_check::run(const caf::actor& manager) {
   const auto load_original_name = [&]() -> expected<std::optional<std::string>> {
     if (store_traits::of(store_.get()).batching == nullptr) // It may refuse such a name.
@@ -102,12 +118,15 @@ void key_type_check::run(const caf::actor& manager) {
   if (const auto thrown = thrown_by(
           [&] { verified = verify_key_type(*store_, host_).and_then(load_original_name); }))
     verified = fail(errc::invalid_state, "the store has thrown: " + *thrown);
-  const bool has_store_failed = !verified && verified.error().code != errc::wrong_interface;
+  const bool is_rejected = !verified && verified.error().code == errc::invalid_config;
+  const bool has_store_failed =
+      !verified && !is_rejected && verified.error().code != errc::wrong_interface;
   monitor_.end_call(store_call::other, has_store_failed, begun, std::chrono::steady_clock::now());
   auto& clock = manager->home_system().clock();
   const auto next_attempt = verified ? never : clock.now() + retry_interval;
   status result{verified.has_value(), verified ? "" : verified.error().text,
                 verified.value_or(std::nullopt)};
+  result.is_rejected = is_rejected;
   if (has_store_failed)
     result.problem = "this host gets no shards until it can read the key type from "
                      + printable(describe_store(*store_)) + ": " + result.problem;

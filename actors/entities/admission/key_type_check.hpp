@@ -1,8 +1,10 @@
 /// Compares the key type of a host with the key type of the rows in its store.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -31,13 +33,13 @@ struct host_key_type {
 inline constexpr std::size_t parsed_keys_max = 4096;
 
 /// Records the key type if the store has none and its keys parse. Blocks. Errors: wrong_interface
-/// for another key type, and those of the store.
+/// for another key type, and those of `check_not_rejected`.
 [[nodiscard]] expected<void> verify_key_type(conditional_store& store, const host_key_type& host);
 
 /// Runs `verify_key_type` as a job of the store until it succeeds, so an operator's correction and
 /// a database that returns need no restart. Thread-safe; `mutex_` is a leaf lock.
 ///
-/// Invariants: at most one job is queued or running, and none after the success.
+/// Invariants: at most one such job is queued or running, and none after the success.
 class key_type_check : public std::enable_shared_from_this<key_type_check> {
 public:
   static constexpr std::chrono::seconds retry_interval{1};
@@ -48,6 +50,8 @@ public:
     std::string problem;
     /// Only for a renamed type.
     std::optional<std::string> original_name{};
+    /// `problem` is the error of `check_not_rejected`.
+    bool is_rejected = false;
   };
 
   /// Queues a job on a thread that may block.
@@ -60,13 +64,20 @@ public:
   /// Starts a job if one is due. `manager` gets a tick after it, and when the next one is due.
   status poll(caf::event_based_actor& manager);
 
+  /// Queues `record_rejection` at the first call. `manager` gets a tick after the job.
+  void reject(std::string required, caf::event_based_actor& manager);
+  [[nodiscard]] bool is_rejecting() const { return rejection_ == job_state::running; }
+
 private:
+  enum class job_state : std::uint8_t { unused, running, done };
+
   void run(const caf::actor& manager);
 
   const std::shared_ptr<conditional_store> store_;
   const host_key_type host_;
   store_monitor& monitor_;
   const job_queue submit_;
+  std::atomic<job_state> rejection_ = job_state::unused;
 
   std::mutex mutex_;
   status status_;

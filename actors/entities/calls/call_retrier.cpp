@@ -6,10 +6,12 @@
 
 #include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/calls/coordinator_lookup.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/host_directory.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
+#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
@@ -68,6 +70,11 @@ caf::message transaction_message(const retried_call& call) {
   if (call.coordinator_may_forward)
     message = compat::concat_copies(message, caf::make_message(true));
   return message;
+}
+
+std::optional<error> transaction_refusal(caf::actor_system& sys, const std::string& name) {
+  auto* const module = entity_services::of(sys);
+  return module != nullptr ? module->entities().calls().refusal_of(name) : std::nullopt;
 }
 
 void start_call_span(caf::actor_system& sys, retried_call& call) {
@@ -154,6 +161,8 @@ void call_retrier::attempt(call_map::iterator entry) {
     call.region->send(call.target,
                       compat::make_element(sender_, id, caf::make_message(true, call.request)),
                       context(), call.span.context());
+  else if (const auto refusal = transaction_refusal(system(), call.target))
+    on_failure(entry, as_not_delivered(to_caf(*refusal)));
   else if (const auto receiver = choose_coordinator(call))
     compat::enqueue(receiver, sender_, id, transaction_message(call), context());
   else

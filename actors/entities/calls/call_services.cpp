@@ -63,6 +63,15 @@ std::string call_services::database_of(const std::string& transaction) {
   return found == transactions_.end() ? "" : found->second->regions.front()->store().identity();
 }
 
+std::optional<error> call_services::refusal_of(const std::string& transaction) {
+  const std::lock_guard guard{mutex_};
+  if (const auto found = transactions_.find(transaction); found != transactions_.end())
+    for (const auto& region : found->second->regions)
+      if (auto status = region->verdict().get(); status.refusal)
+        return std::move(status.refusal);
+  return std::nullopt;
+}
+
 void call_services::granted(const std::string& type, const std::vector<detail::loan_ref>& loans) {
   if (loans.empty())
     return;

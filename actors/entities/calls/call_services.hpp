@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,7 +19,7 @@ namespace caf_gossip {
 
 struct hosted_transaction;
 
-/// Thread-safe. No region is called under `mutex_`.
+/// Thread-safe. No region is locked under `mutex_`.
 class call_services {
 public:
   /// Returns a `call_retrier`; null after `clear`.
@@ -28,6 +29,8 @@ public:
                                    const std::shared_ptr<const hosted_transaction>& transaction);
   /// Returns the identity of its store; empty unless this node has registered the transaction.
   [[nodiscard]] std::string database_of(const std::string& transaction);
+  /// Set if this node has registered the transaction, and has the wrong store for a participant.
+  [[nodiscard]] std::optional<error> refusal_of(const std::string& transaction);
   void granted(const std::string& type, const std::vector<detail::loan_ref>& loans);
   void clear();
 

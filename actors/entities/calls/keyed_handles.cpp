@@ -49,6 +49,7 @@ struct keyed_target {
   std::optional<std::string> key{};
   once_options options{};
 
+  /// The minimum; see `receipt_expiry`.
   [[nodiscard]] std::chrono::milliseconds key_lifetime(bool is_from_entity = false) const {
     using namespace std::chrono_literals;
     return options.key_lifetime.value_or(key || is_from_entity ? 24h : 10min);
@@ -232,8 +233,10 @@ private:
   [[nodiscard]] expected<wake_time> expiry(bool is_derived) const {
     auto* const caller = entity_activation::running();
     const bool is_from_entity = caller != nullptr && caller->region().config().has_effects();
-    detail::key_facts facts{target_.key_lifetime(is_from_entity), target_.key.has_value(),
-                            is_derived};
+    detail::key_facts facts{.lifetime = target_.key_lifetime(is_from_entity),
+                            .is_chosen = target_.key.has_value(),
+                            .is_derived = is_derived,
+                            .has_default_lifetime = !target_.options.key_lifetime};
     const auto now = detail::store_time_of_day(home_system()) / std::chrono::milliseconds{1};
     if (!is_from_entity)
       return detail::receipt_expiry(facts, now);

@@ -107,13 +107,14 @@ expected<void> run_feed_request(shard_region& region, const feed_store& feed,
         .map([&](event_page page) { response.page = std::move(page); });
   return make_feed_report(region, feed).and_then([&](feed_report before) -> expected<void> {
     response.report = std::move(before);
-    if (request.operation != feed_operation::move && request.operation != feed_operation::drop)
+    const bool may_repeat = request.operation == feed_operation::move_and_repeat;
+    const bool is_move = may_repeat || request.operation == feed_operation::move;
+    if (!is_move && request.operation != feed_operation::drop)
       return {};
     if (region.now() >= deadline)
       return fail(errc::timeout, "the store is too slow; the follower is unchanged");
-    return request.operation == feed_operation::move
-               ? follower_table{feed}.move(request.follower, request.position)
-               : follower_table{feed}.drop(request.follower);
+    return is_move ? follower_table{feed}.move(request.follower, request.position, may_repeat)
+                   : follower_table{feed}.drop(request.follower);
   });
 }
 

@@ -9,6 +9,7 @@
 #include "actors/entities/host_directory.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/stores/feed_store.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 
@@ -42,6 +43,19 @@ expected<Response> ask_gate(caf::actor_system& sys, const listed_actor_ptr& gate
   if (result.responses.empty())
     return tl::unexpected<error>{result.missing[gate->member.id]};
   return std::move(result.responses[gate->member.id]);
+}
+
+/// See `checked_move_revision`.
+expected<detail::feed_request> for_older_host(detail::feed_request request, const node_id& host) {
+  if (request.operation == feed_operation::move && request.position != detail::feed_store::at_head
+      && request.position != detail::feed_store::at_resume)
+    return fail(errc::invalid_argument,
+                "the release of host " + in_quotes(host)
+                    + " cannot check whether this move repeats events; compare with `gossipctl "
+                      "feed`, and confirm with --repeat (HTTP: ?repeat=true)");
+  if (request.operation == feed_operation::move_and_repeat)
+    request.operation = feed_operation::move;
+  return request;
 }
 
 } // namespace
@@ -129,7 +143,14 @@ expected<detail::feed_response> request_feed(caf::actor_system& sys,
   if (gates.empty())
     return fail(errc::unreachable, "all hosts of " + in_quotes(request.store_of)
                                        + " are joining or leaving; try again");
-  return ask_gate<detail::feed_response>(sys, gates.front(), request, request.timeout);
+  const auto current = std::ranges::find_if(gates, [](const listed_actor_ptr& gate) {
+    return gate->local || gate->revision >= detail::checked_move_revision;
+  });
+  if (current != gates.end())
+    return ask_gate<detail::feed_response>(sys, *current, request, request.timeout);
+  return for_older_host(request, gates.front()->member.id).and_then([&](const auto& older) {
+    return ask_gate<detail::feed_response>(sys, gates.front(), older, request.timeout);
+  });
 }
 
 } // namespace caf_gossip

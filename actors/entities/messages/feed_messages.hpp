@@ -12,11 +12,15 @@
 namespace caf_gossip {
 
 /// The values travel. CAF 1.x finds the `inspect` for enumerations only in this namespace.
-enum class feed_operation : std::uint8_t { report, tail, read, move, drop };
+/// `move` refuses to repeat events, and `move_and_repeat` does not.
+enum class feed_operation : std::uint8_t { report, tail, read, move, drop, move_and_repeat };
 
 } // namespace caf_gossip
 
 namespace caf_gossip::detail {
+
+/// A host with an earlier `remoting_revision` lacks `move_and_repeat`, and its `move` acts like it.
+inline constexpr std::uint8_t checked_move_revision = 6;
 
 struct follower_report {
   std::string name;

@@ -75,6 +75,10 @@ std::optional<not_ready_reason> entity_services::why_not_ready() const {
   return types_->why_not_ready(cluster::of(owner_.system()));
 }
 
+expected<void> entity_services::await_admission(std::chrono::milliseconds limit) const {
+  return types_->await_admission(limit);
+}
+
 // -- for operators --------------------------------------------------------------------------------
 
 std::vector<admin_route> entity_services::routes() {

@@ -109,8 +109,6 @@ entity_config entity_config_for(const config& node, const std::string& name,
   result.store_name = conditional != nullptr ? conditional->description() : "the custom store";
   if (options.save_after)
     result.save_after = clamp_limit(*options.save_after);
-  else if (conditional == nullptr)
-    result.save_after = std::chrono::seconds{1};
   else // Replicas could only save a load.
     result.replicas = 0;
   return result;

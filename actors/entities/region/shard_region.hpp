@@ -32,6 +32,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/cluster/common/messages.hpp"
+#include "actors/entities/admission/admission_verdict.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/entity_subscriptions.hpp"
 #include "actors/entities/region/region_reports.hpp"
@@ -155,6 +156,7 @@ public:
   [[nodiscard]] std::atomic<bool>& is_unfit() { return is_unfit_; }
   /// False while this node is excluded, unfit or leaving, and before its admission.
   [[nodiscard]] bool is_admitted() const { return is_admitted_; }
+  [[nodiscard]] admission_verdict& verdict() { return verdict_; }
 
   /// Errors: invalid_state, if the store cannot find the entities that need a wakeup.
   [[nodiscard]] expected<void> check_wakeups_supported() const;
@@ -272,6 +274,7 @@ private:
   std::atomic<bool> are_wakeups_paused_;
   std::atomic<bool> is_unfit_ = false;
   std::atomic<bool> is_admitted_ = false;
+  admission_verdict verdict_{type_.make != nullptr};
   std::atomic<std::size_t> mailbox_memory_ = 0;
   std::atomic<std::uint64_t> shed_ = 0;
   /// Set once, by `open`.

@@ -92,6 +92,10 @@ expected<void> check_entity_options(const config& node, const std::string& name,
   if (type.make && options.remember && options.store
       && store_traits::of(options.store.get()).conditional == nullptr)
     return invalid("`remember` needs no store, or one that derives from conditional_store");
+  if (type.make && options.store && !options.save_after
+      && store_traits::of(options.store.get()).conditional == nullptr)
+    return invalid("its store offers only write-behind, so a crash loses acknowledged writes; "
+                   "derive the store from conditional_store, or accept that with `save_after`");
   return {};
 }
 
@@ -311,6 +315,10 @@ std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node)
       return not_ready_reason{"this node cannot host the " + subject
                                   + ", because the other hosts use another store or key type",
                               "run gossipctl entities, and restart this node with their settings"};
+    if (const auto refusal = known.region->verdict().get().refusal)
+      return not_ready_reason{"this node cannot host the " + subject
+                                  + ", because a cluster has rejected its store",
+                              refusal->text};
     if (known.region->is_unfit())
       return not_ready_reason{"this node has given up the " + subject
                                   + ", because it alone cannot use the store",
@@ -321,6 +329,23 @@ std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node)
                               "run gossipctl entities, and check the database"};
   }
   return std::nullopt;
+}
+
+expected<void> entity_types::await_admission(std::chrono::milliseconds limit) const {
+  const auto deadline = std::chrono::steady_clock::now() + clamp_limit(limit);
+  expected<void> result;
+  for (const auto& known : all()) {
+    const auto status = known.region->verdict().await(deadline);
+    const auto subject = detail::type_text(known.region->name());
+    if (result && status.is_pending)
+      result = fail(errc::timeout, subject
+                                       + ": this node has joined, but has not compared its store "
+                                         "with that of the cluster yet; check the database");
+    else if (status.refusal && !status.is_pending
+             && (result || result.error().code == errc::timeout))
+      result = fail(status.refusal->code, subject + ": " + status.refusal->text);
+  }
+  return result;
 }
 
 expected<void> entity_types::finish_leave(detail::execution_unit* ctx) const {

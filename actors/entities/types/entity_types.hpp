@@ -73,6 +73,9 @@ public:
   [[nodiscard]] std::vector<entry> all() const;
   /// A node is not ready while it cannot take over the entities of a type with a store.
   [[nodiscard]] std::optional<not_ready_reason> why_not_ready(const cluster& node) const;
+  /// Waits until each hosted type has compared its store with that of the cluster. Errors:
+  /// invalid_config for the wrong store; timeout.
+  [[nodiscard]] expected<void> await_admission(std::chrono::milliseconds limit) const;
   /// The time for handing shards over has ended. Errors: invalid_state, with the number of states
   /// of each type that were neither handed over nor saved.
   [[nodiscard]] expected<void> finish_leave(detail::execution_unit* ctx) const;

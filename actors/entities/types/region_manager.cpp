@@ -58,6 +58,7 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
 }
 
 void region_manager::on_exit() {
+  region_->verdict().set({});
   std::exchange(region_, nullptr)->close();
   flush_control({}); // Other regions may rely on the timer of this actor.
   proxy_ = nullptr;
@@ -205,8 +206,13 @@ void region_manager::refresh() {
     if (const auto& problem = admission_->problem();
         !problem.empty() && problem != previous_problem)
       region_->reports().warn(problem);
+    region_->decide([refusal = admission_->status().refusal](entity_core& core, time_point now) {
+      core.set_refusal(refusal, now);
+    });
   }
   region_->refresh(std::move(view), context());
+  if (admission_)
+    region_->verdict().set(admission_->status());
   share_settled_view();
 }
 

@@ -65,8 +65,8 @@ struct entity_options {
   /// the memory. All hosts must use the same store.
   std::shared_ptr<entity_store> store{};
   /// By default a response waits for the commit of a `conditional_store`. A duration selects
-  /// write-behind: a change is saved this much later, and a crash can lose it. Other stores are
-  /// always write-behind, by default after one second.
+  /// write-behind: a change is saved this much later, and a crash can lose it. Other stores offer
+  /// only write-behind, so they need a duration.
   std::optional<detail::any_duration> save_after = write_through;
   /// A response that follows no change is sent without asking the store or the replicas whether
   /// this node still owns the entity. That is faster, but may be stale after a partition or pause.
@@ -109,7 +109,7 @@ struct entity_options {
   /// A durable message to this type is parked when its handler has failed so often. A missing
   /// response, or a release that does not know the message, does not count.
   std::uint32_t message_attempts = 10;
-  poison_policy on_poison = poison_policy::overtake;
+  poison_policy on_poison = poison_policy::block_sender;
   /// Its entities can call `add_event`, and each deletion adds `entity_deleted` to the feed. Needs
   /// a `sqlite_store` or a `postgres_store`, and write-through. Docs: guide/feed.md.
   bool events = false;

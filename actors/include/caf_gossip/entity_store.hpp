@@ -11,8 +11,8 @@ namespace caf_gossip {
 /// Keeps states beyond the end of the cluster. All hosts of an entity type must reach the same
 /// data. Each type calls it from a thread of its own, which may block. Keys and states are bytes.
 ///
-/// A direct subclass is always write-behind and cannot fence a former owner. Derive new stores from
-/// `conditional_store`.
+/// A direct subclass cannot fence a former owner, and offers only write-behind, so it needs
+/// `entity_options::save_after`. Derive new stores from `conditional_store`.
 class entity_store {
 public:
   virtual ~entity_store() = default;

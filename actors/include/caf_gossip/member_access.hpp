@@ -140,7 +140,8 @@ public:
 
   /// Waits until this node is up, and has the roster, the state of all members of the moment in
   /// which it came, and their actors for `find`. `members` lists them then. Errors: timeout, saying
-  /// what is missing, and why a seed has refused this node.
+  /// what is missing, and why a seed has refused this node; invalid_config if this node hosts an
+  /// entity type with another store than the cluster.
   [[nodiscard]] expected<void> await_joined(detail::any_duration limit) const;
 
   /// Waits until every peer has this node's view of who is in, and everything that this node has

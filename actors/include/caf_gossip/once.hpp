@@ -41,8 +41,9 @@ struct once_options {
   /// A request is retried for this long: by default 30 seconds, and up to 5 minutes while a store
   /// with several servers fails over. Give the request a longer timeout.
   detail::retry_duration retry_for{};
-  /// How long the store remembers a key: by default 24 hours, and 10 minutes if it is generated
-  /// outside an entity. It must exceed `retry_for`.
+  /// How long the store remembers a key. It must exceed `retry_for`. By default a chosen key lasts
+  /// until its entity is purged. A generated key, or one that contains `idempotency_key(self)`,
+  /// lasts 24 hours in an entity, and 10 minutes elsewhere.
   std::optional<detail::any_duration> key_lifetime{};
 };
 
@@ -77,7 +78,7 @@ template <class Handle>
 }
 
 /// The same with a key of 1 to 1024 bytes. A later request with this key to the same entity, from
-/// any process, gets the stored response.
+/// any process, gets the stored response. Each key costs a row until `key_lifetime` ends.
 template <class Handle>
 [[nodiscard]] Handle once(const Handle& target, std::string key, const once_options& options = {}) {
   return detail::with_key(target, std::move(key), options);

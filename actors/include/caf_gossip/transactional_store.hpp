@@ -28,7 +28,7 @@ struct purge_result {
   bool has_skipped_effects = false;
   /// Parked returns and open service calls of entities that an operator has deleted.
   std::size_t discarded_messages = 0;
-  /// At least so many receipts of deleted entities remain until they expire, without responses.
+  /// At least so many receipts of deleted entities remain, without responses.
   std::size_t kept_receipts = 0;
   /// Events of deleted entities that the purge has blanked in the feed.
   std::size_t erased_events = 0;

@@ -19,6 +19,7 @@
 #include "actors/stores/postgres/sql_builder.hpp"
 #include "actors/stores/purge_run.hpp"
 #include "caf_gossip/detail/group_support.hpp"
+#include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip {
@@ -82,31 +83,39 @@ SELECT (SELECT count(*) FROM deleted), (SELECT key_hash FROM page ORDER BY key_h
   (SELECT count(*) FROM tombstones), due.key_hash
 FROM (SELECT) AS always LEFT JOIN (SELECT key_hash FROM tombstones WHERE stamp < $5) due ON true)"};
 
-// Erases the effects of the entities whose tombstones are due in the same page. The locks on the
-// tombstones keep these entities from being created meanwhile. A receipt stays without its
-// response, so that a late duplicate of its request cannot create the entity.
+static_assert(detail::kept_until_purge == 1LL << 60U && detail::receipt_hold::first == 1LL << 61U,
+              "the next statement selects this range");
+
+// Erases the effects of the entities whose tombstones $3 are still due. The locks on the tombstones
+// keep these entities from being created meanwhile. A receipt stays without its response, so that a
+// late duplicate of its request cannot create the entity. A receipt that is `kept_until_purge` is
+// deleted instead, if its tombstone is among the removable tombstones $5.
 constexpr postgres::sql_template purge_effects_sql{R"(
-WITH page AS MATERIALIZED (
-  SELECT ${row_address} FROM caf_gossip_states
-  WHERE type = $2::bytea AND key_hash > $3::bytea AND ${serial_settings}
-  ORDER BY key_hash LIMIT 1024),
-due AS MATERIALIZED (
-  SELECT key_hash FROM caf_gossip_states s
-  WHERE ${address_in:page} AND wake_at IS NULL AND ${is_stamped}
-    AND ${stamp} < (SELECT tag FROM caf_gossip_states WHERE type = $2 AND key_hash = '')
-  FOR UPDATE SKIP LOCKED),
+WITH due AS MATERIALIZED (
+  SELECT found.key_hash, listed.hash = ANY ($5::bytea[]) AS is_removable
+  FROM unnest($3::bytea[]) AS listed(hash), LATERAL (
+    SELECT key_hash FROM caf_gossip_states s
+    WHERE type = $2::bytea AND key_hash = listed.hash AND wake_at IS NULL AND ${is_stamped}
+      AND ${stamp} < (SELECT tag FROM caf_gossip_states WHERE type = $2 AND key_hash = '')
+    FOR UPDATE SKIP LOCKED) found
+  WHERE ${serial_settings}),
 items AS MATERIALIZED (
   SELECT found.* FROM due, LATERAL (
     SELECT ${row_address} FROM caf_gossip_items WHERE type = $2 AND key_hash = due.key_hash
     FOR UPDATE SKIP LOCKED) found LIMIT 1024),
 receipts AS MATERIALIZED (
   SELECT found.* FROM due, LATERAL (
-    SELECT ${row_address} FROM caf_gossip_receipts
-    WHERE type = $2 AND key_hash = due.key_hash AND value <> ''
+    SELECT ${row_address}, due.is_removable AND expires_at >> 60 = 1 AS has_ended
+    FROM caf_gossip_receipts
+    WHERE type = $2 AND key_hash = due.key_hash
+      AND (value <> '' OR due.is_removable AND expires_at >> 60 = 1)
     FOR UPDATE SKIP LOCKED) found LIMIT 1024),
 erased AS (DELETE FROM caf_gossip_items WHERE ${address_in:items} RETURNING 1),
-emptied AS (UPDATE caf_gossip_receipts SET value = '' WHERE ${address_in:receipts} RETURNING 1)
-SELECT EXISTS (TABLE erased UNION ALL TABLE emptied),
+ended AS (DELETE FROM caf_gossip_receipts WHERE ${address_in:receipts WHERE has_ended} RETURNING 1),
+emptied AS (
+  UPDATE caf_gossip_receipts SET value = '' WHERE ${address_in:receipts WHERE NOT has_ended}
+  RETURNING 1)
+SELECT EXISTS (TABLE erased UNION ALL TABLE ended UNION ALL TABLE emptied),
   (SELECT count(*) FROM (
     SELECT FROM due, LATERAL (
       SELECT FROM caf_gossip_receipts WHERE type = $2 AND key_hash = due.key_hash
@@ -187,13 +196,14 @@ public:
   expected<void> sweep_page(const hash_filter& may_remove,
                             detail::tombstone_sweep& progress) override {
     const bool has_groups = groups_ == detail::group_access::granted;
-    if (has_groups) {
-      const auto erased = run_for_type(pool_, build_sql(purge_effects_sql), type_, {last_hash_});
+    const auto hashes = postgres::binary_array<std::string>(removable_, std::identity{});
+    if (has_groups && !due_.empty()) {
+      const auto due = postgres::binary_array<std::string>(due_, std::identity{});
+      const auto erased = run_for_type(pool_, build_sql(purge_effects_sql), type_, {due, hashes});
       if (!erased || erased->number(0, 0) != 0)
         return erased.map([](const postgres::row_set&) {});
       progress.receipts += erased->number(0, 1);
     }
-    const auto hashes = postgres::binary_array<std::string>(removable_, std::identity{});
     return run_for_type(pool_, build_sql(purge_page_sql, {.messages = has_groups}), type_,
                         {last_hash_, epoch_, hashes})
         .map([&](const postgres::row_set& rows) {
@@ -201,10 +211,11 @@ public:
           progress.is_done = rows.is_null(0, 1);
           progress.seen += rows.number(0, 2);
           last_hash_ = rows.bytes(0, 1);
+          due_.clear();
           removable_.clear();
           for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 3); ++row)
-            if (std::string hash{rows.bytes(row, 3)}; may_remove(hash))
-              removable_.push_back(std::move(hash));
+            if (const auto& hash = due_.emplace_back(rows.bytes(row, 3)); may_remove(hash))
+              removable_.push_back(hash);
         });
   }
 
@@ -214,7 +225,8 @@ private:
   const std::string epoch_;
   const detail::group_access groups_;
   std::string last_hash_;
-  /// Of the last page.
+  /// The due tombstones of the last page, and those of them that have passed the filter.
+  std::vector<std::string> due_;
   std::vector<std::string> removable_;
 };
 

@@ -1,5 +1,6 @@
-/// Erases what the tables for groups hold of the entities whose tombstones are due: items and
-/// the responses in receipts. Counts the receipts. Internal to `sqlite_store`.
+/// Erases what the tables for groups hold of the entities whose tombstones are due: items, the
+/// receipts that are `kept_until_purge`, and the responses in the other receipts, which it counts.
+/// Internal to `sqlite_store`.
 #pragma once
 
 #include <array>
@@ -10,24 +11,28 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/stores/erasure_tables.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/tombstones.hpp"
 #include "caf_gossip/detail/group_support.hpp"
+#include "caf_gossip/entities/receipt_hold.hpp"
 
 namespace caf_gossip::sqlite_impl {
 
 /// A tombstone has only the hash of its key, so this walks the keys of each table.
 class purged_effects {
 public:
+  using hash_filter = detail::erasure_tables::hash_filter;
+
   purged_effects(connection& database, std::string_view type) : database_(database), type_(type) {}
 
   [[nodiscard]] bool is_done() const { return table_ == tables.size(); }
 
   /// Must be inside a transaction. The tables must exist.
-  result<void> purge_page(std::size_t& receipts) {
+  result<void> purge_page(const hash_filter& may_remove, std::size_t& receipts) {
     result<void> done;
     for (rows_left_ = tombstones::page_rows; done && rows_left_ > 0 && !is_done(); --rows_left_)
-      done = purge_next_key(receipts);
+      done = purge_next_key(may_remove, receipts);
     return done;
   }
 
@@ -38,24 +43,33 @@ private:
     const char* erase_or_count;
     bool has_hashes;
     bool counts;
+    /// It skips the entities that other rows name, because an open call may be repeated.
+    bool needs_filter;
   };
 
-  static constexpr std::array<table_statements, 3> tables{{
+  static_assert(detail::kept_until_purge == 1LL << 60U && detail::receipt_hold::first == 1LL << 61U,
+                "a statement selects this range");
+
+  static constexpr std::array<table_statements, 4> tables{{
       {"SELECT min(key) FROM caf_gossip_items WHERE type = ?1 AND key >= ?2",
        "DELETE FROM caf_gossip_items WHERE rowid IN (SELECT rowid FROM caf_gossip_items WHERE type "
        "= ?1 AND key = ?2 LIMIT ?3)",
-       false, false},
+       false, false, false},
+      {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
+       "DELETE FROM caf_gossip_receipts WHERE rowid IN (SELECT rowid FROM caf_gossip_receipts "
+       "WHERE type = ?1 AND key_hash = ?2 AND expires_at >> 60 = 1 LIMIT ?3)",
+       true, false, true},
       {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
        "UPDATE caf_gossip_receipts SET value = x'' WHERE rowid IN (SELECT rowid FROM "
        "caf_gossip_receipts WHERE type = ?1 AND key_hash = ?2 AND length(value) > 0 LIMIT ?3)",
-       true, false},
+       true, false, false},
       {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
        "SELECT count(*) FROM (SELECT 1 FROM caf_gossip_receipts WHERE type = ?1 AND key_hash = ?2 "
        "LIMIT ?3)",
-       true, true},
+       true, true, false},
   }};
 
-  result<void> purge_next_key(std::size_t& receipts) {
+  result<void> purge_next_key(const hash_filter& may_remove, std::size_t& receipts) {
     const auto& table = tables[table_];
     const auto next = database_.query(table.next_key, {type_, first_key_after(after_)});
     if (!next || next->front().is_null) {
@@ -67,7 +81,7 @@ private:
     const auto previous = std::exchange(after_, key);
     const auto is_due =
         tombstones{database_, type_}.is_due(table.has_hashes ? key : detail::key_hash(key));
-    if (!is_due.value_or(false))
+    if (!is_due.value_or(false) || (table.needs_filter && !may_remove(key)))
       return is_due.map([](bool) {});
     if (table.counts)
       return database_.query(table.erase_or_count, {type_, key, rows_left_})

@@ -70,7 +70,7 @@ public:
                             detail::tombstone_sweep& progress) override {
     return session_.write([&] {
       if (has_groups_ && !effects_.is_done())
-        return effects_.purge_page(progress.receipts);
+        return effects_.purge_page(may_remove, progress.receipts);
       return stamping_.is_done ? remove_page(may_remove, progress) : rows_.stamp_page(stamping_);
     });
   }

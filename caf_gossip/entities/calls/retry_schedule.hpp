@@ -19,7 +19,7 @@ enum class attempt_failure : std::uint8_t {
   transient,
   /// The connection has closed, perhaps because the request has crashed its host.
   disconnect,
-  /// A retry would add to the load.
+  /// A retry would add to the load, or meet the same wrong configuration. The attempt has not run.
   overload,
   permanent,
   /// The handler has committed a reply token, so later attempts only read the receipt.
@@ -35,8 +35,8 @@ enum class attempt_failure : std::uint8_t {
       || cause == failure_cause::unreadable || cause == failure_cause::application
       || reason.code == errc::invalid_argument)
     return attempt_failure::permanent;
-  return cause == failure_cause::expired
-                 || (cause == failure_cause::none && reason.code == errc::limit_reached)
+  const bool is_shed = reason.code == errc::limit_reached || reason.code == errc::invalid_config;
+  return cause == failure_cause::expired || (cause == failure_cause::none && is_shed)
              ? attempt_failure::overload
              : attempt_failure::transient;
 }

@@ -21,10 +21,6 @@ const profiled_host* oldest_host(std::span<const profiled_host> hosts, const Pre
   return oldest;
 }
 
-std::string store_text(const host_profile& profile) {
-  return profile.store == store_kind::none ? "no store" : printable(profile.store_name);
-}
-
 std::string with_signed_bytes(std::string key_type) {
   for (auto at = key_type.find("uint8"); at != std::string::npos; at = key_type.find("uint8", at))
     key_type.erase(at, 1);
@@ -53,17 +49,36 @@ const profiled_host* reference_host(std::span<const profiled_host> hosts) {
   return with_store != nullptr ? with_store : oldest;
 }
 
+std::string store_text(const host_profile& profile, const host_profile& other) {
+  if (profile.store == store_kind::none)
+    return "no store";
+  return printable(profile.store_name == other.store_name
+                       ? profile.store_name + " (" + profile.store_identity + ")"
+                       : profile.store_name);
+}
+
+bool has_wrong_store(const host_profile& profile, const host_profile& required, bool has_hosted) {
+  if (profile.store == store_kind::none)
+    return required.store != store_kind::none && !has_hosted;
+  return required.store != store_kind::none
+         && (profile.store != required.store || profile.store_identity != required.store_identity);
+}
+
 std::optional<std::string> exclusion_reason(const host_profile& profile,
                                             const profiled_host& reference) {
   if (hosts_agree(profile, reference.profile))
     return std::nullopt;
   const auto others = ", but according to " + in_quotes(reference.member.id) + " the hosts use ";
-  if (profile.key_type != reference.profile.key_type)
+  if (profile.key_type != reference.profile.key_type
+      && !has_wrong_store(profile, reference.profile, true))
     return "this host gets no shards: its key type is " + printable(profile.key_type) + others
            + printable(reference.profile.key_type) + "; restart it with the same key type";
-  return "this host gets no shards: it uses " + store_text(profile) + others
+  return "this host gets no shards: it uses " + store_text(profile, reference.profile) + others
          + (profile.store == store_kind::none ? "" : "another store, ")
-         + store_text(reference.profile) + "; restart it with the same store";
+         + store_text(reference.profile, profile) + "; restart it with the same store"
+         + (profile.store_name == reference.profile.store_name
+                ? "; hosts on several machines need one database server, such as PostgreSQL"
+                : "");
 }
 
 } // namespace caf_gossip

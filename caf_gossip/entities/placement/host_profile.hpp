@@ -41,6 +41,14 @@ struct profiled_host {
 /// also a candidate, so that a rolling restart can add a store.
 [[nodiscard]] const profiled_host* reference_host(std::span<const profiled_host> hosts);
 
+/// Names the store of `profile`, so that people can tell it from that of `other`.
+[[nodiscard]] std::string store_text(const host_profile& profile, const host_profile& other);
+
+/// Would this host serve other states than the cluster, if it started first? A host without a store
+/// that `has_hosted` does not count, because it has made way for the hosts that add the store.
+[[nodiscard]] bool has_wrong_store(const host_profile& profile, const host_profile& required,
+                                   bool has_hosted);
+
 /// Returns why a host with this profile gets no shards; nothing if it agrees with the reference.
 [[nodiscard]] std::optional<std::string> exclusion_reason(const host_profile& profile,
                                                           const profiled_host& reference);

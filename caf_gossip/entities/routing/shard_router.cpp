@@ -40,7 +40,17 @@ void shard_router::send(std::string&& key, std::unique_ptr<entity_payload> paylo
     buffer(std::move(message));
 }
 
+void shard_router::set_refusal(std::optional<error> reason, time_point now) {
+  refusal_ = std::move(reason);
+  if (refusal_)
+    route_buffered(now);
+}
+
 bool shard_router::try_route(entity_message& message, time_point now) {
+  if (refusal_) {
+    local_.buffer().reject(std::move(message), *refusal_);
+    return true;
+  }
   const auto shard = shard_of(message.header.key, config_.shards);
   const auto* owner = placement_.owner(shard);
   if (owner == nullptr || recalling_[shard])

@@ -51,6 +51,8 @@ public:
   /// The placement has a new view. `present` are the members that may still respond.
   void set_members(const std::optional<member_ref>& self, const std::set<member_ref>& present,
                    time_point now);
+  /// With a reason, the router rejects its buffered messages and all later messages.
+  void set_refusal(std::optional<error> reason, time_point now);
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
   [[nodiscard]] std::size_t buffered() const { return buffer_.size(); }
@@ -86,6 +88,7 @@ private:
   detail::shard_host& local_;
   entity_actions& actions_;
   std::optional<member_ref> self_;
+  std::optional<error> refusal_;
   std::map<member_ref, destination> destinations_;
   shard_set used_;
   shard_set recalling_;

@@ -13,7 +13,8 @@ call_end classify_end(const error& failure, bool is_retryable) {
   if (is_retryable)
     return call_end::given_up;
   const auto effect = decode_failure(failure).effect;
-  if (failure.code == errc::limit_reached || effect == call_outcome::not_run)
+  if (failure.code == errc::limit_reached || failure.code == errc::invalid_config
+      || effect == call_outcome::not_run)
     return call_end::shed;
   return effect == call_outcome::rolled_back ? call_end::rolled_back : call_end::rejected;
 }

@@ -323,9 +323,19 @@ BOOST_AUTO_TEST_CASE(keep_every_value_exactly_when_they_are_passivated) {
   BOOST_TEST(ask(0, "anna", caf::get_atom{}).value() == 500);
 }
 
+BOOST_AUTO_TEST_CASE(use_an_unconditional_store_only_if_save_after_is_set) {
+  const entity_options options{.store = std::make_shared<narrow_store>()};
+  const auto refused = facade(0).entities<std::string>("ledger", make_ledger<std::string>, options);
+  BOOST_REQUIRE(!refused);
+  BOOST_TEST(refused.error().code == errc::invalid_argument);
+  BOOST_TEST(mentions(refused.error().text, "`save_after`"), refused.error().text);
+  host(0, {.store = options.store, .save_after = 0s});
+  BOOST_TEST(ask(0, "anna", 5).value() == 5);
+}
+
 BOOST_AUTO_TEST_CASE(are_saved_although_a_custom_store_refuses_another_row) {
   const auto narrow = std::make_shared<narrow_store>();
-  host(0, {.store = narrow});
+  host(0, {.store = narrow, .save_after = 1s});
   const auto events = nodes[0]->subscribed();
   BOOST_TEST(ask(0, "large", caf::add_atom{}, 2000).value() == 1);
   BOOST_TEST(add_to_all(0, 1, 1) == 30);
@@ -377,8 +387,9 @@ BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_without_the_store_or_with_another)
   const auto events = nodes[1]->subscribed();
   host(1, {});
   host(2, {.store = std::make_shared<table_store>("2")});
-  for (std::size_t node = 0; node < 3; ++node)
-    BOOST_TEST(add_to_all(node, 0, 5) == 30);
+  BOOST_TEST(add_to_all(0, 0, 5) == 30);
+  BOOST_TEST(mentions(ask(1, "1", 1).text(), "it uses no store, but"));
+  BOOST_TEST(mentions(ask(2, "1", 1).text(), "it uses table 2, but"));
   BOOST_TEST(stats_of(0).slots == 4096U);
   BOOST_TEST(has_logged(events, "it uses no store, but according to 'a' the hosts use table 1"));
   BOOST_TEST(mentions(stats_of(2).problem, "it uses table 2, but"));
@@ -431,6 +442,7 @@ BOOST_AUTO_TEST_CASE(get_a_store_by_a_rolling_restart) {
   BOOST_TEST(stats_of(2).slots == 4096U);
   BOOST_TEST(store->rows.size() == 30U);
   BOOST_TEST(add_to_all(0, 1, 6) == 30);
+  BOOST_TEST(error_text(facade(0).await_joined(0s)) == "");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -155,7 +155,7 @@ BOOST_FIXTURE_TEST_CASE(come_back_on_a_node_that_has_missed_how_others_left, old
 
 BOOST_AUTO_TEST_CASE(never_start_empty_because_of_their_store) {
   const auto store = std::make_shared<memory_store>();
-  run_on(0, {.idle = 1s, .store = store});
+  run_on(0, {.idle = 1s, .store = store, .save_after = 1s});
   world.advance(1s);
   const auto events = nodes[0]->subscribed();
   BOOST_TEST(add(0, "anna", 7) == 7);
@@ -209,7 +209,7 @@ BOOST_FIXTURE_TEST_CASE(stop_with_singletons_on_the_smaller_side_and_come_back, 
 
 BOOST_FIXTURE_TEST_CASE(of_the_smaller_side_leave_the_store_to_the_others, majority_fixture) {
   const auto store = std::make_shared<memory_store>();
-  run_on_all({.store = store});
+  run_on_all({.store = store, .save_after = 1s});
   for (int i = 0; i < 60; ++i)
     BOOST_TEST(add(2, name(i)) == 1);
   world.advance(2s);

@@ -321,9 +321,9 @@ BOOST_AUTO_TEST_CASE(get_no_reminders_from_a_store_that_cannot_find_them) {
     return caf::behavior{};
   };
   BOOST_TEST(mentions(error_text(facade(0).entities<std::string>(
-                          "other", make, {.store = blind, .remember = true})),
+                          "other", make, {.store = blind, .save_after = 1s, .remember = true})),
                       "conditional_store"));
-  host(0, {.store = blind});
+  host(0, {.store = blind, .save_after = 1s});
   BOOST_TEST(mentions(ask(0, "anna", caf::put_atom{}, 1000).text(), "conditional_store"));
 }
 

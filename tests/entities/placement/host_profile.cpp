@@ -52,6 +52,22 @@ BOOST_AUTO_TEST_CASE(names_the_difference_to_the_reference) {
   BOOST_TEST(!reason({"string", store_kind::unconditional}).empty());
 }
 
+BOOST_AUTO_TEST_CASE(tells_two_stores_with_one_name_apart) {
+  const caf_gossip::host_profile own{"string", store_kind::conditional, "own", "bank.db"};
+  const caf_gossip::host_profile other{"int32", store_kind::conditional, "other", "bank.db"};
+  const auto reason = exclusion_reason(own, {{"a", 1, {}}, other, true}).value();
+  for (const auto* part : {"bank.db (own)", "bank.db (other)"})
+    BOOST_TEST(reason.find(part) != std::string::npos, reason);
+}
+
+BOOST_AUTO_TEST_CASE(counts_a_missing_store_as_wrong_unless_the_host_has_made_way) {
+  BOOST_TEST(has_wrong_store(plain, stored, false));
+  BOOST_TEST(!has_wrong_store(plain, stored, true));
+  BOOST_TEST(has_wrong_store({"string", store_kind::conditional, "2"}, stored, true));
+  BOOST_TEST(!has_wrong_store(stored, stored, false));
+  BOOST_TEST(!has_wrong_store(stored, plain, false));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

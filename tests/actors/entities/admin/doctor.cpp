@@ -61,12 +61,11 @@ struct billing_cluster {
       BOOST_REQUIRE(service(node, name, charge, {.store = store}));
     const auto make = [this](billed_actor* self, int id) { return behavior_of(self, id); };
     for (const auto* type : {"cart", "invoice", "stock"})
-      BOOST_REQUIRE(
-          node.entities<int>(type, make,
-                             {.store = store,
-                              .message_attempts = 2,
-                              .on_poison = type == "cart"s ? poison_policy::block_sender
-                                                           : entity_options{}.on_poison}));
+      BOOST_REQUIRE(node.entities<int>(
+          type, make,
+          {.store = store,
+           .message_attempts = 2,
+           .on_poison = type == "cart"s ? poison_policy::block_sender : poison_policy::overtake}));
     const auto redeem = [](participant<int, int> account, const coupon&) -> expected<int> {
       return fail(errc::application_error, "used up: " + std::to_string(*account));
     };

@@ -87,6 +87,7 @@ BOOST_AUTO_TEST_CASE(wait_for_the_host_of_another_type) {
 }
 
 BOOST_AUTO_TEST_CASE(poison_delays_only_its_sender_and_is_parked) {
+  options.on_poison = poison_policy::overtake;
   add_host();
   call(accounts, 1, "send poison", 1);
   call(accounts, 1, "send digit", 2);
@@ -107,7 +108,6 @@ BOOST_AUTO_TEST_CASE(poison_delays_only_its_sender_and_is_parked) {
 
 BOOST_AUTO_TEST_CASE(a_type_chooses_its_attempts_and_keeps_the_order_behind_poison) {
   options.message_attempts = 2;
-  options.on_poison = poison_policy::block_sender;
   add_host();
   call(accounts, 1, "send poison", 1);
   call(accounts, 1, "send digit", 2);

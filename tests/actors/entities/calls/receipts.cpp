@@ -15,6 +15,7 @@
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/request_hashes.hpp"
 #include "caf_gossip/added_field.hpp"
+#include "caf_gossip/erasure.hpp"
 #include "caf_gossip/transactional_store.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/entities/calls/scripted_payers.hpp"
@@ -139,6 +140,33 @@ BOOST_AUTO_TEST_CASE(outlive_their_waiting_message_and_then_expire) {
     BOOST_TEST((credited(id) == 1 && nodes.call<int>(payers, id, 0) == 1), id);
   age(2h);
   BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_receipts").empty());
+}
+
+BOOST_AUTO_TEST_CASE(of_chosen_keys_last_until_their_entity_is_purged) {
+  script = [](payer_actor* self, int, const std::string&) {
+    ask(self, once(payees_of(self), "from an entity"), 1, [] {});
+    return 0;
+  };
+  const auto credit_after = [&](caf::timespan span) {
+    age(span);
+    nodes.call<int>(once(payees, "salary"), 1, 1);
+    nodes.call<int>(once(nodes.transaction("credit"), "bonus"), 1, 1);
+    nodes.call<int>(payers, 1, std::string{"pay"});
+    nodes.advance(1s);
+    return credited(1);
+  };
+  nodes.call<int>(once(payees), 2, 1);
+  for (const auto span : {0h, 25h, 3 * 365 * 24h})
+    BOOST_TEST(credit_after(span) == 3);
+  BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_receipts").size() == 3U);
+  BOOST_REQUIRE(nodes.node().delete_entity<int>("payee", 1));
+  BOOST_TEST(credit_after(25h) == 0, "a deletion keeps them");
+  auto& store = dynamic_cast<transactional_store&>(*nodes.store());
+  BOOST_REQUIRE(store.enable_erasure("payee"));
+  for (int purge = 1; purge <= 3; ++purge)
+    BOOST_TEST(purge_deleted(store, "payee", 0s).value().remains.empty() == (purge == 3));
+  BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_receipts").empty());
+  BOOST_TEST(credit_after(1h) == 3);
 }
 
 BOOST_AUTO_TEST_CASE(keep_their_lifetime_through_a_second_once) {

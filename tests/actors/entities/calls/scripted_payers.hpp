@@ -43,9 +43,7 @@ struct scripted_payers {
               [self](bool, int) { compat::state_of(self) += confirmed; },
               [this, self, id](const std::string& command) { return script(self, id, command); }};
         };
-        return node
-            .entities<int>(type, make, {.store = store, .on_poison = poison_policy::block_sender})
-            .value();
+        return node.entities<int>(type, make, {.store = store}).value();
       };
       host("payer");
       return transaction(node, "credit", credit, host("payee"));

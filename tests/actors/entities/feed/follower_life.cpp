@@ -1,5 +1,6 @@
 // A projection through rollouts, rollbacks, deletion and retention, as a program sees it.
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <stdexcept>
@@ -176,6 +177,25 @@ BOOST_AUTO_TEST_CASE(deleting_its_entity_stops_a_follower_until_it_is_rebuilt) {
     BOOST_REQUIRE(table().move("v1", detail::feed_store::at_resume));
     BOOST_TEST((total() == 55 && findings().empty()));
   }
+}
+
+BOOST_AUTO_TEST_CASE(a_move_back_repeats_events_only_with_the_flag) {
+  pay(1, 10);
+  BOOST_TEST(total() == 10);
+  for (const bool is_dropped : {false, true}) {
+    BOOST_REQUIRE(!is_dropped || table().drop("v1"));
+    for (const std::int64_t position : {detail::feed_store::at_start, 0L, 9L}) {
+      const auto moved = table().move("v1", position);
+      BOOST_TEST((!moved && moved.error().text.find("--repeat") != std::string::npos), position);
+    }
+    BOOST_REQUIRE(table().move("v1", 10));
+    BOOST_TEST(total() == 10);
+  }
+  BOOST_REQUIRE(table().move("v1", 7, true));
+  BOOST_TEST(total() == 13);
+  delete_total();
+  BOOST_REQUIRE(table().move("v1", detail::feed_store::at_start));
+  BOOST_TEST(total() == 10, "a deleted entity gets no event twice");
 }
 
 BOOST_AUTO_TEST_CASE(a_follower_of_new_events_goes_on_after_a_deletion) {

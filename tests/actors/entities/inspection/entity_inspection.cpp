@@ -261,7 +261,7 @@ BOOST_AUTO_TEST_CASE(does_not_skip_shards_that_no_host_runs) {
 }
 
 BOOST_AUTO_TEST_CASE(does_not_list_with_a_store_that_cannot) {
-  host_on_two({.store = std::make_shared<unlistable_store>()});
+  host_on_two({.store = std::make_shared<unlistable_store>(), .save_after = 1s});
   BOOST_TEST(mentions(list().text(), "cannot list keys"));
   BOOST_TEST(erase("anna").code() == errc::none);
 }
