@@ -48,6 +48,7 @@ private:
 };
 
 /// Both may throw. The reader gives zero for every value, because `inspect` may branch on it.
+/// With CAF 1.x, the writer also passes the names of fields to the thread's `inspect_observer`.
 void trace_writing(const std::function<caf::error(caf::serializer&)>& write, key_type_trace& trace);
 void trace_reading(const std::function<caf::error(caf::deserializer&)>& read,
                    key_type_trace& trace);

@@ -1,39 +1,33 @@
 #include "caf_gossip/state_declaration.hpp"
 
-#include <atomic>
+#include <algorithm>
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <utility>
 
-#include <caf/actor_system.hpp>
-
-#include "actors/cluster/common/messages.hpp"
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
+#include "actors/entities/state_survey.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/state/event.hpp"
-#include "seam/sending.hpp"
+#include "caf_gossip/entities/placement/field_order.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-/// At the declaration the node may not have started, and so have no log yet.
-void warn_at_first_activation(entity_kind_type& type, const std::string& name) {
-  const gossip_input_refused warning{
-      {},
-      {},
-      name,
-      "the state of these entities is lost at each passivation and migration, because it has no "
-      "`inspect`; add one, or derive the state from caf_gossip::transient_state"};
-  type.make = [make = std::move(type.make), has_warned = std::make_shared<std::atomic<bool>>(),
-               warning](caf::actor_system& sys, std::shared_ptr<entity_home> home) {
-    if (!has_warned->exchange(true))
-      if (const auto* module = entity_services::of(sys))
-        compat::tell(module->event_stream(), publish_events{{warning}});
-    return make(sys, std::move(home));
-  };
+/// Hosts gossip the names of this many versions, the latest.
+constexpr std::size_t named_versions_max = 8;
+
+/// A version with two upgrades has had two types, which only fingerprints tell apart.
+versioned_field_names names_by_version(const state_class& state, const entity_options& options) {
+  versioned_field_names names{{options.state_version, field_names_of(state)}};
+  for (const auto& upgrade : options.upgrades)
+    if (std::ranges::count(options.upgrades, upgrade.from, &state_conversion::from) == 1)
+      names.emplace(upgrade.from, field_names_of(*upgrade.source));
+  std::erase_if(names, [](const auto& version) { return version.second.empty(); });
+  while (names.size() > named_versions_max)
+    names.erase(names.begin());
+  return names;
 }
 
 } // namespace
@@ -45,12 +39,12 @@ expected<entity_kind_type> declare_state(entity_kind_type type, const std::strin
     return fail(errc::invalid_argument, "entity type " + in_quotes(name) + ": " + text);
   };
   if (state != nullptr) {
-    auto schema = state_schema::make(*state, options);
+    auto schema =
+        check_members(*state).and_then([&] { return state_schema::make(*state, options); });
     if (!schema)
       return invalid(schema.error().text);
     type.schema = std::make_shared<const state_schema>(std::move(*schema));
-  } else if (support == state_support::missing) {
-    warn_at_first_activation(type, name);
+    type.field_names = names_by_version(*state, options);
   }
   if (!type.schema && (options.state_version > 0 || !options.upgrades.empty() || options.downgrade))
     return invalid(

@@ -1,6 +1,9 @@
-/// What `gossip_store rename` leaves in the table of key types.
+/// The rows in the table of key types that hold no key type: what `gossip_store rename` leaves, and
+/// the field names of states.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -12,6 +15,13 @@ inline constexpr std::string_view renamed_prefix = "renamed to ";
 /// Names the row that has the first name of a renamed type. No entity type contains a tab.
 [[nodiscard]] inline std::string original_name_row(const std::string& type) {
   return "caf.original\t" + type;
+}
+
+/// Names the row of one list of field names. With the type's first name, a rename need not move it.
+[[nodiscard]] inline std::string field_names_row(const std::string& original_name,
+                                                 std::uint32_t version, std::size_t index) {
+  return "caf.fields\t" + original_name + '\t' + std::to_string(version) + '\t'
+         + std::to_string(index);
 }
 
 /// Is this row of the table about an entity type with its present name?

@@ -21,6 +21,15 @@ namespace caf_gossip::test {
 
 namespace {
 
+struct named_fields {
+  int first = 0;
+  int second = 0;
+};
+
+auto inspect(auto& f, named_fields& x) {
+  return compat::fields(f, x, "first", x.first, "second", x.second);
+}
+
 /// Subscribes until it is refused, and returns the number of topics. A negative request fails.
 caf::behavior make_subscriber(caf::stateful_actor<int>* self, const std::string& id) {
   return {[self, id](int request) {
@@ -72,6 +81,15 @@ BOOST_AUTO_TEST_CASE(cover_the_state_keys_of_a_host) {
   const auto make = [](caf::actor_system&) { return caf::actor{}; };
   BOOST_TEST(mentions(error_text(facade(1).singleton("leader", make)), "20 of 20 state keys"));
   BOOST_TEST((state_keys_finding(19, 20) && !state_keys_finding(18, 20)));
+}
+
+BOOST_AUTO_TEST_CASE(cover_the_state_key_of_field_names) {
+  auto& node = world.add("small", {{"actors-enabled", caf::config_value{true}},
+                                   {"state-keys-max", caf::config_value{5}}});
+  world.settle();
+  const auto make = [](caf::stateful_actor<named_fields>*, int) { return caf::behavior{}; };
+  BOOST_TEST(mentions(error_text(node.facade().entities<int>("named", make)), "state keys"));
+  BOOST_TEST(node.facade().entities<std::string>("plain", make_echo).has_value());
 }
 
 // The node takes 2 keys and an actor name 1. A type takes 3, or 4 with a store.

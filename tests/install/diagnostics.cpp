@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <caf_gossip/cluster.hpp>
+#include <caf_gossip/portable.hpp>
 
 #ifndef MISSING_INCLUDE
 #  include <caf_gossip/durable_requests.hpp>
@@ -39,6 +40,22 @@ struct cache : caf_gossip::transient_state {
 };
 
 struct stateless {};
+
+struct marked {
+  caf::event_based_actor* self = nullptr;
+  const char* name = "marked";
+  int total = 0;
+  std::mutex mutex;
+};
+
+auto inspect(auto& f, marked& x) {
+  return caf_gossip::compat::fields(f, x, "total", x.total, caf_gossip::not_stored(x.mutex));
+}
+
+struct incomplete {
+  int total = 0;
+  forgetful omitted;
+};
 
 struct extended_map : std::map<int, int> {
   int total = 0;
@@ -98,14 +115,9 @@ void host(caf_gossip::cluster& node) {
   (void)node.entities<std::string>("a", make_typed);
   (void)node.entities<int>("a", make<cache>);
   (void)node.entities<int>("a", make<handmade>);
-  (void)node.entities<int>("a", make<std::vector<caf_optional<forgetful>>>); // warning: transient
+  (void)node.entities<int>("a", make<marked>);
   (void)node.entities<int>("a", make<stateless>);
   (void)node.entities<int>("a", make<std::optional<std::map<int, std::string>>>);
-  (void)node.entities<int>("a", make<forgetful>);                // warning: transient_state
-  (void)node.entities<int>("a", make<std::vector<forgetful>>);   // warning: transient_state
-  (void)node.entities<int>("a", make<std::optional<forgetful>>); // warning: transient_state
-  (void)node.entities<int>("a", make<extended_map>);             // warning: transient_state
-  (void)node.entities<int>("a", make<std::span<int>>);           // warning: transient_state
 }
 
 #  else
@@ -144,6 +156,16 @@ void host(caf_gossip::cluster& node) {
   (void)caf_gossip::read_only(self, [](int&, int) {});     // error: a read-only handler takes
   (void)caf_gossip::read_only(self, capturing);            // error: captures nothing
   (void)caf_gossip::stored_map<int, forgetful>(self, "a"); // error: of a stored_map
+}
+
+void lose_state(caf_gossip::cluster& node, caf::serializer& f, incomplete& x) {
+  (void)node.entities<int>("a", make<forgetful>);                // error: transient_state
+  (void)node.entities<int>("a", make<std::vector<forgetful>>);   // error: transient_state
+  (void)node.entities<int>("a", make<std::optional<forgetful>>); // error: transient_state
+  (void)node.entities<int>("a", make<extended_map>);             // error: transient_state
+  (void)node.entities<int>("a", make<std::span<int>>);           // error: transient_state
+  (void)node.entities<int>("a", make<std::vector<caf_optional<forgetful>>>); // error: transient
+  (void)caf_gossip::compat::fields(f, x, "total", x.total);                  // error: not_stored
 }
 
 void follow_wrongly(caf_gossip::cluster& node, const follower_handle& lists) {

@@ -10,6 +10,8 @@
 #include <caf/node_id.hpp>
 #include <caf/serializer.hpp>
 
+#include "caf_gossip/detail/inspect_observer.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -87,13 +89,24 @@ using type_ids = caf::span<const caf::type_id_t>;
 
 class writing_tracer final : public tracer_base<caf::serializer> {
 public:
-  using tracer_base::begin_field;
   using tracer_base::tracer_base;
 
-  bool begin_field(std::string_view, bool) override { return add_flag(); }
-  bool begin_field(std::string_view, type_ids, std::size_t) override { return add<std::uint8_t>(); }
-  bool begin_field(std::string_view, bool is_present, type_ids, std::size_t) override {
-    return add_presence() && (!is_present || is_node() || add<std::uint8_t>());
+  bool begin_field(std::string_view name) override {
+    if (auto* const observer = detail::current_observer)
+      observer->begin_field(name);
+    return true;
+  }
+  bool begin_field(std::string_view name, bool) override { return begin_field(name) && add_flag(); }
+  bool begin_field(std::string_view name, type_ids, std::size_t) override {
+    return begin_field(name) && add<std::uint8_t>();
+  }
+  bool begin_field(std::string_view name, bool is_present, type_ids, std::size_t) override {
+    return begin_field(name) && add_presence() && (!is_present || is_node() || add<std::uint8_t>());
+  }
+  bool end_field() override {
+    if (auto* const observer = detail::current_observer)
+      observer->end_field();
+    return true;
   }
   bool begin_sequence(std::size_t) override { return add_list(), true; }
   bool list(const std::vector<bool>& bits) override {

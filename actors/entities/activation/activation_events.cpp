@@ -27,12 +27,21 @@ detail::follow_table& follows_of(shard_region& region) {
 
 bool entity_activation::admit_event(const detail::durable_delivery& delivery, invocation& call) {
   const auto& event = *delivery.message;
-  const auto action = follows_of(*region_).before_handler({region_->name(), key_}, event);
+  const auto action =
+      follows_of(*region_).before_handler(region_->system(), {region_->name(), key_}, event);
   if (action == detail::event_action::handle)
     return true;
   call.work = machine_.begin_durable(delivery);
   if (action == detail::event_action::skip) {
     machine_.take_result(call.work, {});
+    return false;
+  }
+  if (action == detail::event_action::wait_for_type) {
+    machine_.retry_durable(
+        "the event type " + in_quotes(detail::decode_event(event.payload)->name)
+            + " is not registered, and may be an earlier name of a wanted type; register it, and "
+              "add it to event_types if the follower needs it, or set skip_unhandled",
+        detail::delay_reason::unknown_message);
     return false;
   }
   call.unfollowed_event = delivery.message;
@@ -44,7 +53,7 @@ bool entity_activation::admit_event(const detail::durable_delivery& delivery, in
 
 /// `follow` retries the delayed events, but this event was not delayed before its turn's end.
 void entity_activation::retry_if_followed(const inbox_message& event, detail::execution_unit* ctx) {
-  if (follows_of(*region_).before_handler({region_->name(), key_}, event)
+  if (follows_of(*region_).before_handler(region_->system(), {region_->name(), key_}, event)
       != detail::event_action::wait)
     drive(ctx, [this](entity_core& core, time_point now) { core.reread_inbox(key_, now); });
 }

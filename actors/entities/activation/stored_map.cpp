@@ -5,6 +5,7 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
+#include "actors/entities/state_survey.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
 
@@ -148,18 +149,26 @@ private:
 
 } // namespace
 
-std::shared_ptr<detail::map_items>
-detail::open_map(caf::scheduled_actor* self, const std::string& name, const std::string& key_type,
-                 const state_class& key, const state_class& value,
-                 const stored_map_options& options) {
+detail::map_types::map_types(std::string key_structure, const state_class& keys,
+                             const state_class& values)
+    : key_type(std::move(key_structure)),
+      key(keys),
+      value(values),
+      completeness(check_members(keys).and_then([&] { return check_members(values); })) {}
+
+std::shared_ptr<detail::map_items> detail::open_map(caf::scheduled_actor* self,
+                                                    const std::string& name, const map_types& types,
+                                                    const stored_map_options& options) {
   const auto activation = entity_activation::of(self);
   if (!activation)
     self->quit(to_caf({errc::invalid_state, "create a stored_map in the factory of an entity"}));
-  return std::make_shared<entity_map>(
-      activation.value_or(nullptr), name, key_type, key,
-      state_schema::make(value, {.state_version = options.value_version,
-                                 .upgrades = options.upgrades,
-                                 .downgrade = options.downgrade}));
+  return std::make_shared<entity_map>(activation.value_or(nullptr), name, types.key_type, types.key,
+                                      types.completeness.and_then([&] {
+                                        return state_schema::make(
+                                            types.value, {.state_version = options.value_version,
+                                                          .upgrades = options.upgrades,
+                                                          .downgrade = options.downgrade});
+                                      }));
 }
 
 } // namespace caf_gossip

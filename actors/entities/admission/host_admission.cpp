@@ -47,6 +47,10 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
     expected<void> published;
     if (original_name_ != type_)
       published = publish(original_name_key, {original_name_.begin(), original_name_.end()});
+    if (published && !profile_.field_names.empty())
+      published = to_bytes(profile_.field_names).and_then([&](byte_buffer&& bytes) {
+        return publish(field_names_key, std::move(bytes));
+      });
     published = published.and_then([&] { return publish_profile(host_profile_key, profile_); })
                     .and_then([&] { return directory_.publish(name, region, interface_); });
     is_published_ |= published.has_value();
@@ -111,13 +115,25 @@ bool host_admission::do_all_hosts_agree(const entity_view& view) {
 bool host_admission::agrees_with(const node_id& host) const {
   const auto bytes = state_.read(
       [&](const gossiper& core) { return core.map_entry_of(host, host_profile_key, type_); });
-  const auto profile = from_bytes<host_profile>(bytes.value_or(byte_buffer{}));
+  auto profile = from_bytes<host_profile>(bytes.value_or(byte_buffer{}));
+  if (profile)
+    profile->field_names = field_names_on(host);
   return profile && hosts_agree(profile_, *profile);
+}
+
+versioned_field_names host_admission::field_names_on(const node_id& host) const {
+  const auto bytes = state_.read(
+      [&](const gossiper& core) { return core.map_entry_of(host, field_names_key, type_); });
+  if (!bytes)
+    return {};
+  return from_bytes<versioned_field_names>(*bytes).value_or(versioned_field_names{});
 }
 
 bool host_admission::compare_profiles(entity_view& view) {
   const profiled_host self{view.membership->self, profile_, is_published_};
-  const auto profiles = published_profiles(node_, host_profile_key, type_);
+  auto profiles = published_profiles(node_, host_profile_key, type_);
+  for (auto& [member, profile] : profiles)
+    profile.field_names = field_names_on(member);
   std::vector<profiled_host> hosts;
   for (const auto& entry : view.living())
     if (const auto known = profiles.find(entry.member.id);
@@ -152,7 +168,11 @@ bool host_admission::compare_profiles(entity_view& view) {
 /// A host records its key type only after the other hosts have accepted it. Another host with the
 /// same profile has done this check already, so a database that is away does not delay a handoff.
 bool host_admission::fits_store(const entity_view& view, caf::event_based_actor& manager) {
-  const auto agrees = [&](const placement_member& entry) { return is_comparable(entry, view); };
+  const auto agrees = [&](const placement_member& entry) {
+    return is_comparable(entry, view)
+           && (profile_.field_names.empty()
+               || field_names_on(entry.member.id) == profile_.field_names);
+  };
   was_store_rejected_ = false;
   if (!store_check_)
     return true;

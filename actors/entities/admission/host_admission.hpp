@@ -69,6 +69,7 @@ private:
   void announce_candidacy(bool intends_to_host);
   [[nodiscard]] bool do_all_hosts_agree(const entity_view& view);
   [[nodiscard]] bool agrees_with(const node_id& host) const;
+  [[nodiscard]] versioned_field_names field_names_on(const node_id& host) const;
   /// Returns whether all hosts' profiles are known.
   bool compare_profiles(entity_view& view);
   /// Sets `problem_` while it returns false.

@@ -69,6 +69,25 @@ expected<void> verify_key_type(conditional_store& store, const host_key_type& ho
       });
 }
 
+expected<void> verify_field_order(conditional_store& store, const std::string& original_name,
+                                  const versioned_field_names& names) {
+  for (const auto& [version, own] : names)
+    for (std::size_t index = 0; index < recorded_name_lists_max; ++index) {
+      const auto row = detail::field_names_row(original_name, version, index);
+      auto loaded = store.load_key_type(row);
+      if (loaded && !*loaded)
+        loaded = store.record_key_type(row, own);
+      if (!loaded)
+        return tl::unexpected<error>{loaded.error()};
+      if (**loaded == own) // The writers of later lists have compared them with this list.
+        break;
+      if (auto conflict =
+              field_order_conflict(names, {{version, **loaded}}, printable(store.description())))
+        return fail(errc::wrong_interface, std::move(*conflict));
+    }
+  return {};
+}
+
 key_type_check::key_type_check(std::shared_ptr<conditional_store> store, host_key_type host,
                                store_monitor& monitor, job_queue submit)
     : store_(std::move(store)),
@@ -107,16 +126,21 @@ void key_type_check::reject(std::string required, caf::event_based_actor& manage
 }
 
 void key_type_check::run(const caf::actor& manager) {
-  const auto load_original_name = [&]() -> expected<std::optional<std::string>> {
+  const auto check_reserved_rows = [&]() -> expected<std::optional<std::string>> {
     if (store_traits::of(store_.get()).batching == nullptr) // It may refuse such a name.
       return std::nullopt;
-    return store_->load_key_type(detail::original_name_row(host_.entity_type));
+    return store_->load_key_type(detail::original_name_row(host_.entity_type))
+        .and_then([&](const std::optional<std::string>& original) {
+          return verify_field_order(*store_, original.value_or(host_.entity_type),
+                                    host_.field_names)
+              .map([&] { return original; });
+        });
   };
   expected<std::optional<std::string>> verified;
   const auto begun = std::chrono::steady_clock::now();
   monitor_.begin_call(begun);
   if (const auto thrown = thrown_by(
-          [&] { verified = verify_key_type(*store_, host_).and_then(load_original_name); }))
+          [&] { verified = verify_key_type(*store_, host_).and_then(check_reserved_rows); }))
     verified = fail(errc::invalid_state, "the store has thrown: " + *thrown);
   const bool is_rejected = !verified && verified.error().code == errc::invalid_config;
   const bool has_store_failed =

@@ -1,4 +1,4 @@
-/// Compares the key type of a host with the key type of the rows in its store.
+/// Compares the key type and the field order of a host with those of the rows in its store.
 #pragma once
 
 #include <atomic>
@@ -17,6 +17,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/placement/field_order.hpp"
 
 namespace caf_gossip {
 
@@ -27,6 +28,7 @@ struct host_key_type {
   std::string key_type;
   /// Are these bytes a serialized key?
   bool (*is_key)(const std::string&) = nullptr;
+  versioned_field_names field_names{};
 };
 
 /// This many stored keys are parsed before a key type is recorded.
@@ -36,8 +38,18 @@ inline constexpr std::size_t parsed_keys_max = 4096;
 /// for another key type, and those of `check_not_rejected`.
 [[nodiscard]] expected<void> verify_key_type(conditional_store& store, const host_key_type& host);
 
-/// Runs `verify_key_type` as a job of the store until it succeeds, so an operator's correction and
-/// a database that returns need no restart. Thread-safe; `mutex_` is a leaf lock.
+/// For one version of a state. Each release that renames or adds a field takes one list.
+inline constexpr std::size_t recorded_name_lists_max = 64;
+
+/// Compares `names` with each list that the store has for the same version, and records new lists.
+/// `original_name` is the first name of the entity type. Blocks. Errors: wrong_interface for a
+/// field that has moved, and those of the store.
+[[nodiscard]] expected<void> verify_field_order(conditional_store& store,
+                                                const std::string& original_name,
+                                                const versioned_field_names& names);
+
+/// Runs both checks as a job of the store until they succeed, so an operator's correction and a
+/// database that returns need no restart. Thread-safe; `mutex_` is a leaf lock.
 ///
 /// Invariants: at most one such job is queued or running, and none after the success.
 class key_type_check : public std::enable_shared_from_this<key_type_check> {

@@ -65,7 +65,8 @@ cluster::add_entities(const std::string& kind, entity_kind_type type, const enti
         .and_then(
             [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })
         .and_then([&] {
-          return type.make ? check_keys_for_host(*services, cluster::of(system()), kind, how)
+          return type.make ? check_keys_for_host(*services, cluster::of(system()), kind, how,
+                                                 !type.field_names.empty())
                            : expected<void>{};
         })
         .and_then([&] { return services->entities().add(system(), kind, std::move(type), how); });

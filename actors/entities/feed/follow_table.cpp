@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "actors/entities/serialization/stored_messages.hpp"
+#include "actors/entities/serialization/stored_value.hpp"
 #include "actors/stores/follower_table.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/event_format.hpp"
@@ -12,6 +14,12 @@ namespace {
 
 bool is_wanted(const follow_rules& rules, const event_payload& event) {
   return rules.wanted.empty() || rules.wanted.contains(event.name);
+}
+
+/// True for a corrupt event, which no registration would make readable.
+bool has_registered_type(const caf::actor_system& sys, const inbox_message& event) {
+  const auto labels = durable_type_names(event.payload);
+  return !labels || labels->empty() || is_registered_label(sys, labels->front());
 }
 
 } // namespace
@@ -59,18 +67,22 @@ const follow_rules* follow_table::find(const row_id& follower,
   return found != sources->second.end() ? &found->second.rules : nullptr;
 }
 
-event_action follow_table::before_handler(const row_id& follower,
+event_action follow_table::before_handler(const caf::actor_system& sys, const row_id& follower,
                                           const inbox_message& event) const {
   const auto fields = decode_event(event.payload);
-  const std::lock_guard guard{mutex_};
+  std::unique_lock guard{mutex_};
   const auto* const rules = find(follower, event.sender.type);
   if (rules == nullptr)
     return event_action::wait;
   if (!fields) // Its attempts fail, so it is parked as corrupt.
     return event_action::handle;
   // A list that forgets deletions must not hide erasures from their handler.
-  return fields->is_deletion || is_wanted(*rules, *fields) ? event_action::handle
-                                                           : event_action::skip;
+  if (fields->is_deletion || is_wanted(*rules, *fields))
+    return event_action::handle;
+  if (rules->skips_unhandled)
+    return event_action::skip;
+  guard.unlock();
+  return has_registered_type(sys, event) ? event_action::skip : event_action::wait_for_type;
 }
 
 event_action follow_table::without_handler(const row_id& follower,

@@ -11,6 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include <caf/fwd.hpp>
+
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 
@@ -32,7 +34,7 @@ struct follow_rules {
   std::string database{};
 };
 
-enum class event_action : std::uint8_t { handle, wait, skip, skip_and_warn };
+enum class event_action : std::uint8_t { handle, wait, wait_for_type, skip, skip_and_warn };
 
 /// Thread-safe; calls nothing under `mutex_`. The feed's limit on followers bounds it, because an
 /// entry needs a follower that the database has accepted.
@@ -50,8 +52,9 @@ public:
   /// Replaces the rules of an earlier call.
   void add(const row_id& follower, const std::string& source_type, follow_rules rules);
 
-  /// Returns `handle`, `skip`, or `wait` if this host does not follow the event's source type.
-  [[nodiscard]] event_action before_handler(const row_id& follower,
+  /// Returns `handle`, `skip`, `wait` if this host does not follow the event's source type, or
+  /// `wait_for_type` for an unlisted event of an unregistered type, which may have been renamed.
+  [[nodiscard]] event_action before_handler(const caf::actor_system& sys, const row_id& follower,
                                             const inbox_message& event) const;
   /// No handler has matched the message, which need not be an event. Never returns `handle`.
   [[nodiscard]] event_action without_handler(const row_id& follower,

@@ -67,7 +67,7 @@ expected<std::string> load_in_temporary_actor(caf::actor_system& sys, const enti
 
 expected<std::string> state_to_json(const entity_kind_type& type, void* state, field_pass* pass) {
   if (!type.schema)
-    return fail(errc::invalid_argument, "the state is transient, or has no `inspect`");
+    return fail(errc::invalid_argument, "the state is transient");
   expected<std::string> json;
   const auto write = [&](caf::serializer& sink) {
     const field_pass_scope scope{&sink, pass};

@@ -73,9 +73,11 @@ inline constexpr std::string_view candidate_profile_key = "caf.pending";
 inline constexpr std::string_view write_behind_key = "caf.behind";
 /// The hosts of a renamed type publish its first name, for hosts that skip the check of the store.
 inline constexpr std::string_view original_name_key = "caf.renamed";
+/// `host_profile::field_names`, unless there are none. 0.7.0 could not read them in the profile.
+inline constexpr std::string_view field_names_key = "caf.fields";
 static_assert(std::max({original_name_key.size(), write_behind_key.size(), entity_stats_key.size(),
                         host_profile_key.size(), required_profile_key.size(),
-                        candidate_profile_key.size()})
+                        candidate_profile_key.size(), field_names_key.size()})
                   <= 12,
               "the longest type name must fit behind each key");
 
@@ -89,10 +91,15 @@ CAF_GOSSIP_FIELDS(control_header, type, from)
 CAF_GOSSIP_FIELDS(entity_header, key, origin, number, deadline, may_be_seen)
 CAF_GOSSIP_FIELDS(message_recall, origin, number, shards)
 CAF_GOSSIP_FIELDS(recall_ack, number)
-CAF_GOSSIP_FIELDS(host_profile, key_type, store, store_identity, store_name)
 CAF_GOSSIP_FIELDS(entity_command, erase)
 CAF_GOSSIP_FIELDS(json_request, type, id)
 CAF_GOSSIP_FIELDS(json_response, state, problem)
+
+template <class Inspector>
+detail::inspect_result<Inspector> inspect(Inspector& f, host_profile& x) {
+  return inspect_fields(f, "host_profile", "key_type, store, store_identity, store_name",
+                        x.key_type, x.store, x.store_identity, x.store_name);
+}
 
 template <class Inspector>
 detail::inspect_result<Inspector> inspect(Inspector& f, entity_census& x) {

@@ -224,6 +224,10 @@ expected<stored_value> save_message_value(caf::actor_system& sys, const caf::mes
   return saved;
 }
 
+bool is_registered_label(const caf::actor_system& sys, const std::string& label) {
+  return !compat::default_value_named(sys, value_label::parse(label).name).empty();
+}
+
 expected<caf::message> load_message_value(caf::actor_system& sys, const stored_value& stored) {
   const auto& [label, fingerprint, bytes] = stored;
   const auto [name, version] = value_label::parse(label);

@@ -28,6 +28,9 @@ using stored_value = std::tuple<std::string, std::uint64_t, std::string>;
 [[nodiscard]] expected<stored_value>
 save_message_value(caf::actor_system& sys, const caf::message& values, std::size_t index);
 
+/// Does this program have the type that the label of a stored value names, in any version?
+[[nodiscard]] bool is_registered_label(const caf::actor_system& sys, const std::string& label);
+
 /// Returns a message of one value. Errors: wrong_interface if another release may be able to read
 /// the value, and invalid_argument if it is corrupt.
 [[nodiscard]] expected<caf::message> load_message_value(caf::actor_system& sys,

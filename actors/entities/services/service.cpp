@@ -114,7 +114,6 @@ expected<void> check_service(const detail::service_code& code, const service_opt
 template <>
 struct entities_made_by<bool, service_declaration, void> {
   using handle = caf::actor;
-  static constexpr bool lacks_inspect = false;
 
   static expected<entity_kind_type> type(caf::actor_system&, const std::string& name,
                                          service_declaration declared,

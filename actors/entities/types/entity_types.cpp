@@ -145,7 +145,7 @@ std::optional<host_profile> profile_of(const shard_region& region, const entity_
   const auto* conditional = store_traits::of(options.store.get()).conditional;
   return host_profile{region.type().key_type, region.config().store,
                       conditional != nullptr ? conditional->identity() : "",
-                      printable(region.config().store_name)};
+                      printable(region.config().store_name), region.type().field_names};
 }
 
 std::shared_ptr<key_type_check> store_check_of(const std::shared_ptr<shard_region>& region,
@@ -155,7 +155,7 @@ std::shared_ptr<key_type_check> store_check_of(const std::shared_ptr<shard_regio
   if (!store || !type.make)
     return nullptr;
   return std::make_shared<key_type_check>(
-      std::move(store), host_key_type{region->name(), type.key_type, type.is_key},
+      std::move(store), host_key_type{region->name(), type.key_type, type.is_key, type.field_names},
       region->store().monitor(), [&storage = region->storage()](std::function<void()> job) {
         storage.submit(std::move(job));
       });
@@ -312,9 +312,10 @@ std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node)
     const auto subject =
         service ? "service " + in_quotes(*service) : "entity type " + in_quotes(name);
     if (is_misconfigured(node, name, known.region->config().has_store()))
-      return not_ready_reason{"this node cannot host the " + subject
-                                  + ", because the other hosts use another store or key type",
-                              "run gossipctl entities, and restart this node with their settings"};
+      return not_ready_reason{
+          "this node cannot host the " + subject
+              + ", because the other hosts use another store, key type or field order",
+          "run gossipctl entities, and restart this node with their settings"};
     if (const auto refusal = known.region->verdict().get().refusal)
       return not_ready_reason{"this node cannot host the " + subject
                                   + ", because a cluster has rejected its store",
@@ -324,9 +325,10 @@ std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node)
                                   + ", because it alone cannot use the store",
                               "check its network and credentials; it returns by itself"};
     if (known.region->config().store == store_kind::conditional && awaits_admission(node, name))
-      return not_ready_reason{"this node does not host the " + subject
-                                  + " yet, because it has not verified its key type in the store",
-                              "run gossipctl entities, and check the database"};
+      return not_ready_reason{
+          "this node does not host the " + subject
+              + " yet, because it has not verified its key type and field order in the store",
+          "run gossipctl entities, and check the database"};
   }
   return std::nullopt;
 }

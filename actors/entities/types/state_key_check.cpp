@@ -30,14 +30,16 @@ std::size_t count_if_missing(const cluster& node, std::string_view key, std::str
 }
 
 std::size_t unpublished_host_keys(const cluster& node, const std::string& type,
-                                  bool has_conditional_store, bool marks_write_behind) {
+                                  bool has_conditional_store, bool marks_write_behind,
+                                  bool has_field_names) {
   constexpr std::size_t profile_and_region = 2;
   const auto stats = count_if_missing(node, entity_stats_key, type);
   if (!awaits_admission(node, type))
     return stats;
   return stats + profile_and_region
          + (has_conditional_store ? count_if_missing(node, candidate_profile_key, type) : 0)
-         + (marks_write_behind ? count_if_missing(node, write_behind_key, type) : 0);
+         + (marks_write_behind ? count_if_missing(node, write_behind_key, type) : 0)
+         + (has_field_names ? count_if_missing(node, field_names_key, type) : 0);
 }
 
 std::size_t reserved_keys(entity_services& owner) {
@@ -49,7 +51,8 @@ std::size_t unpublished_keys(entity_services& owner, const cluster& node) {
   for (const auto& known : owner.entities().all())
     if (const auto& type = known.region->config(); known.region->type().make)
       count += unpublished_host_keys(node, type.type, type.store == store_kind::conditional,
-                                     type.has_groups && !type.has_effects());
+                                     type.has_groups && !type.has_effects(),
+                                     !known.region->type().field_names.empty());
   return count;
 }
 
@@ -75,16 +78,17 @@ expected<void> check_free_keys(entity_services& owner, const cluster& node,
 } // namespace
 
 expected<void> check_keys_for_host(entity_services& owner, const cluster& node,
-                                   const std::string& type, const entity_options& options) {
+                                   const std::string& type, const entity_options& options,
+                                   bool has_field_names) {
   if (owner.entities().hosting_manager(type))
     return {}; // A repeated registration has its own error.
   const auto store = store_traits::of(options.store.get());
   const bool marks_write_behind =
       store.transactional != nullptr && options.save_after != entity_options::write_through;
-  return check_free_keys(
-      owner, node, "the entity type " + in_quotes(type),
-      unpublished_host_keys(node, type, store.conditional != nullptr, marks_write_behind)
-          + count_if_missing(node, entity_reports_key, entity_report_format));
+  return check_free_keys(owner, node, "the entity type " + in_quotes(type),
+                         unpublished_host_keys(node, type, store.conditional != nullptr,
+                                               marks_write_behind, has_field_names)
+                             + count_if_missing(node, entity_reports_key, entity_report_format));
 }
 
 expected<void> check_keys_for_singleton(entity_services& owner, const cluster& node,
@@ -98,7 +102,7 @@ bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys) {
   if (owner == nullptr)
     return false;
   // Far from the limit, a bound saves the lookups for each type.
-  constexpr std::size_t keys_per_type_max = 6;
+  constexpr std::size_t keys_per_type_max = 7;
   const auto hosted = static_cast<std::size_t>(
       std::ranges::count_if(owner->entities().all(), [](const auto& known) {
         return known.region->type().make != nullptr;

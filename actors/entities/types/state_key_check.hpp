@@ -21,7 +21,8 @@ struct entity_options;
 /// Errors of both: limit_reached.
 [[nodiscard]] expected<void> check_keys_for_host(entity_services& owner, const cluster& node,
                                                  const std::string& type,
-                                                 const entity_options& options);
+                                                 const entity_options& options,
+                                                 bool has_field_names);
 [[nodiscard]] expected<void> check_keys_for_singleton(entity_services& owner, const cluster& node,
                                                       const std::string& name);
 

@@ -244,20 +244,7 @@ public:
   /// another type's; already_started, if this node hosts the type; wrong_interface, if an earlier
   /// handle has another key type or further messages.
   template <class Key, entity_factory Make>
-  requires(!entities_made_by<Key, Make>::lacks_inspect)
-      [[nodiscard]] auto entities(const std::string& kind, Make make,
-                                  const entity_options& how = {}) {
-    return host_entities<Key>(kind, std::move(make), how);
-  }
-  /// The same with a warning, which compilers would not give inside of an installed header.
-  template <class Key, entity_factory Make>
-  requires(entities_made_by<Key, Make>::lacks_inspect)
-      [[nodiscard,
-        deprecated("the state has no `inspect`, so it is lost at each passivation and "
-                   "migration; add one, or derive the state from "
-                   "caf_gossip::transient_state")]] auto entities(const std::string& kind,
-                                                                  Make make,
-                                                                  const entity_options& how = {}) {
+  [[nodiscard]] auto entities(const std::string& kind, Make make, const entity_options& how = {}) {
     return host_entities<Key>(kind, std::move(make), how);
   }
   /// The same for `caf::actor_from_state`, with further arguments for the state's constructor. They

@@ -211,6 +211,8 @@ struct entity_kind_type {
   std::shared_ptr<detail::service_provider> provider{};
   /// Returns a message with the identity that these bytes stand for, or else with a default one.
   caf::message (*key_message)(const std::string&) = nullptr;
+  /// The names of the state's fields by version. Hosts and the store must agree on their order.
+  std::map<std::uint32_t, std::string> field_names{};
 };
 
 [[nodiscard]] std::string
@@ -263,7 +265,6 @@ concept entity_factory = !std::is_same_v<Make, entity_options> && !requires {
 template <class Key, class Make, class = void>
 struct entities_made_by {
   using handle = caf::actor;
-  static constexpr bool lacks_inspect = false;
 
   static expected<entity_kind_type> type(caf::actor_system&, const std::string&, Make,
                                          const entity_options&) {

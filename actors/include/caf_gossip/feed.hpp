@@ -49,7 +49,8 @@ struct follow_options {
   /// A new follower starts at the end of the feed, and not with its whole history.
   bool only_new_events = false;
   /// Skips and counts the events that match no handler. By default only `entity_deleted` is
-  /// skipped, and other events wait for a release that handles them.
+  /// skipped, and other events wait for a release that handles them. With `event_types`, it also
+  /// skips the unlisted events whose types this host has not registered.
   bool skip_unhandled = false;
   /// A new follower starts with the oldest retained event although earlier events have expired. By
   /// default `follow` then fails.
@@ -179,7 +180,8 @@ template <class Key>
 }
 
 /// The same for the `event_types`, whose handlers a typed follower must have. Other events are
-/// skipped without a warning, but `entity_deleted` always reaches a handler that matches it.
+/// skipped without a warning, but an event of a type that this host has not registered waits, and
+/// `entity_deleted` always reaches a handler that matches it.
 template <class Key, class Sources, class Followers, class Event, class... Others>
 [[nodiscard]] expected<void> follow(const cluster& node, const std::string& name,
                                     const Sources& sources, const Followers& followers,

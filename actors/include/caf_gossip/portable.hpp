@@ -2,6 +2,7 @@
 /// start/caf-versions.md.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 #include <tuple>
@@ -18,7 +19,10 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/detail/aggregate.hpp"
+#include "caf_gossip/detail/inspect_observer.hpp"
 #include "caf_gossip/detail/number_lists.hpp"
+#include "caf_gossip/not_stored.hpp"
 
 #if CAF_GOSSIP_CAF_1
 #  include <caf/init_global_meta_objects.hpp>
@@ -57,6 +61,10 @@ struct field_collector {
     return std::tuple_cat(std::tie(field), (*this)(rest...));
   }
   template <class T, class... Rest>
+  auto operator()(omitted_field<T> /*mark*/, Rest&... rest) const {
+    return (*this)(rest...);
+  }
+  template <class T, class... Rest>
   auto operator()([[maybe_unused]] std::string_view name, T& value, Rest&... rest) const {
     if constexpr (may_take_list<Inspector, T>)
       return std::tuple_cat(std::make_tuple(number_list_field<T>{name, value}), (*this)(rest...));
@@ -69,19 +77,72 @@ struct field_collector {
   }
 };
 
+/// The number of members that the arguments of `compat::fields` list or mark.
+template <bool FollowsName, class... Arguments>
+inline constexpr std::size_t listed_members = 0;
+template <class Name, class... Rest>
+inline constexpr std::size_t listed_members<false, Name, Rest...> = listed_members<true, Rest...>;
+template <class T, class... Rest>
+inline constexpr std::size_t listed_members<true, T, Rest...> =
+    members_in_field<T> + listed_members<false, Rest...>;
+template <std::uint32_t Version, class T, class... Rest>
+inline constexpr std::size_t listed_members<false, added_field<Version, T>, Rest...> =
+    listed_members<true, T, Rest...>;
+template <class T, class... Rest>
+inline constexpr std::size_t listed_members<false, omitted_field<T>, Rest...> =
+    listed_members<true, T, Rest...>;
+
+#if !CAF_GOSSIP_CAF_1
+
+/// CAF 0.17 passes no names to a serializer, so this passes them to the observer.
+struct field_reporter {
+  caf::serializer& f;
+  inspect_observer& observer;
+
+  void operator()() const {}
+  template <std::uint32_t Version, class T, class... Rest>
+  void operator()(added_field<Version, T>& field, Rest&... rest) const {
+    (*this)(field.name, field.value, rest...);
+  }
+  template <class T, class... Rest>
+  void operator()(omitted_field<T> /*mark*/, Rest&... rest) const {
+    (*this)(rest...);
+  }
+  template <class T, class... Rest>
+  void operator()(std::string_view name, T& value, Rest&... rest) const {
+    observer.begin_field(name);
+    (void)f(value);
+    observer.end_field();
+    (*this)(rest...);
+  }
+};
+
+#endif
+
 } // namespace caf_gossip::detail
 
 namespace caf_gossip::compat {
 
 /// The body of an `inspect`: `fields(f, x, "item", x.item, added_in<1>("count", x.count, 1))`.
-/// Each field follows its name, except one of `added_in`.
+/// Each field follows its name, except one of `added_in` or `not_stored`. The list must have each
+/// member of an aggregate.
 template <class Inspector, class Object, class... NamesAndFields>
 detail::inspect_result<Inspector> fields(Inspector& f, [[maybe_unused]] Object& object,
                                          NamesAndFields&&... list) {
+  constexpr auto listed =
+      caf_gossip::detail::listed_members<false, std::remove_cvref_t<NamesAndFields>...>;
+  static_assert(!caf_gossip::detail::has_unlisted_member<std::remove_const_t<Object>, listed>(),
+                "`fields` omits a member, whose value would be lost; list the member (with "
+                "`added_in` if states exist), or mark it with caf_gossip::not_stored");
   auto collected = caf_gossip::detail::field_collector<Inspector>{f}(list...);
 #if CAF_GOSSIP_CAF_1
   return std::apply([&](auto&... field) { return f.object(object).fields(field...); }, collected);
 #else
+  if constexpr (std::is_same_v<Inspector, caf::serializer>)
+    if (auto* const observer = caf_gossip::detail::current_observer) {
+      caf_gossip::detail::field_reporter{f, *observer}(list...);
+      return {};
+    }
   return std::apply([&](auto&... field) { return f(field...); }, collected);
 #endif
 }

@@ -14,6 +14,7 @@
 #include "caf_gossip/detail/state_class.hpp"
 #include "caf_gossip/detail/std_optional.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/not_stored.hpp"
 
 namespace caf_gossip {
 
@@ -29,7 +30,7 @@ enum class state_support : std::uint8_t {
   plain,
   /// It says so, or has no members.
   transient,
-  /// It is dropped, and probably by mistake.
+  /// `entities` does not compile with it.
   missing,
 };
 
@@ -61,7 +62,8 @@ concept portable_state = support_of_state<State>()
 == state_support::inspected || support_of_state<State>() == state_support::plain;
 
 /// Completes `type` with all that concerns its state. `state` is null unless the state is portable.
-/// Errors: invalid_argument, for versions in `options` that do not fit the state.
+/// Errors: invalid_argument, for versions in `options` that do not fit the state, and for a member
+/// that its `inspect` omits.
 [[nodiscard]] expected<entity_kind_type>
 declare_state(entity_kind_type type, const std::string& name, const entity_options& options,
               state_support support, const state_class* state);

@@ -42,9 +42,20 @@ public:
   virtual std::size_t size() = 0;
 };
 
-[[nodiscard]] std::shared_ptr<map_items>
-open_map(caf::scheduled_actor* self, const std::string& name, const std::string& key_type,
-         const state_class& key, const state_class& value, const stored_map_options& options);
+/// What a process finds out once about the types of a map.
+struct map_types {
+  map_types(std::string key_structure, const state_class& keys, const state_class& values);
+
+  std::string key_type;
+  const state_class& key;
+  const state_class& value;
+  /// Fails if an `inspect` omits a member.
+  expected<void> completeness;
+};
+
+[[nodiscard]] std::shared_ptr<map_items> open_map(caf::scheduled_actor* self,
+                                                  const std::string& name, const map_types& types,
+                                                  const stored_map_options& options);
 
 } // namespace detail
 
@@ -61,9 +72,9 @@ public:
   stored_map(caf::scheduled_actor* self, const std::string& name,
              const stored_map_options& options = {}) {
     if constexpr (serializable_element<Key> && serializable_element<Value>) {
-      static const auto key_type = key_type_of<Key>();
-      items_ = detail::open_map(self, name, key_type, class_of_state<Key>, class_of_state<Value>,
-                                options);
+      static const detail::map_types types{key_type_of<Key>(), class_of_state<Key>,
+                                           class_of_state<Value>};
+      items_ = detail::open_map(self, name, types, options);
     }
   }
 

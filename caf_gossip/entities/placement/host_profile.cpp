@@ -35,7 +35,8 @@ bool key_types_match(const std::string& left, const std::string& right) {
 
 bool hosts_agree(const host_profile& left, const host_profile& right) {
   return left.key_type == right.key_type && left.store == right.store
-         && left.store_identity == right.store_identity;
+         && left.store_identity == right.store_identity
+         && !field_order_conflict(left.field_names, right.field_names, {});
 }
 
 const profiled_host* reference_host(std::span<const profiled_host> hosts) {
@@ -44,7 +45,8 @@ const profiled_host* reference_host(std::span<const profiled_host> hosts) {
     return nullptr;
   const auto* with_store = oldest_host(hosts, [&](const auto& host) {
     return host.profile.key_type == oldest->profile.key_type
-           && host.profile.store != store_kind::none;
+           && host.profile.store != store_kind::none
+           && !field_order_conflict(host.profile.field_names, oldest->profile.field_names, {});
   });
   return with_store != nullptr ? with_store : oldest;
 }
@@ -73,6 +75,9 @@ std::optional<std::string> exclusion_reason(const host_profile& profile,
       && !has_wrong_store(profile, reference.profile, true))
     return "this host gets no shards: its key type is " + printable(profile.key_type) + others
            + printable(reference.profile.key_type) + "; restart it with the same key type";
+  if (auto conflict = field_order_conflict(profile.field_names, reference.profile.field_names,
+                                           "the host " + in_quotes(reference.member.id)))
+    return conflict;
   return "this host gets no shards: it uses " + store_text(profile, reference.profile) + others
          + (profile.store == store_kind::none ? "" : "another store, ")
          + store_text(reference.profile, profile) + "; restart it with the same store"

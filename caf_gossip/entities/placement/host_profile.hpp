@@ -7,6 +7,7 @@
 
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/placement/field_order.hpp"
 
 namespace caf_gossip {
 
@@ -18,6 +19,8 @@ struct host_profile {
   std::string store_identity{};
   /// Only for messages.
   std::string store_name{};
+  /// Published under a key of its own. Empty for a host of 0.7.0.
+  versioned_field_names field_names{};
 
   friend bool operator==(const host_profile&, const host_profile&) = default;
 };

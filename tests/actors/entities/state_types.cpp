@@ -1,4 +1,4 @@
-/// Entities whose state type changes, has no `inspect`, or is a plain container.
+/// Entities whose state type changes, is transient, or is a plain container.
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -28,8 +28,20 @@ caf::behavior make_sum(caf::stateful_actor<Number>* self, const std::string&) {
 }
 
 struct forgetful {
+  int visits = 0;
   int total = 0;
 };
+
+CAF_GOSSIP_TEST_FIELDS(forgetful, x.visits)
+
+struct partly_stored {
+  int visits = 0;
+  int total = 0;
+};
+
+auto inspect(auto& f, partly_stored& x) {
+  return compat::fields(f, x, "visits", x.visits, not_stored(x.total));
+}
 
 struct cache : transient_state {
   int total = 0;
@@ -73,10 +85,7 @@ struct state_nodes : reaching_nodes {
   template <class Make>
   int total_after_passivation(const std::string& type, Make make, entity_options options = {}) {
     options.idle = 1s;
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
     const caf::actor all = facade(0).entities<std::string>(type, make, options).value();
-#pragma GCC diagnostic pop
     world.advance(1s);
     BOOST_TEST(add(0, all, 5).value() == 5);
     world.advance(5s);
@@ -169,13 +178,17 @@ BOOST_AUTO_TEST_CASE(a_dropped_state_is_logged_unless_it_is_transient) {
   };
   const auto events = nodes[0]->subscribed();
   BOOST_TEST(total_after_passivation("cache", make_total<cache>) == 1);
-  BOOST_TEST(total_after_passivation("forgetful", make_total<forgetful>) == 1);
   BOOST_TEST(total_after_passivation("handles", with_handles) == 1);
   const auto warnings = events.told<gossip_input_refused>();
-  BOOST_REQUIRE(warnings.size() == 2U);
-  BOOST_TEST((warnings[0].what == "forgetful" && mentions(warnings[0].reason, "no `inspect`")));
+  BOOST_REQUIRE(warnings.size() == 1U);
   BOOST_TEST(
-      (warnings[1].what == "handles" && mentions(warnings[1].reason, "holds actor handles")));
+      (warnings[0].what == "handles" && mentions(warnings[0].reason, "holds actor handles")));
+}
+
+BOOST_AUTO_TEST_CASE(an_omitted_member_is_refused_unless_it_is_marked) {
+  const auto refusal = error_text(facade(0).entities<std::string>("a", make_total<forgetful>));
+  BOOST_TEST(mentions(refusal, "entity type 'a': `inspect` omits member 2 of"), refusal);
+  BOOST_TEST(total_after_passivation("marked", make_total<partly_stored>) == 1);
 }
 
 BOOST_AUTO_TEST_CASE(a_message_that_caf_would_drop_fails_its_request) {

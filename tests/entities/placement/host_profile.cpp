@@ -40,6 +40,14 @@ BOOST_AUTO_TEST_CASE(lets_a_newcomer_add_a_store) {
   BOOST_TEST(reference_of({plain, stored, plain}) == "1");
 }
 
+BOOST_AUTO_TEST_CASE(lets_no_newcomer_with_another_field_order_add_a_store) {
+  auto first = plain;
+  first.field_names = {{0, "balance,debt"}};
+  auto swapped = stored;
+  swapped.field_names = {{0, "debt,balance"}};
+  BOOST_TEST(reference_of({first, swapped}, 1) == "0");
+}
+
 BOOST_AUTO_TEST_CASE(names_the_difference_to_the_reference) {
   const auto reason = [](const caf_gossip::host_profile& profile) {
     return exclusion_reason(profile, {{"a", 1, {}}, stored, true}).value_or("");

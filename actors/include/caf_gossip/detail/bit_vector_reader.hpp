@@ -18,6 +18,7 @@
 #  include <caf/deserializer.hpp>
 #  include <caf/error.hpp>
 
+#  include "caf_gossip/detail/aggregate.hpp"
 #  include "caf_gossip/detail/for_each_value.hpp"
 
 namespace caf_gossip {
@@ -77,34 +78,15 @@ private:
   caf::deserializer& source_;
 };
 
-/// These two initialize members in unevaluated expressions.
-template <std::size_t Index>
-struct any_member {
-  template <class T>
-  operator T() const;
-};
-
-template <class Member>
-struct exact_member {
-  template <std::same_as<Member> T>
-  operator T() const;
-};
-
-template <class State, class Member, std::size_t... Before>
-concept accepts_member = requires {
-  State{any_member<Before>{}..., exact_member<Member>{}};
-};
-
 /// A member such as `std::any` accepts every type.
-template <class State, std::size_t... Before>
-constexpr bool has_bit_vector_after(std::index_sequence<Before...>) {
-  constexpr bool accepts_bit_vector = accepts_member<State, std::vector<bool>, Before...>;
-  return accepts_bit_vector && !accepts_member<State, std::index_sequence<>, Before...>;
-}
+template <class State, std::size_t Position>
+concept has_bit_vector_member =
+    detail::accepts_at<State, Position, detail::exact_member<std::vector<bool>>> && !detail::
+        accepts_at<State, Position, detail::exact_member<std::index_sequence<>>>;
 
 template <class State, std::size_t... Positions>
 constexpr bool has_bit_vector_at(std::index_sequence<Positions...>) {
-  return (has_bit_vector_after<State>(std::make_index_sequence<Positions>{}) || ...);
+  return (has_bit_vector_member<State, Positions> || ...);
 }
 
 /// An aggregate with a template `inspect`, and a bit vector among its first 32 members. Other

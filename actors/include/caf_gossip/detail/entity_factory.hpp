@@ -64,7 +64,6 @@ constexpr factory_fault fault_of_factory() {
 template <class Key, class Make, factory_fault Fault = fault_of_factory<Key, Make>()>
 struct checked_factory {
   using handle = caf::actor;
-  static constexpr bool lacks_inspect = false;
 
   static expected<entity_kind_type> type(caf::actor_system&, const std::string&, Make,
                                          const entity_options&) {
@@ -91,8 +90,6 @@ template <class Key, class Make>
 struct checked_factory<Key, Make, factory_fault::none> {
   using actor = factory_actor<Make>;
   using handle = entities_handle<Key, caf::infer_handle_from_class_t<actor>>;
-  static constexpr bool lacks_inspect =
-      support_of_state<state_of_actor<actor>>() == state_support::missing;
 
   static expected<entity_kind_type> type(caf::actor_system& in, const std::string& name, Make make,
                                          const entity_options& options) {
@@ -111,6 +108,9 @@ struct checked_factory<Key, Make, factory_fault::none> {
         return spawn_with();
     };
     using state = state_of_actor<actor>;
+    static_assert(support_of_state<state>() != state_support::missing,
+                  "the state has no `inspect`, so it would be lost at each passivation and "
+                  "migration; add one, or derive the state from caf_gossip::transient_state");
     constexpr bool has_arguments = requires(const Make& bound) {
       bound.constructor_arguments;
     };
@@ -199,9 +199,6 @@ struct bound_state_factory : state_factory<Key, State> {
                 "the state needs a constructor that takes `self` and the id, each optionally, and "
                 "then the further arguments of `entities`, by value or by const reference; "
                 "entity_options come before these arguments");
-  static_assert(
-      support_of_state<State>() != state_support::missing,
-      "the state has no `inspect`; add one, or derive the state from caf_gossip::transient_state");
 
   /// Shared, because each activation has a copy of its factory.
   std::shared_ptr<const std::tuple<Arguments...>> constructor_arguments;

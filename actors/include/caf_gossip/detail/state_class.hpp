@@ -18,6 +18,7 @@
 #include "caf_gossip/detail/bit_vector_reader.hpp"
 #include "caf_gossip/detail/number_lists.hpp"
 #include "caf_gossip/detail/serializable.hpp"
+#include "caf_gossip/detail/state_sample.hpp"
 #include "caf_gossip/detail/std_optional.hpp"
 
 namespace caf_gossip {
@@ -30,6 +31,8 @@ struct state_class {
   caf::error (*read)(caf::deserializer&, void* state) = nullptr;
   /// Its default constructor is a constant expression, or the type declares it constant.
   bool is_constant = false;
+  /// Returns null as `construct` does.
+  std::shared_ptr<void> (*sample)(detail::sample_builder&) = nullptr;
 };
 
 namespace detail {
@@ -105,8 +108,11 @@ caf::error read_state(caf::deserializer& source, void* address) {
 }
 
 template <class State>
-inline constexpr state_class class_of_state{
-    &typeid(State), construct_state<State>, inspect_state<State, caf::serializer>,
-    read_state<State>, detail::has_constant_default<State>()};
+inline constexpr state_class class_of_state{&typeid(State),
+                                            construct_state<State>,
+                                            inspect_state<State, caf::serializer>,
+                                            read_state<State>,
+                                            detail::has_constant_default<State>(),
+                                            detail::sample_state<State>};
 
 } // namespace caf_gossip

@@ -40,7 +40,7 @@ struct coupon {
 template <class Inspector>
 detail::inspect_result<Inspector> inspect(Inspector& f, coupon& x) {
   if (is_earlier_release)
-    return compat::fields(f, x, "code", x.code);
+    return compat::fields(f, x, "code", x.code, not_stored(x.percent));
   return compat::fields(f, x, "code", x.code, "percent", x.percent);
 }
 CAF_GOSSIP_TEST_TYPE("coupon", coupon)

@@ -45,7 +45,7 @@ struct price_quote {
 template <class Inspector>
 detail::inspect_result<Inspector> inspect(Inspector& f, price_quote& x) {
   if (!has_currency)
-    return compat::fields(f, x, "cents", x.cents);
+    return compat::fields(f, x, "cents", x.cents, not_stored(x.currency));
   return compat::fields(f, x, "cents", x.cents, added_in<1>("currency", x.currency, "EUR"));
 }
 CAF_GOSSIP_TEST_TYPE("price_quote", price_quote)

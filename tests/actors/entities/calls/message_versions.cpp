@@ -35,10 +35,10 @@ struct fare {
 template <class Inspector>
 detail::inspect_result<Inspector> inspect(Inspector& f, fare& x) {
   if (release == 0)
-    return compat::fields(f, x, "cents", x.cents);
+    return compat::fields(f, x, "cents", x.cents, not_stored(x.currency), not_stored(x.tax));
   auto currency = added_in<1>("currency", x.currency, "EUR");
   if (release == 1)
-    return compat::fields(f, x, "cents", x.cents, currency);
+    return compat::fields(f, x, "cents", x.cents, currency, not_stored(x.tax));
   return compat::fields(f, x, added_in<2>("tax", x.tax, 7), "cents", x.cents, currency);
 }
 CAF_GOSSIP_TEST_TYPE("fare", fare)
@@ -61,7 +61,7 @@ struct seat_wish {
 template <class Inspector>
 detail::inspect_result<Inspector> inspect(Inspector& f, seat_wish& x) {
   if (release == 0)
-    return compat::fields(f, x, "window", x.window);
+    return compat::fields(f, x, not_stored(x.is_firm), "window", x.window);
   return compat::fields(f, x, added_in<1>("is_firm", x.is_firm, false), "window", x.window);
 }
 CAF_GOSSIP_TEST_TYPE("seat_wish", seat_wish)

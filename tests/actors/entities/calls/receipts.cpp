@@ -45,7 +45,8 @@ template <class Inspector>
 detail::inspect_result<Inspector> inspect(Inspector& f, rebate& value) {
   bool is_set = value.amount != 0;
   (void)compat::fields(f, value, "is_set", is_set);
-  return is_set ? compat::fields(f, value, "amount", value.amount) : compat::fields(f, value);
+  return is_set ? compat::fields(f, value, "amount", value.amount)
+                : compat::fields(f, value, not_stored(value.amount));
 }
 
 bool shipment_has_tip = false;
@@ -65,7 +66,7 @@ detail::inspect_result<Inspector> inspect(Inspector& f, shipment& value) {
     return compat::fields(f, value, "outward", value.outward, "back", value.back, "swaps",
                           value.swaps, "rebates", value.rebates, "note", value.note, added...);
   };
-  return shipment_has_tip ? with(added_in<1>("tip", value.tip, 0)) : with();
+  return shipment_has_tip ? with(added_in<1>("tip", value.tip, 0)) : with(not_stored(value.tip));
 }
 CAF_GOSSIP_TEST_TYPE("receipts_shipment", shipment)
 

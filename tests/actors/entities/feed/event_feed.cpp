@@ -38,7 +38,7 @@ struct booking {
 template <class Inspector>
 auto inspect(Inspector& f, booking& x) {
   return booking_has_fee ? compat::fields(f, x, "cents", x.cents, added_in<1>("fee", x.fee, 3))
-                         : compat::fields(f, x, "cents", x.cents);
+                         : compat::fields(f, x, "cents", x.cents, not_stored(x.fee));
 }
 CAF_GOSSIP_TEST_TYPE("feed_booking", booking)
 

@@ -305,7 +305,7 @@ BOOST_AUTO_TEST_CASE(unnamed_events_are_skipped_without_a_warning) {
   BOOST_TEST(nodes->query("SELECT 1 FROM caf_gossip_inbox").empty());
 }
 
-BOOST_AUTO_TEST_CASE(a_named_event_waits_for_a_handler_and_an_unknown_type_needs_none) {
+BOOST_AUTO_TEST_CASE(a_named_event_waits_for_a_handler_and_a_renamed_one_for_skip_unhandled) {
   start_on_file(following("till", "all", event_types<sold, counted>));
   tell_till(1, counted{1});
   tell_till(1, 5);
@@ -314,6 +314,11 @@ BOOST_AUTO_TEST_CASE(a_named_event_waits_for_a_handler_and_an_unknown_type_needs
   BOOST_REQUIRE(database->run_script(
       "UPDATE caf_gossip_inbox SET "
       "payload = CAST(replace(payload, 'till_counted', 'till_unknown') AS BLOB)"));
+  nodes->advance(2min);
+  BOOST_TEST((tally().empty() && parked().empty()));
+  check_part(findings(), "the event type 'till_unknown' is not registered");
+  call_follow(
+      following("till", "all", event_types<sold, counted>, follow_options{.skip_unhandled = true}));
   nodes->advance(31s);
   BOOST_TEST(tally() == "5 ");
 }

@@ -44,6 +44,7 @@ struct tally {
 template <class Inspector, class State>
 requires std::is_base_of_v<tally, State>
 bool inspect(Inspector& f, State& x) {
+  not_stored(x.key);
   return f.apply(x.total);
 }
 

@@ -50,7 +50,7 @@ bool inspect(Inspector& f, plan<Release>& x) {
               f.field("discount", x.discount).fallback(defaults.discount),
               f.field("bonus", x.bonus).fallback(std::nullopt),
               f.field("code", x.code).fallback(defaults.code),
-              f.field("name", get_name, set_name).fallback(defaults.name));
+              f.field("name", get_name, set_name).fallback(defaults.name), not_stored(x.saves));
 }
 
 template <class State>

@@ -1,0 +1,26 @@
+/// Shows the library what an `inspect` does not pass to a serializer. For the templates of this
+/// library.
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+#include <typeinfo>
+
+namespace caf_gossip::detail {
+
+class inspect_observer {
+public:
+  /// The fields of a nested struct come between these two calls.
+  virtual void begin_field(std::string_view name) = 0;
+  virtual void end_field() = 0;
+  /// `not_stored` has marked `count` members of this type.
+  virtual void mark(const std::type_info& type, std::size_t count) = 0;
+
+protected:
+  ~inspect_observer() = default;
+};
+
+/// Null, except while this thread examines a sample of a state type.
+[[gnu::visibility("default")]] inline thread_local inspect_observer* current_observer = nullptr;
+
+} // namespace caf_gossip::detail
