@@ -1,5 +1,6 @@
 #include "caf_gossip/net/http_server.hpp"
 
+#include <openssl/ssl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -9,6 +10,8 @@
 #include <cstring>
 #include <deque>
 #include <exception>
+#include <functional>
+#include <optional>
 #include <string_view>
 #include <thread>
 #include <utility>
@@ -20,10 +23,13 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/ssl/context.hpp>
+#include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/basic_stream.hpp>
+#include <boost/beast/core/detect_ssl.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/message.hpp>
 #include <boost/beast/http/parser.hpp>
@@ -34,7 +40,9 @@
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/net/asio/cloexec.hpp"
 #include "caf_gossip/net/asio/listener.hpp"
+#include "caf_gossip/net/asio/socket_owners.hpp"
 #include "caf_gossip/net/asio/sockets.hpp"
+#include "caf_gossip/net/tls/https_certificate.hpp"
 
 namespace caf_gossip::net {
 
@@ -59,11 +67,27 @@ bool is_left_behind(asio::io_context& context, const std::string& path) {
   return failure == asio::error::connection_refused;
 }
 
-std::uint16_t port_of(const asio::generic::stream_protocol::endpoint& bound) {
+asio::ip::tcp::endpoint as_tcp(const asio::generic::stream_protocol::endpoint& generic) {
   asio::ip::tcp::endpoint result;
-  std::memcpy(result.data(), bound.data(), bound.size());
-  result.resize(bound.size());
-  return result.port();
+  std::memcpy(result.data(), generic.data(), generic.size());
+  result.resize(generic.size());
+  return result;
+}
+
+http_peer identify_peer(const asio::generic::stream_protocol::socket& accepted,
+                        socket_owners& owners) {
+  error_code failure;
+  const auto local = accepted.local_endpoint(failure);
+  if (!failure && local.protocol().family() == AF_UNIX)
+    return {.is_local = true, .is_trusted_user = true};
+  const auto remote = accepted.remote_endpoint(failure);
+  if (failure)
+    return {};
+  const auto source = as_tcp(remote).address();
+  if (!without_mapping(source).is_loopback() && source != as_tcp(local).address())
+    return {};
+  const auto owner = owners.of_connection(as_tcp(local), as_tcp(remote));
+  return {.is_local = true, .is_trusted_user = owner == socket_owner::trusted};
 }
 
 // -- one connection -------------------------------------------------------------------------------
@@ -88,7 +112,7 @@ void split_url(http_request& what) {
   }
 }
 
-http_request request_of(http::request<http::string_body>&& what) {
+http_request request_of(http::request<http::string_body>&& what, const http_peer& peer) {
   const auto field = [&](auto name) {
     const auto value = what[name];
     return std::string{value.data(), value.size()};
@@ -100,7 +124,8 @@ http_request request_of(http::request<http::string_body>&& what) {
                       field("Sec-Fetch-Site"),
                       field(http::field::authorization),
                       field("Last-Event-ID"),
-                      std::move(what.body())};
+                      std::move(what.body()),
+                      peer};
   split_url(result);
   return result;
 }
@@ -119,6 +144,8 @@ struct http_service {
   const http_server::condition& is_urgent;
   const http_server::condition& is_slow;
   std::atomic<std::uint64_t>& refused;
+  /// Null = no TLS.
+  std::shared_ptr<const https_certificate> certificate{};
   /// Responses that go on.
   std::size_t streams = 0;
   asio::io_context connections{1};
@@ -133,24 +160,30 @@ public:
   using socket = asio::generic::stream_protocol::socket;
 
   /// The service must outlive the session.
-  http_session(socket connection, http_service& service)
-      : stream_(std::move(connection)), pause_(stream_.get_executor()), service_(service) {}
+  http_session(socket connection, const http_peer& peer, http_service& service)
+      : stream_(std::move(connection)),
+        pause_(stream_.get_executor()),
+        service_(service),
+        peer_(peer) {}
   ~http_session() { service_.streams -= next_ ? 1 : 0; }
 
   http_session(const http_session&) = delete;
   http_session& operator=(const http_session&) = delete;
 
-  /// Reads the next request.
-  void read() {
+  /// The client's first byte tells TLS from HTTP.
+  void start() {
+    if (!service_.certificate)
+      return read();
     is_waiting_ = true;
-    is_unread_ = true;
-    parser_.emplace();
-    parser_->header_limit(service_.limits.header_bytes_max);
-    parser_->body_limit(service_.limits.body_bytes_max);
     stream_.expires_after(service_.limits.deadline);
-    http::async_read_header(stream_, buffer_, *parser_,
-                            [self = shared_from_this()](beast::error_code failure, std::size_t) {
-                              self->read_body(failure);
+    beast::async_detect_ssl(stream_, buffer_,
+                            [self = shared_from_this()](beast::error_code failure, bool is_tls) {
+                              if (failure)
+                                self->close();
+                              else if (is_tls)
+                                self->begin_tls();
+                              else
+                                self->read();
                             });
   }
   /// Is it the client's turn, to send a request or to take a response?
@@ -162,20 +195,82 @@ public:
   }
 
 private:
+  using plain_stream = beast::basic_stream<asio::generic::stream_protocol>;
+  /// One type for all handlers, because Beast's operations are slow to compile.
+  using completion = std::function<void(beast::error_code, std::size_t)>;
+
+  /// Continues with `next`, or closes the connection after a failure.
+  completion on_success(void (http_session::*next)()) {
+    return [self = shared_from_this(), next](beast::error_code failure, std::size_t) {
+      if (failure)
+        self->close();
+      else
+        std::invoke(next, *self);
+    };
+  }
+
+  completion on_read(void (http_session::*next)(beast::error_code)) {
+    return [self = shared_from_this(), next](beast::error_code failure, std::size_t) {
+      std::invoke(next, *self, failure);
+    };
+  }
+
+  template <class Operation>
+  void with_stream(const Operation& operation) {
+    if (tls_)
+      operation(*tls_);
+    else
+      operation(stream_);
+  }
+
+  void begin_tls() {
+    const auto context = service_.certificate->context();
+    SSL_CTX_up_ref(context.get()); // Asio releases one reference.
+    if (thrown_by([&] { tls_.emplace(stream_, tls_context_.emplace(context.get())); }))
+      return close();
+    peer_.is_encrypted = true;
+    tls_->async_handshake(asio::ssl::stream_base::server, buffer_.data(),
+                          [self = shared_from_this()](beast::error_code failure, std::size_t used) {
+                            self->buffer_.consume(used);
+                            if (failure)
+                              self->close();
+                            else
+                              self->read();
+                          });
+  }
+
+  /// Reads the next request.
+  void read() {
+    is_waiting_ = true;
+    is_unread_ = true;
+    parser_.emplace();
+    parser_->header_limit(service_.limits.header_bytes_max);
+    parser_->body_limit(service_.limits.body_bytes_max);
+    stream_.expires_after(service_.limits.deadline);
+    with_stream([this](auto& stream) {
+      http::async_read_header(stream, buffer_, *parser_, on_read(&http_session::on_header));
+    });
+  }
+
   /// A client may wait with its body until it is asked for it (RFC 9110, 10.1.1).
-  void read_body(beast::error_code failure) {
+  void on_header(beast::error_code failure) {
     if (failure || parser_->is_done())
       return respond(failure);
-    const auto go_on = [self = shared_from_this()](beast::error_code unsent, std::size_t = 0) {
-      if (unsent)
-        return self->close();
-      http::async_read(self->stream_, self->buffer_, *self->parser_,
-                       [self](beast::error_code unread, std::size_t) { self->respond(unread); });
-    };
     if (!beast::iequals(parser_->get()[http::field::expect], "100-continue"))
-      return go_on({});
-    part_ = "HTTP/1.1 100 Continue\r\n\r\n";
-    asio::async_write(stream_, asio::buffer(part_), go_on);
+      return read_body();
+    write_text("HTTP/1.1 100 Continue\r\n\r\n", &http_session::read_body);
+  }
+
+  void read_body() {
+    with_stream([this](auto& stream) {
+      http::async_read(stream, buffer_, *parser_, on_read(&http_session::respond));
+    });
+  }
+
+  void write_text(std::string text, void (http_session::*next)()) {
+    part_ = std::move(text);
+    with_stream(
+        [&](auto& stream) { asio::async_write(stream, asio::buffer(part_), on_success(next)); });
   }
 
   void respond(beast::error_code failure) {
@@ -198,7 +293,7 @@ private:
     if (hosts > 1 || (hosts == 0 && request.version() >= 11))
       return refuse(400, "a request needs exactly one 'Host' header");
     const bool goes_on = parser_->keep_alive();
-    answer(request_of(parser_->release()), goes_on);
+    answer(request_of(parser_->release(), peer_), goes_on);
   }
 
   void answer(http_request what, bool goes_on) {
@@ -257,15 +352,18 @@ private:
       response_.body().clear(); // Its length stays.
     is_waiting_ = true;
     stream_.expires_after(service_.limits.deadline);
-    http::async_write(stream_, response_,
-                      [self = shared_from_this(), goes_on](beast::error_code failure, std::size_t) {
-                        if (!failure && goes_on)
-                          self->read();
-                        else if (!failure && self->is_unread_)
-                          self->drain();
-                        else
-                          self->close();
-                      });
+    const auto last = is_unread_ ? &http_session::drain : &http_session::finish;
+    with_stream([&](auto& stream) {
+      http::async_write(stream, response_, on_success(goes_on ? &http_session::read : last));
+    });
+  }
+
+  /// Tells a TLS client that the response is complete. The deadline of the response goes on.
+  void finish() {
+    if (!tls_)
+      return close();
+    is_waiting_ = true;
+    tls_->async_shutdown([self = shared_from_this()](beast::error_code) { self->close(); });
   }
 
   /// Lets the client read the response to a request that was not read to its end.
@@ -276,13 +374,7 @@ private:
     stream_.socket().shutdown(asio::socket_base::shutdown_send, ignored);
     buffer_.clear();
     constexpr std::size_t bytes_at_once = 64U << 10U;
-    stream_.async_read_some(buffer_.prepare(bytes_at_once),
-                            [self = shared_from_this()](beast::error_code failure, std::size_t) {
-                              if (failure)
-                                self->close();
-                              else
-                                self->drain();
-                            });
+    stream_.async_read_some(buffer_.prepare(bytes_at_once), on_success(&http_session::drain));
   }
 
   /// Sends a response that goes on, part by part.
@@ -297,21 +389,14 @@ private:
   }
 
   void send_part(std::string text) {
-    part_ = std::move(text);
     stream_.expires_after(service_.limits.deadline);
-    asio::async_write(stream_, asio::buffer(part_),
-                      [self = shared_from_this()](beast::error_code failure, std::size_t) {
-                        if (failure)
-                          self->close();
-                        else
-                          self->send_next();
-                      });
+    write_text(std::move(text), &http_session::send_next);
   }
 
   void send_next() {
     std::optional<std::string> next;
     if (thrown_by([&] { next = next_(); }) || !next)
-      return close();
+      return finish();
     if (!next->empty())
       return send_part(std::move(*next));
     pause_.expires_after(pause_between_parts);
@@ -321,9 +406,13 @@ private:
     });
   }
 
-  beast::basic_stream<asio::generic::stream_protocol> stream_;
+  plain_stream stream_;
+  /// The certificate as it was when the client connected.
+  std::optional<asio::ssl::context> tls_context_;
+  std::optional<asio::ssl::stream<plain_stream&>> tls_;
   asio::steady_timer pause_;
   http_service& service_;
+  http_peer peer_;
   beast::flat_buffer buffer_;
   std::optional<http::request_parser<http::string_body>> parser_;
   http::response<http::string_body> response_;
@@ -367,7 +456,9 @@ public:
   implementation(const implementation&) = delete;
   implementation& operator=(const implementation&) = delete;
 
-  expected<std::string> start(const std::string& where) {
+  expected<std::string> start(const std::string& where,
+                              std::shared_ptr<const https_certificate> certificate) {
+    service_.certificate = std::move(certificate);
     auto bound = listen(where);
     if (bound) {
       for (auto& one : listeners_)
@@ -397,7 +488,7 @@ private:
     const auto open = [this](const auto& at, auto& port) {
       const auto failure = bind(asio::ip::tcp::endpoint{at, port});
       if (!failure)
-        port = port_of(listeners_.back().bound());
+        port = as_tcp(listeners_.back().bound()).port();
       return failure;
     };
     return resolve_within(where.host, look_up_limit).and_then([&](const addresses& found) {
@@ -431,9 +522,10 @@ private:
     if (sessions_.size() >= service_.limits.connections_max && !make_room())
       return;
     end_when_host_is_lost(socket.native_handle());
-    const auto session = std::make_shared<http_session>(std::move(socket), service_);
+    const auto peer = identify_peer(socket, owners_);
+    const auto session = std::make_shared<http_session>(std::move(socket), peer, service_);
     sessions_.push_back(session);
-    session->read();
+    session->start();
   }
 
   /// Closes the connection that has kept this server waiting for the longest time. Returns false
@@ -453,6 +545,7 @@ private:
   }
 
   http_service service_;
+  socket_owners owners_;
   /// One for each address.
   std::deque<listener<protocol>> listeners_;
   /// The Unix socket, if it listens at one.
@@ -471,11 +564,12 @@ http_server::http_server(handler answer, const http_limits& limits, condition is
 
 http_server::~http_server() = default;
 
-expected<std::string> http_server::start(const std::string& where) {
+expected<std::string> http_server::start(const std::string& where,
+                                         std::shared_ptr<const https_certificate> certificate) {
   // A thread, or the descriptors that Asio needs, may not be had.
   try {
     implementation_ = std::make_unique<implementation>(*this);
-    return implementation_->start(where);
+    return implementation_->start(where, std::move(certificate));
   } catch (const std::exception& failure) {
     return fail(errc::network_error, "cannot listen on " + where + ": " + failure.what());
   }

@@ -17,6 +17,17 @@
 
 namespace caf_gossip::net {
 
+class https_certificate;
+
+/// What the server knows of a request's connection.
+struct http_peer {
+  bool is_encrypted = false;
+  /// The connection has not left this network namespace.
+  bool is_local = false;
+  /// The client runs as the user of this process or as root, or may open the Unix socket.
+  bool is_trusted_user = false;
+};
+
 struct http_request {
   /// GET also for HEAD, whose response is the same without its body.
   std::string method;
@@ -29,6 +40,7 @@ struct http_request {
   std::string authorization;
   std::string last_event_id;
   std::string body;
+  http_peer peer{};
 
   /// Returns the target without its query.
   [[nodiscard]] std::string_view path() const {
@@ -83,8 +95,10 @@ public:
   http_server& operator=(const http_server&) = delete;
 
   /// Listens at "HOST:PORT" or "unix:PATH"; port 0 = the kernel chooses. Returns the bound address
-  /// in the same form. Errors: network_error, invalid_config.
-  expected<std::string> start(const std::string& where);
+  /// in the same form. Errors: network_error, invalid_config. With a `certificate`, which must have
+  /// been read, the address serves both HTTPS and HTTP.
+  expected<std::string> start(const std::string& where,
+                              std::shared_ptr<const https_certificate> certificate = {});
 
   /// Connections that were closed, and responses that were refused, because there were too many.
   [[nodiscard]] std::uint64_t refused() const { return refused_; }

@@ -167,6 +167,8 @@ struct transport_stats {
   /// Look-ups of host names that were begun, and those refused because of `host_names_max`.
   std::uint64_t lookups = 0;
   std::uint64_t lookups_refused = 0;
+  /// Without keys: connections and datagrams from or to the sockets of other users.
+  std::uint64_t other_users_refused = 0;
 
   friend bool operator==(const transport_stats&, const transport_stats&) = default;
 };
@@ -199,8 +201,8 @@ struct transport_config {
   /// Every stream is encrypted then, and both sides have to show a certificate. Without keys,
   /// nothing is sent by datagram.
   certificate_files certificates;
-  /// Without keys or certificates, the transport binds to other addresses than loopback only if
-  /// this is true.
+  /// Without keys or certificates, the transport binds to other addresses than loopback, and talks
+  /// to other users than its own and root, only if this is true.
   bool insecure = false;
   /// A transport that is bound to all interfaces names the address from which these are reached.
   /// Its host stays unspecified if this host has no way to any other.
@@ -253,6 +255,8 @@ struct transport_config {
   std::size_t host_names_max = 4096;
   /// Looks up host names. Empty = as the system does it.
   host_lookup look_up;
+  /// Without keys, a client may still connect to other hosts, and a client of root to any user.
+  bool is_client = false;
 };
 
 /// What a network does all the time, for a thread that has other work too.

@@ -19,11 +19,14 @@ x-node: &node
     - --gossip.security-keyring-file=/run/secrets/keys
     - --gossip.admin-address=0.0.0.0:8558
     - --gossip.admin-token-file=/run/secrets/admin-token
+    # For the dashboard: a published port leads through the engine's bridge, which stays on this machine.
+    - --gossip.admin-insecure=true
     - --gossip.log-file=stdout
     - --gossip.shutdown-timeout=25s
   stop_grace_period: 30s
   environment:
-    DATABASE_URL: host=postgres user=counters dbname=counters
+    # Without TLS, because the database is on this machine. Remove sslmode for any other server.
+    DATABASE_URL: host=postgres user=counters dbname=counters sslmode=disable
     PGPASSWORD: ${POSTGRES_PASSWORD:?run packaging/make_secrets packaging/compose}
     CAF_GOSSIP_ADMIN_TOKEN_FILE: /run/secrets/admin-token
   secrets: [keys, admin-token]

@@ -1,6 +1,7 @@
 # Three nodes of the example service. Docs: docs/operate/deployment.md.
 #
 #   packaging/make_secrets packaging/kubernetes
+#   cp DATABASE_CA_FILE packaging/kubernetes/secrets/postgres-ca.pem
 #   kubectl apply -k packaging/kubernetes
 #
 # rollout-guard.yaml is recommended, and a cluster administrator applies it separately.
@@ -20,6 +21,7 @@ secretGenerator:
       - secrets/keys
       - secrets/admin-token
       - secrets/postgres-password
+      - secrets/postgres-ca.pem
     options:
       # Nodes reload their keys, so a key rotation needs no new pods.
       disableNameSuffixHash: true

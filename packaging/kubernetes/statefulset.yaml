@@ -51,7 +51,7 @@ spec:
             - --gossip.seeds=["dns:counters.$(POD_NAMESPACE).svc.cluster.local:4711"]
             - --gossip.bootstrap-expect=2 # more than half of the replicas, so that only one group of new pods runs entities
             - --gossip.security-keyring-file=/run/secrets/counters/keys
-            - --gossip.admin-address=0.0.0.0:8558
+            - --gossip.admin-address=0.0.0.0:8558 # Without a certificate, other pods get only the probes and metrics.
             - --gossip.admin-token-file=/run/secrets/counters/admin-token
             - --gossip.log-file=stdout
             - --gossip.log-format=json
@@ -67,7 +67,7 @@ spec:
             - name: ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             - name: DATABASE_URL
-              value: host=postgres user=counters dbname=counters
+              value: host=postgres user=counters dbname=counters sslrootcert=/run/secrets/counters/postgres-ca.pem
             - name: PGPASSWORD
               valueFrom: {secretKeyRef: {name: counters, key: postgres-password}}
             - name: CAF_GOSSIP_ADMIN_TOKEN_FILE

@@ -19,6 +19,7 @@ def check(directory, work):
     for index, (name, service) in enumerate(sorted(services.items())):
         assert service["environment"]["PGPASSWORD"] == database["POSTGRES_PASSWORD"]
         assert all(port["host_ip"] == "127.0.0.1" for port in service.get("ports", [])), "the admin endpoint is not encrypted"
+        assert "sslmode=" in service["environment"]["DATABASE_URL"], "the database has no TLS, and is not on loopback"
         files = {}
         for secret in service["secrets"]:
             source = pathlib.Path(project["secrets"][secret["source"]]["file"])

@@ -34,9 +34,11 @@ class Deployment:
         self.processes, self.ready = {}, []
 
     def command(self, container, words):
-        """The programs of a build directory run as root, because other users may not reach them."""
+        """The programs of a build directory run as root, because other users may not reach them.
+
+        For gossipctl, the container's address stands for its loopback address."""
         environment = {"PATH": self.programs.path, "PGPORT": self.database_port, **container.environment,
-                       "CAF_GOSSIP_ADMIN": f"{container.address}:{ADMIN_PORT}"}
+                       "CAF_GOSSIP_ADMIN": f"{container.address}:{ADMIN_PORT}", "CAF_GOSSIP_ADMIN_INSECURE": "true"}
         user = "0:0" if self.programs.root == "/" else container.user
         return ["chroot", f"--userspec={user}", self.programs.root, "env", "-i",
                 *(f"{name}={value}" for name, value in environment.items()), *words]

@@ -333,7 +333,8 @@ BOOST_AUTO_TEST_CASE(sends_events_as_they_come_and_again_from_a_number_on) {
 BOOST_AUTO_TEST_CASE(finds_what_looks_wrong) {
   administered_node n;
   BOOST_TEST(n.ask("GET", "/v1/doctor").body == "[]\n");
-  raw_socket::datagram().send_to(wire::bytes{'?'}, n.node.self().address);
+  auto sender = raw_socket::datagram();
+  sender.send_to(wire::bytes{'?'}, n.node.self().address);
   BOOST_TEST(eventually([&] {
     return n.ask("GET", "/v1/doctor").body.find("1 messages could not be decoded")
            != std::string::npos;

@@ -189,10 +189,10 @@ def pgbouncer(server, program="pgbouncer", extra_settings=""):
 
 
 def connection_string(*servers):
-    """Names the servers in order; libpq uses the first one that accepts writes."""
+    """Names the servers in order; libpq uses the first one that accepts writes. They have no TLS."""
     return (f"host={','.join(server.address for server in servers)} "
             f"port={','.join(str(server.port) for server in servers)} "
-            "user=postgres dbname=postgres target_session_attrs=read-write")
+            "user=postgres dbname=postgres sslmode=disable target_session_attrs=read-write")
 
 
 if __name__ == "__main__":

@@ -10,10 +10,10 @@
 #include <system_error>
 #include <utility>
 
-#include "actors/http/http_client.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/net/asio/addresses.hpp"
+#include "caf_gossip/net/tls/https_files.hpp"
 
 namespace caf_gossip::tools {
 
@@ -22,49 +22,74 @@ namespace {
 /// A node answers at once, and while nothing happens it says so every ten seconds.
 constexpr std::chrono::seconds patience{15};
 
-reply call_node(const std::string& address, const std::string& token, detail::http_call call) {
-  constexpr std::string_view unix_prefix = "unix:";
-  detail::http_options options;
-  if (address.starts_with(unix_prefix))
-    options.unix_socket = address.substr(unix_prefix.size());
-  else if (const auto parsed = parse_authority(address); !parsed)
-    throw std::runtime_error{parsed.error().text};
-  if (!token.empty())
-    call.fields.emplace_back("Authorization", "Bearer " + token);
+/// Judges by the text, because a name can resolve to another address the next time. A connection
+/// to the unspecified address, which gossipd may print, goes to loopback.
+bool stays_on_this_host(const std::string& host) {
+  return is_loopback(host) || is_unspecified(host);
+}
+
+} // namespace
+
+client::client(const connection_options& connection, std::string token)
+    : address_(connection.address), token_(std::move(token)) {
+  if (constexpr std::string_view prefix = "unix:"; address_.starts_with(prefix)) {
+    options_.unix_socket = address_.substr(prefix.size());
+    origin_.address = "localhost";
+    return;
+  }
+  const bool is_https_url = address_.starts_with("https://");
+  const bool is_url = is_https_url || address_.starts_with("http://");
+  if (is_url) {
+    address_.erase(0, address_.find("//") + 2);
+    address_ = address_.substr(0, address_.find('/'));
+    if (is_https_url && !parse_authority(address_))
+      address_ += ":443";
+  }
+  const auto server = parse_authority(address_);
+  if (!server)
+    throw std::runtime_error{server.error().text};
+  const bool needs_tls = !stays_on_this_host(server->host) && !connection.is_insecure;
+  origin_ = {address_, is_url ? is_https_url : needs_tls};
+  if (needs_tls && !origin_.is_https && !token_.empty())
+    throw std::runtime_error{"refusing to send the admin token to " + address_
+                             + " without TLS; use https://, or pass --insecure"};
+  options_.certificates.authorities = connection.ca_file;
+  if (origin_.is_https && !connection.ca_file.empty())
+    if (const auto usable = net::check_https_files(options_.certificates); !usable)
+      throw std::runtime_error{"the CA file " + usable.error().text};
+}
+
+reply client::send(detail::http_call call) const {
+  if (!token_.empty())
+    call.fields.emplace_back("Authorization", "Bearer " + token_);
   call.response_bytes_max = std::uint64_t{1} << 30U;
-  auto response =
-      detail::http_client{{options.unix_socket ? "localhost" : address}, patience, options}.send(
-          call);
+  auto response = detail::http_client{origin_, patience, options_}.send(call);
   if (response)
     return {response->status, std::move(response->body)};
   using cause = detail::http_failure::cause;
   const auto& [reason, text] = response.error();
   if (reason == cause::permission_denied)
-    throw std::runtime_error{"permission denied for the node at " + address
+    throw std::runtime_error{"permission denied for the node at " + address_
                              + ": only the user that runs the node and root have access"};
   if (reason == cause::unreachable)
-    throw no_answer{"cannot connect to a node at " + address + ": " + text
-                    + "; check --address, and that the node sets gossip.admin-address"};
+    throw no_answer{"cannot connect to a node at " + address_ + ": " + text
+                    + "; check --address, and that the node sets gossip.admin-address"
+                    + (origin_.is_https ? " and gossip.admin-certificate-file; a node without TLS "
+                                          "needs a tunnel, or gossip.admin-insecure and --insecure"
+                                        : "")};
   if (reason == cause::refused)
-    throw std::runtime_error{"cannot send the request: " + text};
+    throw std::runtime_error{
+        "cannot send the request: " + text
+        + (origin_.is_https ? "; check --ca-file, and that the certificate names the host" : "")};
   if (reason == cause::timeout)
     throw std::runtime_error{"the node accepts connections, but did not respond within "
                              + std::to_string(patience.count()) + " s"};
   throw no_answer{"the node closed the connection and may be shutting down: " + text};
 }
 
-} // namespace
-
-client::client(std::string where, std::string token)
-    : where_(std::move(where)), token_(std::move(token)) {
-  constexpr std::string_view scheme = "http://";
-  if (where_.starts_with(scheme))
-    where_ = where_.substr(scheme.size(), where_.find('/', scheme.size()) - scheme.size());
-}
-
 reply client::ask(const std::string& method, const std::string& path,
                   const std::string& body) const {
-  return call_node(where_, token_, {method, path, body});
+  return send({method, path, body});
 }
 
 reply client::follow(const std::string& path,
@@ -75,7 +100,7 @@ reply client::follow(const std::string& path,
     return end == std::string::npos
            || on_lines(std::exchange(text, text.substr(end + 1)).substr(0, end));
   };
-  return call_node(where_, token_, {.method = "GET", .target = path, .on_part = on_part});
+  return send({.method = "GET", .target = path, .on_part = on_part});
 }
 
 std::vector<std::string> addresses_of(const std::string& where) {
@@ -92,7 +117,7 @@ std::vector<std::string> addresses_of(const std::string& where) {
 
 client node::connect() const {
   if (token_file.empty())
-    return {address, {}};
+    return {*this, {}};
   const auto unusable = [this](const std::string& reason) {
     return std::runtime_error{"the token file '" + token_file + "' " + reason};
   };
@@ -104,7 +129,7 @@ client node::connect() const {
   const auto text = text_of_file({std::istreambuf_iterator{in}, {}});
   if (!text || text->empty())
     throw unusable(text ? "is empty" : text.error().text);
-  return {address, first_line(*text)};
+  return {*this, first_line(*text)};
 }
 
 std::string node::ask(const std::string& method, const std::string& path,

@@ -8,6 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "actors/http/http_client.hpp"
 #include "caf_gossip/base/text/percent_encoding.hpp"
 
 namespace caf_gossip::tools {
@@ -27,10 +28,20 @@ struct usage_error : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// How to reach the endpoint.
+struct connection_options {
+  /// "HOST:PORT", "unix:PATH", or an http or https URL. HOST:PORT means https beyond loopback.
+  std::string address = "127.0.0.1:8558";
+  /// The CAs for https; empty = those of the system.
+  std::string ca_file{};
+  /// Allows the token in plain text beyond loopback, and makes HOST:PORT mean http.
+  bool is_insecure = false;
+};
+
 class client {
 public:
-  /// `where` is "HOST:PORT" or "unix:PATH", or the URL that gossipd prints. `token` may be empty.
-  client(std::string where, std::string token);
+  /// `token` may be empty. Throws std::runtime_error if it would cross a network unencrypted.
+  client(const connection_options& connection, std::string token);
 
   /// Throws `no_answer`, or std::runtime_error when there is no answer within 15 s.
   [[nodiscard]] reply ask(const std::string& method, const std::string& path,
@@ -43,7 +54,12 @@ public:
                              const std::function<bool(const std::string&)>& on_lines) const;
 
 private:
-  std::string where_;
+  [[nodiscard]] reply send(detail::http_call call) const;
+
+  /// For messages.
+  std::string address_;
+  detail::http_origin origin_;
+  detail::http_options options_;
   std::string token_;
 };
 
@@ -54,8 +70,7 @@ private:
 using caf_gossip::detail::encode_url;
 
 /// The node that the options on the command line name.
-struct node {
-  std::string address = "127.0.0.1:8558";
+struct node : connection_options {
   std::string token_file;
   bool as_json = false;
 

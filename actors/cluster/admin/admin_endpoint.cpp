@@ -1,6 +1,7 @@
 #include "actors/cluster/admin/admin_endpoint.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cctype>
 #include <charconv>
 #include <chrono>
@@ -16,6 +17,7 @@
 #include <caf/actor_system.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/cluster/admin/admin_access.hpp"
 #include "actors/cluster/admin/diagnosis.hpp"
 #include "actors/cluster/admin/doctor_window.hpp"
 #include "actors/cluster/admin/down_notices.hpp"
@@ -49,8 +51,7 @@ using namespace route_support;
 struct admin_context : admin_sources {
   member_access node;
   const config cfg;
-  /// Empty = none is needed.
-  const std::string token;
+  const access_policy access;
   const std::shared_ptr<worker_canary> canary;
   /// It holds this context.
   const net::http_server* server = nullptr;
@@ -59,6 +60,10 @@ struct admin_context : admin_sources {
   const std::shared_ptr<event_durations> durations = std::make_shared<event_durations>();
   doctor_window<net::transport_stats> network_window = {};
   doctor_window<std::uint64_t> replacement_window = {};
+  /// Requests that have carried the token over a network in plain text.
+  const std::shared_ptr<std::atomic<std::uint64_t>> token_exposures =
+      std::make_shared<std::atomic<std::uint64_t>>(0);
+  doctor_window<std::uint64_t> exposure_window = {};
   std::vector<admin_route> routes = {};
 };
 
@@ -198,6 +203,11 @@ http_response doctor(admin_context& at, const admin_request& request) {
   const auto keys = at.state->read([](const gossiper& core) { return core.own_keys(); });
   if (auto shortage = state_keys_finding(keys, at.cfg.state_keys_max))
     findings.push_back(std::move(*shortage));
+  if (const std::uint64_t exposures = *at.token_exposures;
+      exposures > at.exposure_window.baseline_for(exposures, is_poll))
+    findings.push_back({"a client has sent the admin token over the network without TLS",
+                        "remove the token from that client (Prometheus needs none), or let it use "
+                        "https://; then replace the token"});
   for (const auto& layer : at.extensions)
     layer->diagnose(findings, is_poll);
   if (at.canary->are_workers_stuck())
@@ -574,64 +584,17 @@ caf::behavior event_keeper(caf::event_based_actor*, const std::shared_ptr<event_
 
 constexpr std::size_t token_bytes_min = 16;
 
-/// Takes the same time wherever the texts differ.
-bool is_same(const std::string& lhs, const std::string& rhs) {
-  unsigned difference = lhs.size() == rhs.size() ? 0 : 1;
-  for (std::size_t i = 0; i < lhs.size() && i < rhs.size(); ++i)
-    difference |= static_cast<unsigned char>(lhs[i]) ^ static_cast<unsigned char>(rhs[i]);
-  return difference == 0;
-}
-
-/// Without a port it means the one of HTTP.
-bool names_loopback(const std::string& host) {
-  auto where = parse_authority(host);
-  if (!where)
-    where = parse_authority(host + ":80");
-  return where && is_loopback(where->host);
-}
-
-/// The name of a scheme has no case (RFC 9110, 11.1).
-std::string bearer_of(const net::http_request& what) {
-  constexpr std::string_view scheme = "bearer ";
-  auto result = what.authorization;
-  const auto is_bearer = std::equal(
-      scheme.begin(), scheme.end(), result.begin(),
-      result.begin() + static_cast<std::ptrdiff_t>(std::min(scheme.size(), result.size())),
-      [](char lhs, char rhs) { return lhs == std::tolower(static_cast<unsigned char>(rhs)); });
-  return is_bearer ? result.substr(scheme.size()) : std::string{};
-}
-
-/// Returns the refusal for a request that is not allowed, if it is not.
-///
-/// With a token, a client that presents it has full access. Otherwise the host of the request must
-/// be a loopback one, so that a web page cannot reach this node by a name that it has made point
-/// here. Pages of other origins are refused in any case. The files of the live page are no secret.
-std::optional<net::http_response> refuse_access(const net::http_request& what,
-                                                const std::string& token) {
-  // The page is no secret. It asks for the token.
-  if (what.method == "GET" && find_page_file(what.path()) != nullptr)
-    return std::nullopt;
-  const auto& site = what.fetch_site;
-  const bool is_foreign = !site.empty() && site != "none" && site != "same-origin";
-  // Behind a proxy that terminates TLS, the dashboard's own origin has the scheme https.
-  const bool is_own_origin =
-      what.origin == "http://" + what.host || what.origin == "https://" + what.host;
-  if (is_foreign || (!what.origin.empty() && !is_own_origin))
-    return problem(403, "cross-origin requests are not allowed");
-  if (!token.empty() && !is_same(bearer_of(what), token)) {
-    auto result = problem(401, "send the header 'Authorization: Bearer TOKEN' with the token from "
-                               "gossip.admin-token-file");
-    result.fields = {{"WWW-Authenticate", "Bearer realm=\"gossip\""}};
-    return result;
-  }
-  if (token.empty() && !names_loopback(what.host))
-    return problem(
-        403, "without an admin token, the Host header must be localhost or a loopback address");
-  return std::nullopt;
+admin_resource resource_of(const net::http_request& request) {
+  if (request.method != "GET")
+    return admin_resource::api;
+  if (request.path() == "/metrics")
+    return admin_resource::metrics;
+  return find_page_file(request.path()) != nullptr ? admin_resource::page : admin_resource::api;
 }
 
 http_response answer_if_allowed(admin_context& at, const net::http_request& what) {
-  auto refused = refuse_access(what, at.token);
+  *at.token_exposures += exposes_token(at.access, what) ? 1 : 0;
+  auto refused = refuse_access(at.access, resource_of(what), what);
   if (refused && !has_kind(at, route_kind::health_check, what))
     return std::move(*refused);
   auto result = answer_by_route(at, what);
@@ -658,15 +621,30 @@ expected<std::string> read_token(const std::string& file) {
   return result;
 }
 
-expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const config& cfg,
-                                             const admin_sources& sources,
-                                             const std::shared_ptr<actor_thread>& service_thread) {
+std::shared_ptr<net::https_certificate> make_admin_certificate(const config& cfg) {
+  if (cfg.admin_address.empty() || cfg.admin_certificate_file.empty())
+    return nullptr;
+  return std::make_shared<net::https_certificate>(cfg.admin_certificate_file,
+                                                  cfg.admin_certificate_key_file);
+}
+
+expected<admin_endpoint>
+open_admin_endpoint(caf::actor_system& sys, const config& cfg, const admin_sources& sources,
+                    const std::shared_ptr<net::https_certificate>& certificate,
+                    const std::shared_ptr<actor_thread>& service_thread) {
   const auto token =
       cfg.admin_token_file.empty() ? std::string{} : read_token(cfg.admin_token_file);
   if (!token)
     return tl::unexpected{token.error()};
+  if (cfg.admin_certificate_file.empty() != cfg.admin_certificate_key_file.empty())
+    return fail(errc::invalid_config, "TLS for the admin endpoint needs both "
+                                      "gossip.admin-certificate-file and "
+                                      "gossip.admin-certificate-key-file");
+  if (const auto loaded = certificate ? certificate->read() : expected<void>{}; !loaded)
+    return fail(loaded.error().code, "gossip.admin-certificate-file: " + loaded.error().text);
+  const access_policy access{*token, cfg.admin_insecure, cfg.admin_public_metrics};
   const auto at = std::make_shared<admin_context>(admin_context{
-      sources, member_access::of(sys), cfg, *token, std::make_shared<worker_canary>(sys)});
+      sources, member_access::of(sys), cfg, access, std::make_shared<worker_canary>(sys)});
   at->routes = cluster_routes(*at);
   for (const auto& layer : at->extensions)
     std::ranges::move(layer->routes(), std::back_inserter(at->routes));
@@ -675,7 +653,7 @@ expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const confi
       [at](const net::http_request& what) { return answer_if_allowed(*at, what); },
       net::http_limits{}, is(route_kind::health_check), is(route_kind::slow_read));
   at->server = server.get();
-  auto bound = server->start(cfg.admin_address);
+  auto bound = server->start(cfg.admin_address, certificate);
   if (!bound)
     return fail(bound.error().code, "gossip.admin-address: " + bound.error().text);
   if (service_thread)

@@ -16,6 +16,7 @@
 #include "actors/cluster/membership/shared_view.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/net/http_server.hpp"
+#include "caf_gossip/net/tls/https_certificate.hpp"
 
 namespace caf_gossip {
 
@@ -43,9 +44,13 @@ struct admin_sources {
   const extension_list& extensions;
 };
 
-/// `service_thread` may be null. Errors: invalid_config, network_error.
+/// Returns null if the endpoint has no TLS. Reads no file.
+[[nodiscard]] std::shared_ptr<net::https_certificate> make_admin_certificate(const config& cfg);
+
+/// `certificate` and `service_thread` may be null. Errors: invalid_config, network_error.
 [[nodiscard]] expected<admin_endpoint>
 open_admin_endpoint(caf::actor_system& sys, const config& cfg, const admin_sources& sources,
+                    const std::shared_ptr<net::https_certificate>& certificate,
                     const std::shared_ptr<actor_thread>& service_thread);
 
 } // namespace caf_gossip

@@ -117,6 +117,9 @@ void check_network(const net::transport_stats& now, const net::transport_stats& 
   check(now.wrong_key, before.wrong_key, "messages used an unknown key",
         "a node has outdated keys, or an unauthenticated peer is connecting; see "
         "docs/operate/security.md");
+  check(now.other_users_refused, before.other_users_refused,
+        "connections or datagrams of other users were refused",
+        "run all nodes as one user, or give them the same gossip.security-keyring-file");
   check(now.wrong_cluster, before.wrong_cluster, "messages were for another cluster",
         "check gossip.cluster-name and the seeds of the other cluster");
   check(unreadable(now), unreadable(before), "messages could not be decoded",

@@ -16,7 +16,7 @@ CAF_GOSSIP_FIELDS(transport_stats, frames_sent, bytes_sent, frames_received, byt
                   deliveries_failed, inbound_dropped, connections_refused, strangers_refused,
                   connections_timed_out, datagrams_sent, datagrams_received, connections_opened,
                   connections_accepted, rejects_sent, discarded_at_stop, connections_open,
-                  probes_refused, lookups, lookups_refused)
+                  probes_refused, lookups, lookups_refused, other_users_refused)
 
 namespace {
 

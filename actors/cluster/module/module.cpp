@@ -103,6 +103,7 @@ net::transport_config network_settings(const config& cfg) {
   network.certificates = {cfg.security_certificate_file, cfg.security_certificate_key_file,
                           cfg.security_authorities_file};
   network.insecure = cfg.security_insecure;
+  network.is_client = is_client(cfg);
   // What waits to be sent may take half of the memory, and one peer a sixteenth of that.
   constexpr std::size_t peers_that_fill_it = 16;
   network.outbound_bytes_max = cfg.network_bytes_max / 2;
@@ -232,6 +233,7 @@ void cluster_module::start() {
   }
   if (!settings_->log_file.empty())
     open_log(*settings_);
+  admin_certificate_ = make_admin_certificate(*settings_);
   spawn_actors(*settings_);
   if (has_generated_id_)
     add_listener(system_.spawn<caf::hidden>(duplicate_watch, saved_, view_));
@@ -281,7 +283,7 @@ void cluster_module::spawn_actors(const config& cfg) {
   const std::function reload = [this] { return reload_key_files(); };
   auto risks = risks_of(cfg);
   if (!risks.empty() || !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty()
-      || !cfg.security_nodes_file.empty())
+      || !cfg.security_nodes_file.empty() || admin_certificate_)
     add(system_.spawn<caf::hidden>(security_watch, std::move(risks), reload, stream_));
 }
 
@@ -315,7 +317,7 @@ void cluster_module::supervise_core_actors() {
 
 void cluster_module::open_admin(const config& cfg) {
   admin_ = open_admin_endpoint(system_, cfg, {state_, counter_, view_, supervisor_, extensions_},
-                               service_thread_);
+                               admin_certificate_, service_thread_);
   if (!admin_ && cfg.log_file.empty())
     std::cerr << "caf_gossip: running without the admin endpoint: " << admin_.error().text << '\n';
   if (!admin_)
@@ -346,6 +348,8 @@ expected<void> cluster_module::reload_key_files() const {
   // Who is taken off the list must not stay because another file is bad.
   if (const auto listed = keys_ ? keys_->reload() : done; done)
     done = listed;
+  if (const auto renewed = admin_certificate_ ? admin_certificate_->read() : done; done)
+    done = renewed;
   for (const auto& layer : extensions_)
     layer->keys_reloaded(network_->keys_removed() != removed);
   return done;

@@ -207,6 +207,7 @@ private:
   const std::shared_ptr<supervisor> supervisor_ = std::make_shared<supervisor>();
   extension_list extensions_;
   caf::actor delegate_;
+  std::shared_ptr<net::https_certificate> admin_certificate_;
   expected<admin_endpoint> admin_;
   mutable std::mutex mutex_;
   std::vector<caf::strong_actor_ptr> added_;

@@ -34,6 +34,12 @@ namespace sqlite_impl {
 class session;
 } // namespace sqlite_impl
 
+struct sqlite_options {
+  /// Leaves the file's mode to the umask and to `chmod`. By default, `open` removes the permissions
+  /// of all users but the owner and the group.
+  bool allow_other_users = false;
+};
+
 /// Thread-safe. Each call is one transaction, and holds no lock afterwards. Reads have a
 /// connection of their own, and do not wait for the file's write lock. Errors of SQLite are
 /// `invalid_state`, with the file and SQLite's message.
@@ -42,11 +48,12 @@ class sqlite_store final : public transactional_store,
                            public detail::json_store {
 public:
   /// Opens, creates or migrates the file. It may also contain the application's tables.
-  [[nodiscard]] static expected<std::shared_ptr<entity_store>> open(const std::string& path) {
+  [[nodiscard]] static expected<std::shared_ptr<entity_store>>
+  open(const std::string& path, const sqlite_options& options = {}) {
     // This call from the program's own code makes the linker keep an SQLite that is named before
     // our libraries. If it fails, so does opening the file.
     sqlite3_initialize();
-    return open_file(path);
+    return open_file(path, options);
   }
 
   ~sqlite_store() override;
@@ -142,7 +149,8 @@ private:
   friend class detail::test_database;
 
   explicit sqlite_store(std::string path);
-  static expected<std::shared_ptr<entity_store>> open_file(const std::string& path);
+  static expected<std::shared_ptr<entity_store>> open_file(const std::string& path,
+                                                           const sqlite_options& options);
 
   const std::unique_ptr<sqlite_impl::session> session_;
 };

@@ -193,10 +193,15 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
     return connect_failure(handle, failure_kind::rejected);
   PQsetErrorVerbosity(handle, PQERRORS_VERBOSE);
   PQsetNoticeReceiver(handle, receive_notice, opened.is_unreplicated_.get());
+  bool is_negotiating_tls = false;
   for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK;
        state = PQconnectPoll(handle)) {
-    if (state == PGRES_POLLING_FAILED)
-      return connect_failure(handle, failure_kind::connection);
+    if (state == PGRES_POLLING_FAILED) {
+      auto failed = connect_failure(handle, failure_kind::connection);
+      failed.value().is_tls_failure = is_negotiating_tls;
+      return failed;
+    }
+    is_negotiating_tls = PQstatus(handle) == CONNECTION_SSL_STARTUP;
     if (!opened.await_socket(state == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline))
       return connection_failure(std::string{"timed out connecting to "} + PQhost(handle) + ":"
                                 + PQport(handle));

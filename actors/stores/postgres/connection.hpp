@@ -67,6 +67,8 @@ struct failure {
   bool is_stale_statement = false;
   /// The name of the violated constraint, or empty.
   std::string constraint{};
+  /// No connection was made, because the negotiation of TLS has failed.
+  bool is_tls_failure = false;
 };
 
 template <class T>

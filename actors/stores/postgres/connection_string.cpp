@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <cstddef>
+#include <cstdlib>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -10,6 +11,7 @@
 #include <libpq-fe.h>
 
 #include "actors/stores/postgres/syntax_errors.hpp"
+#include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::postgres {
@@ -112,7 +114,44 @@ expected<std::vector<server>> extract_servers(keyword_map& values) {
   return servers;
 }
 
+/// Adds the values of the service file, the environment and libpq's defaults. libpq applies a
+/// service only to a connection, so this starts one that fails before it opens a socket.
+keyword_map with_libpq_defaults(keyword_map parameters) {
+  parameters["target_session_attrs"] = "invalid";
+  parameters["password"] = "unused"; // Skips the password file.
+  std::vector<const char*> keywords;
+  std::vector<const char*> values;
+  for (const auto& [keyword, value] : parameters) {
+    keywords.push_back(keyword.c_str());
+    values.push_back(value.c_str());
+  }
+  keywords.push_back(nullptr);
+  values.push_back(nullptr);
+  const std::unique_ptr<PGconn, decltype(&PQfinish)> failed{
+      PQconnectStartParams(keywords.data(), values.data(), 0), PQfinish};
+  return to_keyword_map(PQconninfo(failed.get()));
+}
+
+bool is_local_server(const server& entry) {
+  std::string_view host = entry.address.empty() ? entry.host : entry.address;
+  if (constexpr std::string_view mapped = "::ffff:"; host.starts_with(mapped))
+    host.remove_prefix(mapped.size());
+  return host.empty() || host.starts_with('/') || host.starts_with('@') || is_loopback(host);
+}
+
 } // namespace
+
+bool needs_default_sslmode(keyword_map parameters) {
+  const char* variable = std::getenv("PGSSLMODE");
+  if (!parameters["sslmode"].empty() || (variable != nullptr && *variable != '\0'))
+    return false;
+  auto effective = with_libpq_defaults(std::move(parameters));
+  // libpq does not tell its default from the same value in a service file.
+  if (const auto& mode = effective["sslmode"]; !mode.empty() && mode != "prefer")
+    return false;
+  const auto servers = extract_servers(effective);
+  return !servers || !std::ranges::all_of(*servers, is_local_server);
+}
 
 expected<connection_string> connection_string::parse(const std::string& text) {
   const auto trimmed = without_padding(text);

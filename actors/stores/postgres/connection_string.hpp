@@ -32,4 +32,9 @@ struct connection_string {
   [[nodiscard]] std::string redact(std::string message) const;
 };
 
+/// Would libpq connect beyond loopback with its own default for `sslmode`, which accepts plain text
+/// and any certificate? `parameters` are those of one attempt. Reads the environment and the
+/// service file, but does not connect.
+[[nodiscard]] bool needs_default_sslmode(std::map<std::string, std::string> parameters);
+
 } // namespace caf_gossip::postgres

@@ -52,6 +52,23 @@ result<connection> open_primary(std::map<std::string, std::string> parameters, l
   return opened;
 }
 
+/// Verifies a server beyond loopback, unless the user has chosen an `sslmode`.
+template <class Open>
+result<connection> open_verified(std::map<std::string, std::string> parameters, const Open& open) {
+  if (!needs_default_sslmode(parameters))
+    return open(parameters);
+  parameters["sslmode"] = "verify-full";
+  return open(parameters).map_error([](failure cause) {
+    if (cause.is_tls_failure && cause.kind == failure_kind::connection) {
+      cause.kind = failure_kind::rejected;
+      cause.message += "; beyond loopback, sslmode defaults to verify-full: enable TLS on the "
+                       "server, and add sslrootcert=CA_FILE to the connection string, or add "
+                       "sslmode=disable to send all data unencrypted";
+    }
+    return cause;
+  });
+}
+
 } // namespace
 
 connector::connector(connection_string target, libpq_api api)
@@ -100,8 +117,10 @@ result<connection> connector::connect_to_host(std::size_t index,
     return try_each(addresses.size(), hosts_[index].first_address, deadline,
                     [&](std::size_t address, auto until) {
                       parameters["hostaddr"] = addresses[address];
-                      return is_only_server ? open_primary(parameters, api_, until)
-                                            : connection::open(parameters, api_, until);
+                      return open_verified(parameters, [&](const auto& complete) {
+                        return is_only_server ? open_primary(complete, api_, until)
+                                              : connection::open(complete, api_, until);
+                      });
                     });
   });
 }

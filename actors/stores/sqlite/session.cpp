@@ -1,5 +1,6 @@
 #include "actors/stores/sqlite/session.hpp"
 
+#include "actors/stores/sqlite/file_mode.hpp"
 #include "actors/stores/sqlite/path_check.hpp"
 #include "actors/stores/sqlite/schema.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
@@ -7,7 +8,9 @@
 
 namespace caf_gossip::sqlite_impl {
 
-expected<void> session::connect() {
+expected<void> session::connect(bool allow_other_users) {
+  if (!allow_other_users)
+    create_private_file(path_);
   database().deadline(connection::clock::now() + open_timeout);
   return database()
       .open(path_)
@@ -21,6 +24,10 @@ expected<void> session::connect() {
         return database().query("PRAGMA encoding");
       })
       .map([&](const row& encoding) { is_utf16_ = encoding.at(0).bytes != "UTF-8"; })
+      // Only now, so that a wrong path does not change the mode of a file that is no database.
+      .and_then([&] {
+        return allow_other_users ? result<void>{} : exclude_other_users(database().file_name());
+      })
       .and_then([&] { return open_reader(); })
       .map_error(
           [&](const failure& cause) { return to_error(explain_open_failure(path_, cause)); });

@@ -35,7 +35,7 @@ public:
   explicit session(std::string path) : path_(std::move(path)) {}
 
   /// Opens, creates or migrates the file, before all other calls.
-  expected<void> connect();
+  expected<void> connect(bool allow_other_users);
 
   [[nodiscard]] const std::string& identity() const { return identity_; }
   [[nodiscard]] std::string description() const { return "SQLite file " + path_; }

@@ -27,11 +27,14 @@ std::optional<std::string> first_value(const sqlite_impl::row& found) {
 
 } // namespace
 
-expected<std::shared_ptr<entity_store>> sqlite_store::open_file(const std::string& path) {
+expected<std::shared_ptr<entity_store>> sqlite_store::open_file(const std::string& path,
+                                                                const sqlite_options& options) {
   if (const auto* defect = sqlite_impl::find_path_defect(path))
     return fail(errc::invalid_state, defect);
   const std::shared_ptr<sqlite_store> store{new sqlite_store(path)};
-  return store->session_->connect().map([&] { return std::shared_ptr<entity_store>{store}; });
+  return store->session_->connect(options.allow_other_users).map([&] {
+    return std::shared_ptr<entity_store>{store};
+  });
 }
 
 sqlite_store::sqlite_store(std::string path)

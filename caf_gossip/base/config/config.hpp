@@ -68,7 +68,7 @@ struct config {
   std::string security_certificate_file;
   std::string security_certificate_key_file;
   std::string security_authorities_file;
-  /// Allow listening on a non-loopback address without encryption.
+  /// Without keys or certificates, allow other users, and listening on a non-loopback address.
   bool security_insecure = false;
   /// Node authentication: one of `trust_names`.
   std::string security_trust{trust_names.front()};
@@ -229,6 +229,13 @@ struct config {
   std::vector<std::string> labels{};
   /// A larger frame travels by TCP. Encryption adds 48 bytes.
   std::uint32_t datagram_bytes_max = 1400;
+  /// TLS for the admin endpoint, both or none: its certificate chain and its private key.
+  std::string admin_certificate_file{};
+  std::string admin_certificate_key_file{};
+  /// Serve the admin API in plain text beyond loopback, and without a token to all local users.
+  bool admin_insecure = false;
+  /// Serve /metrics without the token, to all users, and in plain text.
+  bool admin_public_metrics = true;
 
   friend bool operator==(const config&, const config&) = default;
 };

@@ -27,6 +27,9 @@ public:
   /// Binds to the port of `where` at all these addresses (`open_everywhere`), and returns the port.
   [[nodiscard]] expected<std::uint16_t> open(const authority& where, const addresses& all);
 
+  /// One of the addresses that `open` has bound.
+  [[nodiscard]] tcp::endpoint bound() const { return listeners_.front().bound(); }
+
   /// Begins to accept connections (`listener::start`) and to read datagrams.
   void start(const std::function<void(tcp::socket)>& accepted,
              const std::function<void()>& exhausted);

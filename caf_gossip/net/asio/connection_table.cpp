@@ -41,7 +41,7 @@ const connection_sources::numbers& connection_sources::greatest() const {
 
 // -- the table ------------------------------------------------------------------------------------
 
-void connection_table::accept(stream_connection::socket connected) {
+void connection_table::accept(stream_connection::socket connected, bool is_allowed) {
   boost::system::error_code ignored;
   const auto from = connected.remote_endpoint(ignored).address();
   const bool may_begin =
@@ -57,6 +57,8 @@ void connection_table::accept(stream_connection::socket connected) {
   ++counters_[&transport_stats::connections_accepted];
   const auto added = add(std::move(connected), std::nullopt);
   unproven_.add(added->number(), added->source());
+  if (!is_allowed)
+    added->deny();
   added->start();
 }
 

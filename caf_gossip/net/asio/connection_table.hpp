@@ -58,8 +58,9 @@ public:
   static constexpr std::size_t handshake_bytes = std::size_t{32} << 10U;
 
   /// Takes a connection that another node has opened, or closes it: when there is no room, and when
-  /// its address has begun too many handshakes of TLS.
-  void accept(stream_connection::socket connected);
+  /// its address has begun too many handshakes of TLS. A connection that is not allowed stays open
+  /// until its first frame, so that the peer learns the reason.
+  void accept(stream_connection::socket connected, bool is_allowed);
 
   /// Takes a connection that this node has opened to `target`.
   pointer opened(stream_connection::socket connected, const authority& target);

@@ -24,6 +24,7 @@ constexpr int receive_bytes = 1 << 20;
 } // namespace
 
 failure_code datagram_socket::open(const udp::endpoint& where) {
+  local_ = where;
   v6_ = where.address().is_v6();
   takes_both_ = v6_ && where.address().is_unspecified();
   is_loopback_ = where.address().is_loopback();
@@ -69,7 +70,8 @@ void datagram_socket::write() {
   while (!queue_.empty()) {
     const auto& next = queue_.front();
     failure_code failure;
-    socket_.send_to(asio::buffer(next.what.data), next.to, 0, failure);
+    if (events_.may_send(local_, next.to))
+      socket_.send_to(asio::buffer(next.what.data), next.to, 0, failure);
     if (failure == asio::error::would_block || failure == asio::error::try_again) {
       writing_ = true;
       socket_.async_wait(udp::socket::wait_write, [this](const failure_code&) {
@@ -107,7 +109,8 @@ void datagram_socket::receive() {
     // Also ends at errors that belong to an earlier send; reading them has cleared them.
     if (failure)
       return;
-    events_.on_datagram(std::span<const std::uint8_t>{buffer_}.first(size), from);
+    if (events_.may_receive(local_, from))
+      events_.on_datagram(std::span<const std::uint8_t>{buffer_}.first(size), from);
   }
 }
 

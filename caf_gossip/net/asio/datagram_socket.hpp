@@ -19,6 +19,11 @@ class datagram_listener {
 public:
   virtual ~datagram_listener() = default;
 
+  /// A datagram that fails its check is dropped, as if the network had lost it.
+  virtual bool may_receive(const boost::asio::ip::udp::endpoint& local,
+                           const boost::asio::ip::udp::endpoint& source) = 0;
+  virtual bool may_send(const boost::asio::ip::udp::endpoint& local,
+                        const boost::asio::ip::udp::endpoint& destination) = 0;
   virtual void on_datagram(std::span<const std::uint8_t> data,
                            const boost::asio::ip::udp::endpoint& from) = 0;
   virtual void on_datagram_written(const queued_frame& what) = 0;
@@ -64,6 +69,7 @@ private:
 
   udp::socket socket_;
   datagram_listener& events_;
+  udp::endpoint local_;
   bool v6_ = false;
   bool takes_both_ = false;
   bool is_loopback_ = false;

@@ -43,6 +43,7 @@ engine::engine(lasting_parts& parts)
       strangers_(parts.seals.is_on() || parts.proofs.are_used()
                      ? parts.cfg.stranger_bytes_per_second_max
                      : 0),
+      guard_(parts.cfg, parts.numbers),
       connections_(parts.cfg, parts.proofs, strangers_, parts.numbers, *this),
       port_(io_, *this),
       names_(io_, parts.cfg, parts.numbers),
@@ -85,13 +86,18 @@ expected<std::uint16_t> engine::bind(const authority& where) {
                       + " could join and modify the cluster. Give all nodes the same "
                         "security-keyring-file or certificates, set security-insecure = true, or "
                         "use a loopback address as gossip.bind-address");
-  return port_.open(where, *found);
+  return port_.open(where, *found).and_then([this](std::uint16_t port) {
+    return guard_.check_support(port_.bound()).map([port] { return port; });
+  });
 }
 
 expected<void> engine::begin(loop_runner* thread) {
   asio::post(io_, [this] {
-    port_.start([this](auto socket) { connections_.accept(std::move(socket)); },
-                [this] { connections_.make_room(); });
+    const auto accept = [this](auto socket) {
+      const bool is_allowed = guard_.may_accept(socket);
+      connections_.accept(std::move(socket), is_allowed);
+    };
+    port_.start(accept, [this] { connections_.make_room(); });
     peers_.sweep();
   });
   thread_ = thread;
@@ -213,6 +219,8 @@ void engine::receive(std::span<const std::uint8_t> data, stream_connection* from
       refuse_version(from);
     return;
   }
+  if (from != nullptr && from->is_denied())
+    return refuse_user(*decoded, *from);
   const auto* stream_to = from != nullptr && from->target() ? &*from->target() : nullptr;
   const auto found = accounting_.classify(*decoded, parts_.cfg.cluster_name, stream_to);
   if (found.what == reception::action::refuse)
@@ -289,6 +297,11 @@ void engine::refuse_host(const wire::frame& what, stream_connection& from) {
                              what.head),
          &from);
   from.close_gently(why);
+}
+
+void engine::refuse_user(const wire::frame& request, stream_connection& from) {
+  refuse(parts_.name.refusal(errc::not_authentic, port_guard::refusal_text, request.head), &from);
+  from.close_gently("the peer belongs to another user");
 }
 
 void engine::refuse_version(stream_connection* from) {

@@ -17,6 +17,7 @@
 #include "caf_gossip/net/asio/connection_table.hpp"
 #include "caf_gossip/net/asio/host_names.hpp"
 #include "caf_gossip/net/asio/peer_table.hpp"
+#include "caf_gossip/net/asio/port_guard.hpp"
 #include "caf_gossip/net/keys/node_keys.hpp"
 #include "caf_gossip/net/keys/sealer.hpp"
 #include "caf_gossip/net/queues/counters.hpp"
@@ -88,6 +89,7 @@ private:
   bool is_genuine(const sealer::opened& data, wire::frame* what, stream_connection* from);
   void refuse(const wire::frame& what, stream_connection* from);
   void refuse_host(const wire::frame& what, stream_connection& from);
+  void refuse_user(const wire::frame& request, stream_connection& from);
   /// They have sent bytes with a newer major version.
   void refuse_version(stream_connection* from);
   /// Both sides have agreed to use the stream for actors.
@@ -111,6 +113,14 @@ private:
 
   // -- datagram_listener ------------------------------------------------------------------------
 
+  bool may_receive(const port_guard::udp::endpoint& local,
+                   const port_guard::udp::endpoint& source) override {
+    return guard_.may_receive(local, source);
+  }
+  bool may_send(const port_guard::udp::endpoint& local,
+                const port_guard::udp::endpoint& destination) override {
+    return guard_.may_send(local, destination);
+  }
   void on_datagram(std::span<const std::uint8_t> data,
                    const boost::asio::ip::udp::endpoint& from) override;
   void on_datagram_written(const queued_frame& what) override;
@@ -122,6 +132,9 @@ private:
   const transport_config& cfg() const override { return parts_.cfg; }
   host_names& names() override { return names_; }
   random_source& random() override { return random_; }
+  expected<void> check_server(const boost::asio::ip::tcp::socket& connected) override {
+    return guard_.check_server(connected);
+  }
   std::shared_ptr<stream_connection> adopt(boost::asio::ip::tcp::socket connected,
                                            const authority& target) override {
     return connections_.opened(std::move(connected), target);
@@ -138,6 +151,7 @@ private:
   queue_accounting accounting_;
   reply_routes routes_;
   stranger_limit strangers_;
+  port_guard guard_;
   connection_table connections_;
   bound_port port_;
   host_names names_;

@@ -119,6 +119,9 @@ void peer::connect() {
 
 void peer::on_connected(expected<connector::tcp::socket> connected) {
   connector_.reset();
+  if (connected)
+    if (const auto allowed = host_.check_server(*connected); !allowed)
+      connected = tl::unexpected{allowed.error()};
   refused_ = !connected;
   if (!connected) {
     believed_until_ = time_point::min();

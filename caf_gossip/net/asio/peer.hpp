@@ -29,6 +29,8 @@ public:
   [[nodiscard]] virtual host_names& names() = 0;
   [[nodiscard]] virtual random_source& random() = 0;
 
+  /// Errors: send_failed if this node may not talk to the process that has accepted.
+  virtual expected<void> check_server(const boost::asio::ip::tcp::socket& connected) = 0;
   /// Makes a connected socket a connection.
   virtual std::shared_ptr<stream_connection> adopt(boost::asio::ip::tcp::socket connected,
                                                    const authority& target) = 0;

@@ -87,6 +87,10 @@ public:
   void prove() { proven_ = true; }
   [[nodiscard]] bool is_proven() const { return proven_; }
 
+  /// The peer belongs to a user who may not use this port; see `port_guard`.
+  void deny() { denied_ = true; }
+  [[nodiscard]] bool is_denied() const { return denied_; }
+
   /// Keeps the connection open while nothing is sent, from now on or no longer.
   void keep(bool on);
   [[nodiscard]] bool is_kept() const { return kept_; }
@@ -148,6 +152,7 @@ private:
   std::size_t written_ = 0;
   bool writing_ = false;
   bool proven_ = false;
+  bool denied_ = false;
   bool kept_ = false;
   bool has_carried_ = false;
   bool tls_failed_ = false;

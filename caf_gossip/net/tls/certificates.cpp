@@ -18,6 +18,7 @@
 
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/net/text_file.hpp"
+#include "caf_gossip/net/tls/https_certificate.hpp"
 #include "caf_gossip/net/tls/https_files.hpp"
 
 namespace caf_gossip::net {
@@ -255,6 +256,27 @@ expected<void> check_https_files(const certificate_files& from) {
   if (!context)
     throw std::bad_alloc{};
   return use_https_files(context.get(), from);
+}
+
+expected<void> https_certificate::read() {
+  std::shared_ptr<SSL_CTX> fresh{SSL_CTX_new(TLS_server_method()), SSL_CTX_free};
+  if (!fresh)
+    throw std::bad_alloc{};
+  set_rules(fresh.get());
+  auto loaded = use_own(fresh.get(), certificate_file_).and_then([&] {
+    return use_key(fresh.get(), {certificate_file_, key_file_, {}});
+  });
+  const std::lock_guard guard{mutex_};
+  if (loaded && context_)
+    loaded = check_dates(fresh.get(), certificate_file_);
+  if (loaded)
+    context_ = std::move(fresh);
+  return loaded;
+}
+
+std::shared_ptr<SSL_CTX> https_certificate::context() const {
+  const std::lock_guard guard{mutex_};
+  return context_;
 }
 
 expected<void> certificates::read() {

@@ -107,6 +107,8 @@ const std::map<std::string, samples>& texts() {
       {"security-nodes-file", {{"", "nodes"}, {"a\nb"}}},
       {"admin-address", {{"", "127.0.0.1:0", "[::1]:80", "localhost:9"}, {"h", ":1", "h:65536"}}},
       {"admin-token-file", {{"", "token"}, {"a\nb"}}},
+      {"admin-certificate-file", {{"", "admin.pem"}, {"a\nb"}}},
+      {"admin-certificate-key-file", {{"", "admin.key"}, {"a\nb"}}},
       {"log-file", {{"", "stdout", "/var/log/node"}, {"a\nb"}}},
       {"mode", {{"member", "client"}, {"", "stopped"}}},
       {"log-format", {{"text", "json"}, {"", "xml"}}},

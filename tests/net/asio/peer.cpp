@@ -235,7 +235,8 @@ BOOST_AUTO_TEST_CASE(an_answer_that_comes_another_way_ends_it_too) {
   auto own = peer.accept();
   own.receive_frame();
   const auto answer = wire::encode(frame_from(peer.bound(), ping_ack{2, {}}, 5), 1U << 20U).value();
-  raw_socket::datagram().send_to(answer, self.at);
+  auto datagrams = raw_socket::datagram();
+  datagrams.send_to(answer, self.at);
   BOOST_TEST(self.got.wait_for_frames(1));
   BOOST_TEST(own.closed_by_peer());
   BOOST_TEST(self.got.poll().failures.empty());

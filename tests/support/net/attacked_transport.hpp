@@ -42,9 +42,15 @@ struct asio_node {
   collector got{transport};
 };
 
+/// Its peers stand for other hosts, so it does not ask for the owners of their sockets.
 struct attacked_transport : asio_node {
   explicit attacked_transport(net::transport_config cfg = patient_config())
-      : asio_node(std::move(cfg)) {}
+      : asio_node(insecure(std::move(cfg))) {}
+
+  static net::transport_config insecure(net::transport_config cfg) {
+    cfg.insecure = true;
+    return cfg;
+  }
 
   raw_socket connect() const { return raw_socket::connected_to(at); }
 

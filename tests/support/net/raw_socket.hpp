@@ -85,6 +85,8 @@ public:
       ::close(std::exchange(fd_, -1));
   }
 
+  [[nodiscard]] int descriptor() const { return fd_; }
+
   bool try_connect(std::uint16_t port) {
     const auto to = loopback(port);
     return ::connect(fd_, reinterpret_cast<const sockaddr*>(&to), sizeof to) == 0;

@@ -91,6 +91,8 @@ const std::map<std::string_view, std::vector<std::string>> texts{
     {"security-nodes-file", {"/nodes"}},
     {"admin-address", {"127.0.0.1:80"}},
     {"admin-token-file", {"/token"}},
+    {"admin-certificate-file", {"/admin.pem"}},
+    {"admin-certificate-key-file", {"/admin.key"}},
     {"log-file", {"/log"}},
     {"log-format", {"json"}},
     {"actors-dispatch", {"scheduler"}},

@@ -1,0 +1,78 @@
+#include "caf_gossip/net/asio/port_guard.hpp"
+
+#include <unistd.h>
+
+namespace caf_gossip::net {
+
+port_guard::port_guard(const transport_config& cfg, counters& numbers)
+    : cfg_(cfg), counters_(numbers) {
+  if (cfg.keyring_file.empty() && !cfg.certificates.any() && !cfg.insecure)
+    owners_.emplace();
+}
+
+expected<void> port_guard::check_support(const tcp::endpoint& bound) {
+  const udp::endpoint datagrams{bound.address(), bound.port()};
+  if (!owners_
+      || (owners_->of_listener(bound) == socket_owner::trusted
+          && owners_->of_datagram_socket(datagrams, datagrams) == socket_owner::trusted))
+    return {};
+  return fail(errc::invalid_config,
+              "refusing to listen without keys: this system does not tell which user owns a "
+              "socket, so any local user could join and modify the cluster. Give all nodes the "
+              "same security-keyring-file, set security-insecure = true, or allow sock_diag "
+              "(AF_NETLINK in systemd's RestrictAddressFamilies)");
+}
+
+bool port_guard::may_accept(const tcp::socket& accepted) {
+  if (!owners_)
+    return true;
+  boost::system::error_code failure;
+  const auto local = accepted.local_endpoint(failure);
+  const auto remote = accepted.remote_endpoint(failure);
+  return !failure && allows(owners_->of_connection(local, remote));
+}
+
+expected<void> port_guard::check_server(const tcp::socket& connected) {
+  if (!owners_)
+    return {};
+  boost::system::error_code failure;
+  const auto local = connected.local_endpoint(failure);
+  const auto remote = connected.remote_endpoint(failure);
+  if (failure)
+    return fail(errc::send_failed, failure.message());
+  if (may_call(remote.address()))
+    return {};
+  auto owner = socket_owner::unknown;
+  if (without_mapping(remote.address()).is_loopback()) {
+    // A connection has no owner until it is accepted, and its listener may close after that.
+    owner = owners_->of_listener(remote);
+    if (owner == socket_owner::unknown)
+      owner = owners_->of_connection(local, remote);
+  }
+  if (allows(owner))
+    return {};
+  return fail(errc::send_failed,
+              "without a cluster key, this node connects only to processes of its own user or root "
+              "on a loopback address; give all nodes the same gossip.security-keyring-file");
+}
+
+bool port_guard::may_receive(const udp::endpoint& local, const udp::endpoint& source) {
+  return !owners_
+         || (without_mapping(source.address()).is_loopback()
+             && allows(owners_->of_datagram_socket(local, source)));
+}
+
+bool port_guard::may_send(const udp::endpoint& local, const udp::endpoint& destination) {
+  return may_call(destination.address()) || may_receive(local, destination);
+}
+
+bool port_guard::allows(socket_owner owner) {
+  counters_[&transport_stats::other_users_refused] += owner == socket_owner::other_user ? 1 : 0;
+  return owner == socket_owner::trusted;
+}
+
+bool port_guard::may_call(const boost::asio::ip::address& destination) const {
+  return cfg_.is_client && (!without_mapping(destination).is_loopback() || ::geteuid() == 0);
+}
+
+} // namespace caf_gossip::net

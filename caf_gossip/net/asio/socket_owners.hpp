@@ -1,0 +1,68 @@
+/// Asks the kernel which user owns the other end of a local connection or datagram (sock_diag(7)).
+#pragma once
+
+#include <utility>
+
+#include <boost/asio/ip/address.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ip/udp.hpp>
+
+#include <cstdint>
+#include <optional>
+
+namespace caf_gossip::net {
+
+enum class socket_owner : std::uint8_t {
+  /// The effective user of this process, or root.
+  trusted,
+  other_user,
+  /// The socket is closed or not in this network namespace, its user has no id in this user
+  /// namespace, or the kernel does not respond.
+  unknown,
+};
+
+/// Returns the IPv4 address for an IPv4-mapped address, and any other address unchanged.
+[[nodiscard]] boost::asio::ip::address without_mapping(const boost::asio::ip::address& address);
+
+/// Each call is one hash lookup in the kernel, and never blocks. Nothing is cached, because another
+/// user can bind a port as soon as it is free. Not thread-safe.
+class socket_owners {
+public:
+  using tcp = boost::asio::ip::tcp;
+  using udp = boost::asio::ip::udp;
+
+  /// Takes one descriptor, so that lookups still work when the process has run out of descriptors.
+  socket_owners();
+  ~socket_owners();
+
+  socket_owners(const socket_owners&) = delete;
+  socket_owners& operator=(const socket_owners&) = delete;
+
+  /// The owner of the socket at `remote` that is connected to `local`.
+  [[nodiscard]] socket_owner of_connection(const tcp::endpoint& local, const tcp::endpoint& remote);
+  /// The owner of the socket that accepts connections at `address`.
+  [[nodiscard]] socket_owner of_listener(const tcp::endpoint& address);
+  /// The owner of the socket that receives the datagrams from `local` to `remote`.
+  [[nodiscard]] socket_owner of_datagram_socket(const udp::endpoint& local,
+                                                const udp::endpoint& remote);
+
+private:
+  struct socket_entry {
+    std::uint32_t user = 0;
+    bool is_listening = false;
+  };
+
+  /// `source` and `destination` are the fields of `inet_diag_sockid`.
+  template <class Endpoint>
+  [[nodiscard]] std::optional<socket_entry> find(const Endpoint& source,
+                                                 const Endpoint& destination);
+  [[nodiscard]] socket_owner classify(const std::optional<socket_entry>& entry) const;
+
+  /// Negative if netlink is not available.
+  const int netlink_;
+  /// The id that the kernel reports for all users outside this user namespace, if there are any.
+  const std::optional<std::uint32_t> unmapped_user_;
+  std::uint32_t sequence_ = 0;
+};
+
+} // namespace caf_gossip::net

@@ -1,0 +1,169 @@
+// Which local users reach a port without keys. `fchown` gives a socket to another user.
+#include "caf_gossip/net/asio/port_guard.hpp"
+
+#include <unistd.h>
+
+#include <iostream>
+#include <string>
+#include <variant>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/test/unit_test.hpp>
+
+#include "tests/support/net/attacked_transport.hpp"
+#include "tests/support/net/key_file.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+namespace ip = boost::asio::ip;
+
+using net::socket_owner;
+
+constexpr uid_t other_user = 4242;
+
+bool give_to_other_user(int descriptor) {
+  return ::geteuid() == 0 && ::fchown(descriptor, other_user, other_user) == 0;
+}
+
+bool has_other_user(boost::unit_test::test_unit_id) {
+  const bool is_possible = give_to_other_user(raw_socket::datagram().descriptor());
+  if (!is_possible)
+    std::cout << "skipped: sockets of another user: this needs root, and a second user id\n";
+  return is_possible;
+}
+
+raw_socket of_other_user(raw_socket socket) {
+  BOOST_REQUIRE(give_to_other_user(socket.descriptor()));
+  return socket;
+}
+
+raw_socket connect_as_other_user(const authority& node) {
+  auto socket = of_other_user(raw_socket{SOCK_STREAM});
+  BOOST_REQUIRE(socket.try_connect(node.port));
+  return socket;
+}
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(port_guard)
+
+BOOST_AUTO_TEST_CASE(finds_the_owner_in_each_address_family) {
+  boost::asio::io_context io;
+  net::socket_owners owners;
+  for (const std::string text : {"127.0.0.1", "127.0.0.9", "::1", "::ffff:127.0.0.1"}) {
+    const auto address = ip::make_address(text);
+    if (address.is_v6() && !has_ipv6_loopback())
+      continue;
+    BOOST_TEST_INFO_SCOPE(text);
+    const ip::tcp::acceptor server{io, {address, 0}};
+    const auto local = server.local_endpoint();
+    BOOST_CHECK(owners.of_listener(local) == socket_owner::trusted);
+    ip::tcp::socket client{io};
+    client.connect(local);
+    const auto remote = client.local_endpoint();
+    BOOST_CHECK(owners.of_connection(local, remote) == socket_owner::trusted);
+    ip::udp::socket datagrams{io, {address, 0}};
+    const ip::udp::endpoint node{address, local.port()};
+    BOOST_CHECK(owners.of_datagram_socket(node, datagrams.local_endpoint())
+                == socket_owner::trusted);
+    if (give_to_other_user(client.native_handle())
+        && give_to_other_user(datagrams.native_handle())) {
+      BOOST_CHECK(owners.of_connection(local, remote) == socket_owner::other_user);
+      BOOST_CHECK(owners.of_datagram_socket(node, datagrams.local_endpoint())
+                  == socket_owner::other_user);
+    }
+  }
+}
+
+BOOST_AUTO_TEST_CASE(takes_neither_a_closed_socket_nor_a_listener_for_the_peer) {
+  boost::asio::io_context io;
+  net::socket_owners owners;
+  const ip::tcp::acceptor server{io, {ip::address_v4::loopback(), 0}};
+  const auto local = server.local_endpoint();
+  ip::tcp::socket client{io};
+  client.connect(local);
+  const auto remote = client.local_endpoint();
+  client.close();
+  BOOST_CHECK(owners.of_connection(local, remote) == socket_owner::unknown);
+  BOOST_CHECK(owners.of_connection({local.address(), 1}, local) == socket_owner::unknown);
+}
+
+BOOST_AUTO_TEST_CASE(refuses_the_connection_of_another_user_with_the_reason,
+                     *boost::unit_test::precondition(has_other_user)) {
+  asio_node node;
+  auto peer = connect_as_other_user(node.at);
+  peer.send(encoded(frame_from(stranger, heartbeat{1, {}}, 5)));
+  const auto response = peer.receive_frame();
+  BOOST_TEST(response.head.correlation == 5U);
+  const auto& refusal = std::get<wire::reject>(response.body);
+  BOOST_CHECK(refusal.reason == errc::not_authentic);
+  BOOST_TEST(refusal.text.find("security-keyring-file") != std::string::npos);
+  BOOST_TEST(peer.closed_by_peer());
+  BOOST_TEST(node.transport.stats().frames_received == 0U);
+  BOOST_TEST(node.transport.stats().other_users_refused == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(drops_the_datagram_of_another_user,
+                     *boost::unit_test::precondition(has_other_user)) {
+  asio_node node;
+  auto other = of_other_user(raw_socket::datagram());
+  auto own = raw_socket::datagram();
+  other.send_to(good_frame(1), node.at);
+  own.send_to(good_frame(2), node.at);
+  BOOST_REQUIRE(node.got.wait_for_frames(1));
+  BOOST_TEST(eventually([&] { return node.transport.stats().other_users_refused == 1; }));
+  BOOST_TEST(node.got.poll().frames.size() == 1U);
+  BOOST_TEST(number_in(node.got.frames.front()) == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(sends_nothing_to_another_user,
+                     *boost::unit_test::precondition(has_other_user)) {
+  asio_node node;
+  auto datagrams = of_other_user(raw_socket::datagram());
+  node.send(datagrams.bound(), channel::datagram);
+  auto listener = of_other_user(raw_socket::listening());
+  node.send(listener.bound());
+  BOOST_REQUIRE(eventually([&] { return !node.got.poll().failures.empty(); }));
+  BOOST_TEST(node.got.failures.front().reason.text.find("security-keyring-file") != std::string::npos);
+  BOOST_TEST(listener.accept().receive().empty());
+  BOOST_TEST(eventually([&] { return node.transport.stats().other_users_refused == 2; }));
+  BOOST_TEST(datagrams.receive({}).empty());
+}
+
+BOOST_AUTO_TEST_CASE(lets_a_client_of_root_call_any_user,
+                     *boost::unit_test::precondition(has_other_user)) {
+  auto cfg = patient_config();
+  cfg.is_client = true;
+  asio_node client{cfg};
+  auto listener = of_other_user(raw_socket::listening());
+  client.send(listener.bound(), channel::stream, 7);
+  BOOST_TEST(number_in(listener.accept().receive_frame()) == 7U);
+}
+
+BOOST_AUTO_TEST_CASE(admits_all_users_if_it_is_insecure,
+                     *boost::unit_test::precondition(has_other_user)) {
+  auto cfg = patient_config();
+  cfg.insecure = true;
+  asio_node node{cfg};
+  auto stream = connect_as_other_user(node.at);
+  stream.send(good_frame());
+  of_other_user(raw_socket::datagram()).send_to(good_frame(), node.at);
+  BOOST_TEST(node.got.wait_for_frames(2));
+}
+
+BOOST_AUTO_TEST_CASE(leaves_the_decision_to_the_key,
+                     *boost::unit_test::precondition(has_other_user)) {
+  const key_file keys;
+  auto cfg = patient_config();
+  cfg.keyring_file = keys.path();
+  asio_node node{cfg};
+  auto listener = of_other_user(raw_socket::listening());
+  node.send(listener.bound());
+  BOOST_TEST(!listener.accept().receive().empty());
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
