@@ -437,8 +437,9 @@ expected<void> membership_coordinator::route(const membership_message& what) {
                 "cluster '" + head.cluster + "' is not '" + node_.cfg.cluster_name + "'");
   if (head.sender == node_.self)
     return on_echo(what);
-  if (parts_->beacons.follow(what)) {
-    parts_->bootstrap.survivor_heard();
+  if (parts_->beacons.handle(what)) {
+    if (table().find(head.sender.id) == nullptr)
+      parts_->bootstrap.survivor_heard();
     return {};
   }
   parts_->bootstrap.observe(what);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <chrono>
 #include <utility>
 #include <variant>
 
@@ -22,9 +23,10 @@ void seed_beacons::changed(const member_change& change) {
 }
 
 void seed_beacons::schedule() {
+  // A member can change after this protocol's part of a tick, which must leave nothing due.
+  const auto earliest = node_.now + std::chrono::milliseconds{1};
   if (!joins_.seeds().empty() && !node_.is<life::client>())
-    next_round_ =
-        std::min(next_round_, std::max(node_.now, last_round_ + node_.cfg.join_retry_min));
+    next_round_ = std::min(next_round_, std::max(earliest, last_round_ + node_.cfg.join_retry_min));
 }
 
 // -- sending ------------------------------------------------------------------------------------
@@ -111,17 +113,24 @@ bool seed_beacons::failed(std::uint64_t correlation, errc reason) {
 
 // -- receiving ----------------------------------------------------------------------------------
 
-bool seed_beacons::follow(const membership_message& message) {
+bool seed_beacons::handle(const membership_message& message) {
   const auto& head = message.head;
   const auto* probe = std::get_if<ping>(&message.payload);
-  const auto& table = node_.members.table();
-  if (probe == nullptr || head.receiver_incarnation != 0 || table.find(head.sender.id) != nullptr)
+  if (probe == nullptr || head.receiver_incarnation != 0)
     return false;
+  const auto& table = node_.members.table();
   const auto sender = std::ranges::find(probe->updates, head.sender.id,
                                         [](const auto& rec) { return rec->id; });
   const auto* own = table.find(node_.self.id);
   if (sender == probe->updates.end() || own == nullptr)
     return false;
+  if (const auto* known = table.find(head.sender.id)) {
+    // The sender may have declared this node dead, so its beacon must not count as contact.
+    const bool is_member = ref_of(*known->rec) == head.sender && is_active(known->status());
+    if (is_member)
+      node_.reply(head, ping_ack{node_.own_version(), {}});
+    return is_member;
+  }
   // A lone node that joins gets a new incarnation, which must not hit the one that has the states.
   if (vote_of(*own->rec) && !vote_of(**sender))
     return false;

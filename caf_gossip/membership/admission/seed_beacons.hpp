@@ -34,9 +34,9 @@ public:
   void tick();
   [[nodiscard]] time_point next_deadline() const override { return next_round_; }
 
-  /// Asks the sender for admission if the message is a beacon from another cluster. Returns whether
-  /// it has.
-  bool follow(const membership_message& message);
+  /// Acknowledges the beacon of a member, or asks the sender of another cluster's beacon for
+  /// admission. Returns false if the message is left to the other protocols.
+  bool handle(const membership_message& message);
 
   /// Each returns whether the correlation id is that of a beacon. A beacon that comes back to its
   /// sender is its own response.

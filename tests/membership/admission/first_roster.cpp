@@ -3,6 +3,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/membership/admission/joining.hpp"
 #include "tests/support/membership/coordinator_fixture.hpp"
 
 namespace caf_gossip::test {
@@ -119,7 +120,8 @@ BOOST_AUTO_TEST_CASE(a_roster_without_end_is_given_up) {
 BOOST_AUTO_TEST_CASE(a_first_seed_that_is_this_node_itself_forms_the_cluster) {
   BOOST_TEST(!core->is_joined());
   auto own = record_of(self, joining);
-  (void)receive(self, join_request{own}, number_of<join_request>());
+  for (int i = 0; i <= caf_gossip::joining::echo_checks; ++i)
+    (void)receive(self, join_request{own}, number_of<join_request>());
   tick();
   BOOST_TEST(core->is_joined());
 }

@@ -48,6 +48,7 @@ struct fixture : coordinator_fixture {
     echo_requests(caf_gossip::joining::echo_checks + 1);
     tick();
     BOOST_REQUIRE(core->has_formed());
+    pass(cfg.join_retry_min);
   }
 
   void beacon_from(const member_ref& sender) {
@@ -90,9 +91,9 @@ BOOST_AUTO_TEST_CASE(an_echo_expires) {
     const auto beacons = take<ping>();
     BOOST_REQUIRE(beacons.size() == 1U);
     deliver(beacons[0].head, beacons[0].payload);
-    pass(cfg.join_retry_max - 1ms);
+    pass(cfg.join_retry_max - 2 * cfg.join_retry_min);
     BOOST_TEST(take<ping>().empty());
-    pass(cfg.join_retry_min);
+    pass(2 * cfg.join_retry_min);
   }
 }
 
@@ -122,13 +123,13 @@ BOOST_AUTO_TEST_CASE(many_absent_seeds_are_called_in_turn) {
   for (int i = 0; i < 20; ++i)
     seeds.push_back(named(std::to_string(i)).address);
   start(seeds);
-  while (!core->has_formed())
-    pass(10ms);
   const auto called = [&] {
     return std::ranges::count_if(outbounds, [](const auto& message) {
       return std::holds_alternative<ping>(message.payload);
     });
   };
+  for (const auto limit = now + 5s; called() == 0 && now < limit;)
+    pass(10ms);
   BOOST_TEST(std::cmp_equal(called(), detail::seed_beacons::per_round_max));
   pass(2 * cfg.join_retry_min);
   BOOST_TEST(called() == 20);

@@ -148,6 +148,8 @@ BOOST_AUTO_TEST_CASE(does_not_take_silent_seeds_for_absent_ones) {
   BOOST_TEST(reason.advice.find("remove-voter " + to_string(address_of(1))) != std::string::npos);
   network.heal();
   BOOST_TEST(first_seed_hosts_within(10s));
+  BOOST_TEST(node(0).membership->table().active_count() >= 2U, "only beside a survivor");
+  run_for(2s);
   BOOST_TEST(node(0).membership->table().active_count() == 3U);
 }
 
