@@ -153,16 +153,17 @@ void restart_without_one(simulator& nodes, entity_hosts& all) {
   }
 }
 
-/// Without a state directory or `bootstrap-expect`, a partition may hide the survivors from a seed.
+/// Without a state directory or `bootstrap-expect`, a partition must not hide the survivors from
+/// all seeds.
 void restart_minorities(simulator& nodes, entity_hosts& all) {
   const bool is_protected = nodes.with_state_dir || nodes.cfg.bootstrap_expect > 0;
   for (int round = 0; round < 2; ++round) {
     all.run(1s, 20ms); // until all have a seat
-    const auto minority =
-        nodes.random().below(2) == 0 ? std::set<host>{0, 1} : std::set{all.any(), all.any()};
+    const std::set<host> seeds{0, 1};
+    const auto minority = nodes.random().below(2) == 0 ? seeds : std::set{all.any(), all.any()};
     if (const auto fault = nodes.random().below(4); fault == 0) {
       restart_without_one(nodes, all);
-    } else if (fault == 1 || !is_protected) {
+    } else if (fault == 1 || (!is_protected && minority == seeds)) {
       restart_together(nodes, all, minority);
     } else {
       for (const auto number : minority)
