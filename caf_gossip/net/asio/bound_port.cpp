@@ -28,6 +28,14 @@ boost::system::error_code bound_port::open_at(const boost::asio::ip::address& wh
   return failure;
 }
 
+std::vector<bound_port::tcp::endpoint> bound_port::bound() const {
+  std::vector<tcp::endpoint> endpoints;
+  endpoints.reserve(listeners_.size());
+  for (const auto& streams : listeners_)
+    endpoints.push_back(streams.bound());
+  return endpoints;
+}
+
 void bound_port::start(const std::function<void(tcp::socket)>& accepted,
                        const std::function<void()>& exhausted) {
   for (auto& one : listeners_)

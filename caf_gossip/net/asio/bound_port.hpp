@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <vector>
 
 #include "caf_gossip/net/asio/datagram_socket.hpp"
 #include "caf_gossip/net/asio/listener.hpp"
@@ -27,8 +28,8 @@ public:
   /// Binds to the port of `where` at all these addresses (`open_everywhere`), and returns the port.
   [[nodiscard]] expected<std::uint16_t> open(const authority& where, const addresses& all);
 
-  /// One of the addresses that `open` has bound.
-  [[nodiscard]] tcp::endpoint bound() const { return listeners_.front().bound(); }
+  /// The addresses that `open` has bound.
+  [[nodiscard]] std::vector<tcp::endpoint> bound() const;
 
   /// Begins to accept connections (`listener::start`) and to read datagrams.
   void start(const std::function<void(tcp::socket)>& accepted,

@@ -10,17 +10,22 @@ port_guard::port_guard(const transport_config& cfg, counters& numbers)
     owners_.emplace();
 }
 
-expected<void> port_guard::check_support(const tcp::endpoint& bound) {
-  const udp::endpoint datagrams{bound.address(), bound.port()};
-  if (!owners_
-      || (owners_->of_listener(bound) == socket_owner::trusted
-          && owners_->of_datagram_socket(datagrams, datagrams) == socket_owner::trusted))
+expected<void> port_guard::check_support(const std::vector<tcp::endpoint>& bound) {
+  if (!owners_)
     return {};
-  return fail(errc::invalid_config,
-              "refusing to listen without keys: this system does not tell which user owns a "
-              "socket, so any local user could join and modify the cluster. Give all nodes the "
-              "same security-keyring-file, set security-insecure = true, or allow sock_diag "
-              "(AF_NETLINK in systemd's RestrictAddressFamilies)");
+  for (const auto& own : bound) {
+    const udp::endpoint datagrams{own.address(), own.port()};
+    if (owners_->of_listener(own) != socket_owner::trusted
+        || owners_->of_datagram_socket(datagrams, datagrams) != socket_owner::trusted)
+      return fail(errc::invalid_config,
+                  "refusing to listen without keys: this system does not tell which user owns a "
+                  "socket at "
+                      + own.address().to_string()
+                      + ", so any local user could join and modify the cluster. Give all nodes "
+                        "the same gossip.security-keyring-file, or set "
+                        "gossip.security-insecure=true");
+  }
+  return {};
 }
 
 bool port_guard::may_accept(const tcp::socket& accepted) {

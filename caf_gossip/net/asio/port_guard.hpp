@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/net/asio/socket_owners.hpp"
@@ -26,7 +27,7 @@ public:
 
   /// Errors: invalid_config if the kernel does not name the owner of this node's sockets at
   /// `bound`.
-  [[nodiscard]] expected<void> check_support(const tcp::endpoint& bound);
+  [[nodiscard]] expected<void> check_support(const std::vector<tcp::endpoint>& bound);
 
   [[nodiscard]] bool may_accept(const tcp::socket& accepted);
   /// For a connection that this node has opened. Errors: send_failed.

@@ -1,14 +1,16 @@
-/// Asks the kernel which user owns the other end of a local connection or datagram (sock_diag(7)).
+/// Asks the kernel which user owns the other end of a local connection or datagram.
 #pragma once
 
 #include <utility>
 
-#include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ip/udp.hpp>
 
 #include <cstdint>
 #include <optional>
+#include <vector>
+
+#include "caf_gossip/net/asio/socket_table.hpp"
 
 namespace caf_gossip::net {
 
@@ -21,11 +23,9 @@ enum class socket_owner : std::uint8_t {
   unknown,
 };
 
-/// Returns the IPv4 address for an IPv4-mapped address, and any other address unchanged.
-[[nodiscard]] boost::asio::ip::address without_mapping(const boost::asio::ip::address& address);
-
-/// Each call is one hash lookup in the kernel, and never blocks. Nothing is cached, because another
-/// user can bind a port as soon as it is free. Not thread-safe.
+/// Each call is one hash lookup in the kernel (sock_diag(7)), and never blocks. Where sock_diag is
+/// missing or forbidden, as in gVisor, a call reads the lists in /proc/net instead. Nothing is
+/// cached, because another user can bind a port as soon as it is free. Not thread-safe.
 class socket_owners {
 public:
   using tcp = boost::asio::ip::tcp;
@@ -47,22 +47,19 @@ public:
                                                 const udp::endpoint& remote);
 
 private:
-  struct socket_entry {
-    std::uint32_t user = 0;
-    bool is_listening = false;
-  };
-
-  /// `source` and `destination` are the fields of `inet_diag_sockid`.
-  template <class Endpoint>
-  [[nodiscard]] std::optional<socket_entry> find(const Endpoint& source,
-                                                 const Endpoint& destination);
-  [[nodiscard]] socket_owner classify(const std::optional<socket_entry>& entry) const;
+  [[nodiscard]] socket_owner find(const socket_query& query);
+  [[nodiscard]] bool has_sock_diag(bool is_tcp);
+  /// Returns at most one user id.
+  [[nodiscard]] std::vector<std::uint32_t> ask_sock_diag(const socket_query& query);
 
   /// Negative if netlink is not available.
   const int netlink_;
   /// The id that the kernel reports for all users outside this user namespace, if there are any.
   const std::optional<std::uint32_t> unmapped_user_;
   std::uint32_t sequence_ = 0;
+  /// Each protocol has its own kernel module.
+  const bool has_tcp_diag_;
+  const bool has_udp_diag_;
 };
 
 } // namespace caf_gossip::net

@@ -1,9 +1,20 @@
 // Which local users reach a port without keys. `fchown` gives a socket to another user.
 #include "caf_gossip/net/asio/port_guard.hpp"
 
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <array>
+#include <cerrno>
+#include <cstddef>
+#include <future>
 #include <iostream>
+#include <memory>
+#include <stdexcept>
 #include <string>
 #include <variant>
 
@@ -45,49 +56,81 @@ raw_socket connect_as_other_user(const authority& node) {
   return socket;
 }
 
-} // namespace
-
-BOOST_AUTO_TEST_SUITE(port_guard)
-
-BOOST_AUTO_TEST_CASE(finds_the_owner_in_each_address_family) {
-  boost::asio::io_context io;
-  net::socket_owners owners;
-  for (const std::string text : {"127.0.0.1", "127.0.0.9", "::1", "::ffff:127.0.0.1"}) {
-    const auto address = ip::make_address(text);
-    if (address.is_v6() && !has_ipv6_loopback())
-      continue;
-    BOOST_TEST_INFO_SCOPE(text);
-    const ip::tcp::acceptor server{io, {address, 0}};
-    const auto local = server.local_endpoint();
-    BOOST_CHECK(owners.of_listener(local) == socket_owner::trusted);
-    ip::tcp::socket client{io};
-    client.connect(local);
-    const auto remote = client.local_endpoint();
-    BOOST_CHECK(owners.of_connection(local, remote) == socket_owner::trusted);
-    ip::udp::socket datagrams{io, {address, 0}};
-    const ip::udp::endpoint node{address, local.port()};
-    BOOST_CHECK(owners.of_datagram_socket(node, datagrams.local_endpoint())
-                == socket_owner::trusted);
-    if (give_to_other_user(client.native_handle())
-        && give_to_other_user(datagrams.native_handle())) {
-      BOOST_CHECK(owners.of_connection(local, remote) == socket_owner::other_user);
-      BOOST_CHECK(owners.of_datagram_socket(node, datagrams.local_endpoint())
-                  == socket_owner::other_user);
-    }
-  }
+/// Makes an object on a thread that cannot open a netlink socket, as in gVisor, or with systemd's
+/// `RestrictAddressFamilies`.
+template <class T>
+std::unique_ptr<T> make_without_netlink() {
+  const auto make = [] {
+    std::array<sock_filter, 6> filter{{
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_socket, 0, 3),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args)),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AF_NETLINK, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EAFNOSUPPORT),
+        BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+    }};
+    const sock_fprog program{filter.size(), filter.data()};
+    if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0)
+      ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program);
+    if (::socket(AF_NETLINK, SOCK_DGRAM, 0) >= 0)
+      throw std::runtime_error{"this system has no seccomp filters"};
+    return std::make_unique<T>();
+  };
+  return std::async(std::launch::async, make).get();
 }
 
-BOOST_AUTO_TEST_CASE(takes_neither_a_closed_socket_nor_a_listener_for_the_peer) {
+void check_owners(net::socket_owners& owners, const ip::address& address) {
   boost::asio::io_context io;
-  net::socket_owners owners;
-  const ip::tcp::acceptor server{io, {ip::address_v4::loopback(), 0}};
+  ip::tcp::acceptor server{io, {address, 0}};
   const auto local = server.local_endpoint();
   ip::tcp::socket client{io};
   client.connect(local);
   const auto remote = client.local_endpoint();
+  ip::udp::socket datagrams{io, {address, 0}};
+  const auto source = datagrams.local_endpoint();
+  const auto check_all = [&](socket_owner owner) {
+    BOOST_CHECK(owners.of_listener(local) == owner);
+    BOOST_CHECK(owners.of_connection(local, remote) == owner);
+    BOOST_CHECK(owners.of_datagram_socket({address, local.port()}, source) == owner);
+  };
+  check_all(socket_owner::trusted);
+  // A listener is not the other end of a connection.
+  BOOST_CHECK(owners.of_connection({address, 1}, local) == socket_owner::unknown);
+  if (give_to_other_user(server.native_handle()) && give_to_other_user(client.native_handle())
+      && give_to_other_user(datagrams.native_handle()))
+    check_all(socket_owner::other_user);
   client.close();
   BOOST_CHECK(owners.of_connection(local, remote) == socket_owner::unknown);
-  BOOST_CHECK(owners.of_connection({local.address(), 1}, local) == socket_owner::unknown);
+}
+
+void check_each_family(net::socket_owners& owners) {
+  for (const std::string text : {"127.0.0.1", "127.0.0.9", "::1", "::ffff:127.0.0.1"}) {
+    BOOST_TEST_INFO_SCOPE(text);
+    if (const auto address = ip::make_address(text); address.is_v4() || has_ipv6_loopback())
+      check_owners(owners, address);
+  }
+}
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(port_guard)
+
+BOOST_AUTO_TEST_CASE(finds_the_owner_of_each_open_socket) {
+  net::socket_owners owners;
+  check_each_family(owners);
+}
+
+BOOST_AUTO_TEST_CASE(finds_the_same_owners_without_netlink) {
+  check_each_family(*make_without_netlink<net::socket_owners>());
+}
+
+BOOST_AUTO_TEST_CASE(a_node_without_netlink_serves_its_own_user) {
+  const auto node = make_without_netlink<asio_node>();
+  auto stream = raw_socket::connected_to(node->at);
+  stream.send(good_frame());
+  auto datagrams = raw_socket::datagram();
+  datagrams.send_to(good_frame(), node->at);
+  BOOST_TEST(node->got.wait_for_frames(2));
 }
 
 BOOST_AUTO_TEST_CASE(refuses_the_connection_of_another_user_with_the_reason,
