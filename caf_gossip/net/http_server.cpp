@@ -81,10 +81,7 @@ http_peer identify_peer(const asio::generic::stream_protocol::socket& accepted,
   if (!failure && local.protocol().family() == AF_UNIX)
     return {.is_local = true, .is_trusted_user = true};
   const auto remote = accepted.remote_endpoint(failure);
-  if (failure)
-    return {};
-  const auto source = as_tcp(remote).address();
-  if (!without_mapping(source).is_loopback() && source != as_tcp(local).address())
+  if (failure || !is_local_connection(as_tcp(local), as_tcp(remote)))
     return {};
   const auto owner = owners.of_connection(as_tcp(local), as_tcp(remote));
   return {.is_local = true, .is_trusted_user = owner == socket_owner::trusted};

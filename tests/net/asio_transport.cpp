@@ -286,7 +286,9 @@ BOOST_AUTO_TEST_CASE(a_request_that_expires_before_it_is_sent_fails_once) {
 }
 
 BOOST_AUTO_TEST_CASE(what_this_host_refuses_to_send_is_not_the_fault_of_the_peer) {
-  node a;
+  auto cfg = patient_config();
+  cfg.insecure = true; // Otherwise it sends only to sockets of its own user.
+  node a{cfg};
   // Nobody may send to all without asking for it.
   a.send({"127.255.255.255", 9}, channel::datagram);
   BOOST_REQUIRE(a.got.wait_for_failures(1));

@@ -168,7 +168,9 @@ BOOST_AUTO_TEST_CASE(ends_requests_with_the_stop_and_starts_without_them) {
 }
 
 BOOST_AUTO_TEST_CASE(flush_writes_the_last_word_before_the_stop) {
-  net::asio_transport peer{patient_config()};
+  auto cfg = patient_config();
+  cfg.insecure = true; // The kernel cannot name the user of a new peer that has already stopped.
+  net::asio_transport peer{cfg};
   const auto at_peer = peer.start(any_port).value();
   collector got{peer};
   for (std::size_t i = 1; i <= 20; ++i) {

@@ -45,30 +45,43 @@ expected<void> port_guard::check_server(const tcp::socket& connected) {
   const auto remote = connected.remote_endpoint(failure);
   if (failure)
     return fail(errc::send_failed, failure.message());
-  if (may_call(remote.address()))
+  const bool is_local = is_local_connection(local, remote);
+  if (may_call(is_local))
     return {};
-  auto owner = socket_owner::unknown;
-  if (without_mapping(remote.address()).is_loopback()) {
-    // A connection has no owner until it is accepted, and its listener may close after that.
-    owner = owners_->of_listener(remote);
-    if (owner == socket_owner::unknown)
-      owner = owners_->of_connection(local, remote);
-  }
+  // A connection has no owner until it is accepted, and its listener may close after that.
+  auto owner = is_local ? owners_->of_listener(remote) : socket_owner::unknown;
+  if (owner == socket_owner::unknown)
+    owner = owners_->of_connection(local, remote);
   if (allows(owner))
     return {};
   return fail(errc::send_failed,
               "without a cluster key, this node connects only to processes of its own user or root "
-              "on a loopback address; give all nodes the same gossip.security-keyring-file");
+              "on this host; give all nodes the same gossip.security-keyring-file, or set "
+              "gossip.security-insecure=true");
 }
 
 bool port_guard::may_receive(const udp::endpoint& local, const udp::endpoint& source) {
-  return !owners_
-         || (without_mapping(source.address()).is_loopback()
-             && allows(owners_->of_datagram_socket(local, source)));
+  if (!owners_)
+    return true;
+  const auto owner = look_up_peer(local, source);
+  return allows(owner) || (owner == socket_owner::unknown && known_peers_.contains(source));
 }
 
 bool port_guard::may_send(const udp::endpoint& local, const udp::endpoint& destination) {
-  return may_call(destination.address()) || may_receive(local, destination);
+  return !owners_ || may_call(without_mapping(destination.address()).is_loopback())
+         || allows(look_up_peer(local, destination));
+}
+
+socket_owner port_guard::look_up_peer(const udp::endpoint& local, const udp::endpoint& peer) {
+  const auto owner = owners_->of_datagram_socket(local, peer);
+  if (owner == socket_owner::other_user)
+    known_peers_.erase(peer);
+  if (owner == socket_owner::trusted && !known_peers_.contains(peer)) {
+    if (known_peers_.size() >= known_peers_max)
+      known_peers_.clear(); // Each peer returns with its next datagram.
+    known_peers_.insert(peer);
+  }
+  return owner;
 }
 
 bool port_guard::allows(socket_owner owner) {
@@ -76,8 +89,8 @@ bool port_guard::allows(socket_owner owner) {
   return owner == socket_owner::trusted;
 }
 
-bool port_guard::may_call(const boost::asio::ip::address& destination) const {
-  return cfg_.is_client && (!without_mapping(destination).is_loopback() || ::geteuid() == 0);
+bool port_guard::may_call(bool is_local) const {
+  return cfg_.is_client && (!is_local || ::geteuid() == 0);
 }
 
 } // namespace caf_gossip::net

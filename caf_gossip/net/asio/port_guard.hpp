@@ -1,7 +1,9 @@
 /// Restricts a port without keys or certificates to the user of this process and root.
 #pragma once
 
+#include <cstddef>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
@@ -11,7 +13,7 @@
 namespace caf_gossip::net {
 
 /// It checks both directions, because another user can listen at the address of a seed or of a
-/// member that has exited. A peer whose owner is unknown is refused. Runs on the I/O thread.
+/// member that has exited. Runs on the I/O thread.
 class port_guard {
 public:
   using tcp = boost::asio::ip::tcp;
@@ -33,19 +35,28 @@ public:
   /// For a connection that this node has opened. Errors: send_failed.
   [[nodiscard]] expected<void> check_server(const tcp::socket& connected);
 
+  /// A peer may exit right after its last datagram, such as an acknowledgment. So a source without
+  /// a socket is allowed if its last known owner was trusted.
   [[nodiscard]] bool may_receive(const udp::endpoint& local, const udp::endpoint& source);
   [[nodiscard]] bool may_send(const udp::endpoint& local, const udp::endpoint& destination);
 
 private:
+  /// More than the nodes that run on one host.
+  static constexpr std::size_t known_peers_max = 4096;
+
+  /// Also updates `known_peers_`.
+  [[nodiscard]] socket_owner look_up_peer(const udp::endpoint& local, const udp::endpoint& peer);
   /// Counts the sockets of other users.
   [[nodiscard]] bool allows(socket_owner owner);
   /// A client hosts nothing, and root may use the nodes of any user.
-  [[nodiscard]] bool may_call(const boost::asio::ip::address& destination) const;
+  [[nodiscard]] bool may_call(bool is_local) const;
 
   const transport_config& cfg_;
   counters& counters_;
   /// Empty if everything is allowed.
   std::optional<socket_owners> owners_;
+  /// The UDP addresses whose last known owner was trusted.
+  std::set<udp::endpoint> known_peers_;
 };
 
 } // namespace caf_gossip::net

@@ -99,6 +99,11 @@ socket_query make_socket_query(const Endpoint& socket, const Endpoint& peer) {
 
 } // namespace
 
+bool is_local_connection(const asio::ip::tcp::endpoint& local,
+                         const asio::ip::tcp::endpoint& remote) {
+  return without_mapping(remote.address()).is_loopback() || remote.address() == local.address();
+}
+
 socket_owners::socket_owners()
     : netlink_(open_descriptor(AF_NETLINK, SOCK_DGRAM, NETLINK_SOCK_DIAG)),
       unmapped_user_(find_unmapped_user()),
@@ -145,12 +150,9 @@ std::vector<std::uint32_t> socket_owners::ask_sock_diag(const socket_query& quer
 socket_owner socket_owners::find(const socket_query& query) {
   const bool has_diag = query.is_tcp ? has_tcp_diag_ : has_udp_diag_;
   const auto users = has_diag ? ask_sock_diag(query) : read_socket_tables(query);
-  for (const auto user : users) {
-    if (user == unmapped_user_)
-      return socket_owner::unknown;
-    if (user != 0 && user != ::geteuid())
+  for (const auto user : users)
+    if (user == unmapped_user_ || (user != 0 && user != ::geteuid()))
       return socket_owner::other_user;
-  }
   return users.empty() ? socket_owner::unknown : socket_owner::trusted;
 }
 

@@ -17,11 +17,16 @@ namespace caf_gossip::net {
 enum class socket_owner : std::uint8_t {
   /// The effective user of this process, or root.
   trusted,
+  /// Also a user who has no id in this user namespace.
   other_user,
-  /// The socket is closed or not in this network namespace, its user has no id in this user
-  /// namespace, or the kernel does not respond.
+  /// The socket is closed or not in this network namespace, or the kernel does not respond.
   unknown,
 };
+
+/// Are both ends of a connection in this network namespace? A connection to an address of this
+/// host has that address as its source.
+[[nodiscard]] bool is_local_connection(const boost::asio::ip::tcp::endpoint& local,
+                                       const boost::asio::ip::tcp::endpoint& remote);
 
 /// Each call is one hash lookup in the kernel (sock_diag(7)), and never blocks. Where sock_diag is
 /// missing or forbidden, as in gVisor, a call reads the lists in /proc/net instead. Nothing is

@@ -133,6 +133,28 @@ BOOST_AUTO_TEST_CASE(a_node_without_netlink_serves_its_own_user) {
   BOOST_TEST(node->got.wait_for_frames(2));
 }
 
+BOOST_AUTO_TEST_CASE(takes_the_last_datagram_of_a_known_peer_until_another_user_has_its_port) {
+  const auto cfg = patient_config();
+  net::counters numbers;
+  net::port_guard guard{cfg, numbers};
+  boost::asio::io_context io;
+  const ip::udp::endpoint local{ip::address_v4::loopback(), 1};
+  // No other test binds this address, so the port stays free.
+  ip::udp::socket peer{io, {ip::make_address("127.0.90.1"), 0}};
+  const auto source = peer.local_endpoint();
+  BOOST_TEST(guard.may_send(local, source));
+  peer.close();
+  BOOST_TEST(guard.may_receive(local, source));
+  BOOST_TEST(!guard.may_send(local, source));
+  BOOST_TEST(!(net::port_guard{cfg, numbers}.may_receive(local, source)));
+  ip::udp::socket successor{io, source};
+  if (!give_to_other_user(successor.native_handle()))
+    return;
+  BOOST_TEST(!guard.may_receive(local, source));
+  successor.close();
+  BOOST_TEST(!guard.may_receive(local, source));
+}
+
 BOOST_AUTO_TEST_CASE(refuses_the_connection_of_another_user_with_the_reason,
                      *boost::unit_test::precondition(has_other_user)) {
   asio_node node;
@@ -169,7 +191,8 @@ BOOST_AUTO_TEST_CASE(sends_nothing_to_another_user,
   auto listener = of_other_user(raw_socket::listening());
   node.send(listener.bound());
   BOOST_REQUIRE(eventually([&] { return !node.got.poll().failures.empty(); }));
-  BOOST_TEST(node.got.failures.front().reason.text.find("security-keyring-file") != std::string::npos);
+  BOOST_TEST(node.got.failures.front().reason.text.find("security-keyring-file")
+             != std::string::npos);
   BOOST_TEST(listener.accept().receive().empty());
   BOOST_TEST(eventually([&] { return node.transport.stats().other_users_refused == 2; }));
   BOOST_TEST(datagrams.receive({}).empty());
