@@ -467,7 +467,7 @@ class PageTest(unittest.TestCase):
         host, port = node.address.rsplit(":", 1)
         with socket.socket(type=socket.SOCK_DGRAM) as sender:
             sender.sendto(b"?", (host, int(port)))
-        self.wait_for_text("#findings", "1 finding")
+            self.wait_for_text("#findings", "1 finding")
         [finding] = node.ask("/v1/doctor")
         self.assertEqual([], node.ask("/v1/doctor"))
         self.assertEqual([finding], node.ask("/v1/doctor?poll=true"))

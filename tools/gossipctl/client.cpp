@@ -40,7 +40,7 @@ client::client(const connection_options& connection, std::string token)
   const bool is_https_url = address_.starts_with("https://");
   const bool is_url = is_https_url || address_.starts_with("http://");
   if (is_url) {
-    address_.erase(0, address_.find("//") + 2);
+    address_.erase(0, address_.find("://") + 3);
     address_ = address_.substr(0, address_.find('/'));
     if (is_https_url && !parse_authority(address_))
       address_ += ":443";
