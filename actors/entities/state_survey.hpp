@@ -8,7 +8,7 @@
 
 namespace caf_gossip {
 
-/// Errors: invalid_argument, if `inspect` omits a member of an aggregate that `not_stored` does not
+/// Errors: invalid_argument, if `inspect` omits a member that `not_stored` does not
 /// mark. A type passes if its sample cannot be built or saved.
 [[nodiscard]] expected<void> check_members(const state_class& type);
 

@@ -1,6 +1,7 @@
 /// Marks a member that `inspect` omits on purpose. Docs: guide/serialization.md.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <type_traits>
 #include <typeinfo>
@@ -21,11 +22,15 @@ namespace detail {
 #if CAF_GOSSIP_CAF_1
 template <class T>
 struct omitted_field {
+  const void* address = nullptr;
+
   bool operator()(auto& /*inspector*/) const { return true; }
 };
 #else
 template <class T>
-struct omitted_field : caf::meta::annotation {};
+struct omitted_field : caf::meta::annotation {
+  const void* address = nullptr;
+};
 #endif
 
 /// The type under which a sample of a state knows a member.
@@ -39,11 +44,13 @@ struct marked_type<std::optional<T>> : marked_type<T> {};
 /// For `inspect`: `member` is neither saved nor loaded, so each activation starts with its default.
 /// Pass the result in the place of a field, without a name, or call this as a statement.
 template <class T>
-detail::omitted_field<T> not_stored(const T& /*member*/) {
+detail::omitted_field<T> not_stored(const T& member) {
   if (auto* const observer = detail::current_observer)
     observer->mark(typeid(typename detail::marked_type<std::remove_all_extents_t<T>>::type),
                    detail::members_in_field<T>);
-  return {};
+  detail::omitted_field<T> field;
+  field.address = std::addressof(member);
+  return field;
 }
 
 } // namespace caf_gossip

@@ -4,10 +4,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <typeinfo>
 #include <utility>
+#include <vector>
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
@@ -92,6 +95,50 @@ template <class T, class... Rest>
 inline constexpr std::size_t listed_members<false, omitted_field<T>, Rest...> =
     listed_members<true, T, Rest...>;
 
+/// Collects where the members are that the arguments of `compat::fields` list or mark.
+struct extent_collector {
+  std::vector<memory_extent>& extents;
+
+  void operator()() const {}
+  template <std::uint32_t Version, class T, class... Rest>
+  void operator()(added_field<Version, T>& field, Rest&... rest) const {
+    (*this)(field.name, field.value, rest...);
+  }
+  template <class T, class... Rest>
+  void operator()(omitted_field<T> mark, Rest&... rest) const {
+    extents.push_back({mark.address, sizeof(T)});
+    (*this)(rest...);
+  }
+  template <class T, class... Rest>
+  void operator()(std::string_view /*name*/, T& value, Rest&... rest) const {
+    extents.push_back({std::addressof(value), sizeof(T)});
+    (*this)(rest...);
+  }
+};
+
+/// All of its bytes belong to members or to padding.
+template <class T>
+concept plain_class = std::is_class_v<T> && !std::is_aggregate_v<
+                          T> && !std::is_polymorphic_v<T> && !std::is_empty_v<T>;
+
+template <class Pointer>
+inline constexpr bool is_member_without_mark = false;
+template <class T, class Object>
+inline constexpr bool is_member_without_mark<T Object::*> = needs_no_mark<std::remove_cv_t<T>>;
+
+/// The types of unlisted members are unknown here, so `self` and `name` are found by their names.
+template <class Object, class... Arguments>
+class_listing listing_of(Object& object, Arguments&... list) {
+  class_listing listing{typeid(Object), alignof(Object), {std::addressof(object), sizeof(Object)}};
+  const extent_collector collect{listing.members};
+  collect(list...);
+  if constexpr (requires { requires is_member_without_mark<decltype(&Object::self)>; })
+    collect("self", object.self);
+  if constexpr (requires { requires is_member_without_mark<decltype(&Object::name)>; })
+    collect("name", object.name);
+  return listing;
+}
+
 #if !CAF_GOSSIP_CAF_1
 
 /// CAF 0.17 passes no names to a serializer, so this passes them to the observer.
@@ -125,7 +172,7 @@ namespace caf_gossip::compat {
 
 /// The body of an `inspect`: `fields(f, x, "item", x.item, added_in<1>("count", x.count, 1))`.
 /// Each field follows its name, except one of `added_in` or `not_stored`. The list must have each
-/// member of an aggregate.
+/// member.
 template <class Inspector, class Object, class... NamesAndFields>
 detail::inspect_result<Inspector> fields(Inspector& f, [[maybe_unused]] Object& object,
                                          NamesAndFields&&... list) {
@@ -134,6 +181,10 @@ detail::inspect_result<Inspector> fields(Inspector& f, [[maybe_unused]] Object& 
   static_assert(!caf_gossip::detail::has_unlisted_member<std::remove_const_t<Object>, listed>(),
                 "`fields` omits a member, whose value would be lost; list the member (with "
                 "`added_in` if states exist), or mark it with caf_gossip::not_stored");
+  if constexpr (std::is_same_v<Inspector,
+                               caf::serializer> && caf_gossip::detail::plain_class<Object>)
+    if (auto* const observer = caf_gossip::detail::current_observer)
+      observer->list_class(caf_gossip::detail::listing_of(object, list...));
   auto collected = caf_gossip::detail::field_collector<Inspector>{f}(list...);
 #if CAF_GOSSIP_CAF_1
   return std::apply([&](auto&... field) { return f.object(object).fields(field...); }, collected);

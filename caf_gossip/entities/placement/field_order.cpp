@@ -61,6 +61,61 @@ std::optional<std::size_t> unique_position(const std::vector<listed_field>& fiel
   return std::ranges::find(fields, name, &listed_field::name) - fields.begin();
 }
 
+void add_leaves(const std::vector<listed_field>& fields, std::vector<listed_field>& leaves) {
+  for (const auto& field : fields)
+    if (field.nested.empty())
+      leaves.push_back(field);
+    else
+      add_leaves(split_fields(field.nested), leaves);
+}
+
+/// The fields without nested fields, in the order of their bytes.
+std::vector<listed_field> leaves_of(const std::vector<listed_field>& fields) {
+  std::vector<listed_field> leaves;
+  add_leaves(fields, leaves);
+  return leaves;
+}
+
+/// Is a field of `flat` within a nested struct of `grouped`?
+bool groups_field(const std::vector<listed_field>& flat, const std::vector<listed_field>& grouped) {
+  return std::ranges::any_of(leaves_of(grouped), [&](const listed_field& leaf) {
+    return unique_position(flat, leaf.name) && !unique_position(grouped, leaf.name);
+  });
+}
+
+std::optional<std::string> moved_within(const std::vector<listed_field>& ours,
+                                        const std::vector<listed_field>& theirs,
+                                        bool keeps_positions);
+
+std::optional<std::string> moved_in_struct(std::string_view left, std::string_view right) {
+  const auto ours = split_fields(left);
+  const auto theirs = split_fields(right);
+  return moved_within(ours, theirs,
+                      ours.size() == theirs.size() && !groups_field(ours, theirs)
+                          && !groups_field(theirs, ours));
+}
+
+/// Without `keeps_positions`, only the order of the common names counts.
+std::optional<std::string> moved_within(const std::vector<listed_field>& ours,
+                                        const std::vector<listed_field>& theirs,
+                                        bool keeps_positions) {
+  std::size_t earliest = 0;
+  for (std::size_t index = 0; index < ours.size(); ++index) {
+    const auto name = ours[index].name;
+    const auto position =
+        unique_position(ours, name) ? unique_position(theirs, name) : std::nullopt;
+    if (position && (keeps_positions ? *position != index : *position < earliest))
+      return std::string{name};
+    earliest = position.value_or(earliest);
+    if (!position && !keeps_positions)
+      continue;
+    // A renamed field has kept its position.
+    if (auto moved = moved_in_struct(ours[index].nested, theirs[position.value_or(index)].nested))
+      return std::string{name} + '.' + *moved;
+  }
+  return std::nullopt;
+}
+
 } // namespace
 
 std::string join_field_names(std::span<const nested_name> names) {
@@ -76,24 +131,10 @@ std::string join_field_names(std::span<const nested_name> names) {
 std::optional<std::string> moved_field(std::string_view left, std::string_view right) {
   if (left == right || std::max(left.size(), right.size()) > field_names_bytes_max)
     return std::nullopt;
-  const auto ours = split_fields(left);
-  const auto theirs = split_fields(right);
-  const bool has_same_count = ours.size() == theirs.size();
-  std::size_t earliest = 0;
-  for (std::size_t index = 0; index < ours.size(); ++index) {
-    const auto name = ours[index].name;
-    const auto position =
-        unique_position(ours, name) ? unique_position(theirs, name) : std::nullopt;
-    if (position && (has_same_count ? *position != index : *position < earliest))
-      return std::string{name};
-    earliest = position.value_or(earliest);
-    if (!position && !has_same_count)
-      continue;
-    // A renamed field has kept its position.
-    if (auto moved = moved_field(ours[index].nested, theirs[position.value_or(index)].nested))
-      return std::string{name} + '.' + *moved;
-  }
-  return std::nullopt;
+  if (auto moved = moved_in_struct(left, right))
+    return moved;
+  // A field may have moved into another struct.
+  return moved_within(leaves_of(split_fields(left)), leaves_of(split_fields(right)), false);
 }
 
 std::optional<std::string> field_order_conflict(const versioned_field_names& own,

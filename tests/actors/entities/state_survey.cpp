@@ -133,6 +133,22 @@ auto inspect(Inspector& f, conditional& x) {
   return x.is_set ? inspect_values(f, x.is_set, x.amount) : inspect_values(f, x.is_set);
 }
 
+struct either {
+  bool is_closed = false;
+  int balance = 0;
+  int closed_at = 0;
+};
+
+template <class Inspector>
+auto inspect(Inspector& f, either& x) {
+  return inspect_values(f, x.is_closed, x.is_closed ? x.closed_at : x.balance);
+}
+
+struct indexed {
+  std::vector<int> digits{0};
+};
+CAF_GOSSIP_TEST_FIELDS(indexed, x.digits[0])
+
 struct with_arrays {
   int stored[2]{};
   int cached[3]{};
@@ -178,6 +194,38 @@ auto inspect(auto& f, constructed& x) {
   return compat::fields(f, x, "total", x.total, "limit", x.limit);
 }
 
+class encapsulated {
+public:
+  caf::event_based_actor* self = nullptr;
+  const char* name = "encapsulated";
+
+  friend auto inspect(auto& f, encapsulated& x) {
+    return compat::fields(f, x, "total", x.total_, not_stored(x.cache_), "is_open", x.is_open_,
+                          "amount", x.last_.amount, "is_paid", x.last_.is_paid,
+                          added_in<1>("bonus", x.bonus_, 0));
+  }
+
+private:
+  bool is_open_ = false;
+  struct {
+    std::int64_t amount;
+    bool is_paid;
+  } last_{};
+  int bonus_ = 0;
+  std::string cache_;
+  short total_ = 0;
+};
+
+class computed {
+  friend auto inspect(auto& f, computed& x) {
+    auto cents = x.euros_ * 100 + x.cents_;
+    return compat::fields(f, x, "cents", cents);
+  }
+
+  int euros_ = 0;
+  int cents_ = 0;
+};
+
 struct only_from_actor {
   explicit only_from_actor(caf::event_based_actor*) {}
   int total = 0;
@@ -217,6 +265,12 @@ constexpr bool need_no_field = (detail::has_unlisted_member<around<Types>, 1>() 
 static_assert(need_a_field<bool, std::string, point, boxed, std::mutex, std::unique_ptr<int>, int*,
                            std::optional<int>, std::optional<std::string>, caf_optional<int>,
                            caf_variant<int, std::string>, std::array<int, 100>, caf::actor>);
+struct tag {};
+struct tagged : tag {
+  int total = 0;
+};
+static_assert(detail::has_unlisted_member<tagged, 0>()
+              && !detail::has_unlisted_member<tagged, 1>());
 static_assert(need_no_field<caf::event_based_actor*, const char*, caf::unit_t>);
 
 } // namespace
@@ -246,7 +300,13 @@ BOOST_AUTO_TEST_CASE(finds_omissions_at_any_depth) {
   BOOST_TEST((omits<std::map<int, std::vector<around<listed_twice>>>>(2)));
   BOOST_TEST(omits<without_middle<without_inspect>>(1));
   BOOST_TEST(omits<derived>(2));
+  BOOST_TEST(omits<without_middle<std::vector<encapsulated>>>(2));
   BOOST_TEST(omission<marked_middle<without_inspect>>() == "");
+}
+
+BOOST_AUTO_TEST_CASE(finds_unlisted_bytes_in_a_class_that_is_no_aggregate) {
+  for (const auto& text : {omission<constructed>(), omission<around<std::vector<constructed>>>()})
+    BOOST_TEST(text.find("constructed' within its bytes 8 to 11") != std::string::npos, text);
 }
 
 BOOST_AUTO_TEST_CASE(a_mark_excuses_one_member) {
@@ -265,6 +325,10 @@ BOOST_AUTO_TEST_CASE(a_mark_has_no_bytes) {
 
 BOOST_AUTO_TEST_CASE(accepts_complete_states) {
   BOOST_TEST(omission<conditional>() == "");
+  BOOST_TEST(omission<either>() == "");
+  BOOST_TEST(omission<indexed>() == "");
+  BOOST_TEST(omission<encapsulated>() == "");
+  BOOST_TEST(omission<computed>() == "");
   BOOST_TEST(omission<with_arrays>() == "");
   BOOST_TEST(omission<tree>() == "");
   BOOST_TEST(omission<extended>() == "");
@@ -280,7 +344,6 @@ BOOST_AUTO_TEST_CASE(accepts_what_it_cannot_sample) {
   BOOST_TEST(omission<without_middle<std::mutex>>() == "");
   BOOST_TEST(omission<without_middle<std::any>>() == "");
   BOOST_TEST(omission<without_middle<takes_anything>>() == "");
-  BOOST_TEST(omission<constructed>() == "");
   BOOST_TEST(omission<only_from_actor>() == "");
   BOOST_TEST(omission<throwing>() == "");
 }

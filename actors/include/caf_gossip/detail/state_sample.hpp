@@ -1,5 +1,6 @@
-/// Builds samples of a state type, in which each number is 1 and each container has one element. A
-/// member is stored if clearing it changes the sample's bytes. For the templates of this library.
+/// Builds samples of a state type, in which each number is 0 or 1 and each container has one
+/// element. A member is stored if varying it changes the sample's bytes. For the templates of this
+/// library.
 #pragma once
 
 #include <array>
@@ -33,8 +34,8 @@ public:
     std::size_t parent = no_part;
     /// The index behind its last descendant.
     std::size_t end = 0;
-    /// Clearing it changes the sample.
-    bool can_be_cleared = false;
+    /// Varying it changes the sample.
+    bool can_vary = false;
   };
 
   /// A part is open while this exists.
@@ -49,16 +50,24 @@ public:
     sample_builder& builder_;
   };
 
-  /// Within the part with the index `cleared`, numbers are 0 and containers are empty.
-  explicit sample_builder(std::size_t cleared = no_part) : cleared_(cleared) {}
+  /// All numbers are `number`, except those within the part with the index `varied`.
+  explicit sample_builder(bool number = true, std::size_t varied = no_part)
+      : number_(number), varied_(varied) {}
 
-  /// The open part is a number or a container. Returns false if it has to be 0 or empty.
-  [[nodiscard]] bool fill();
+  /// The value of the open part, which is a number.
+  [[nodiscard]] bool number();
+  /// The open part is a container. Because `inspect` may index it, it varies by being empty only if
+  /// its element has no number.
+  [[nodiscard]] bool keeps_element();
   [[nodiscard]] bool is_open(const std::type_info& type) const;
   [[nodiscard]] const std::vector<part>& parts() const { return parts_; }
 
 private:
-  const std::size_t cleared_;
+  /// Records that the open parts can vary. Returns whether one of them does in this sample.
+  bool vary();
+
+  const bool number_;
+  const std::size_t varied_;
   std::vector<part> parts_;
   std::size_t innermost_ = no_part;
 };
@@ -110,24 +119,35 @@ concept fillable_container =
         T, std::move_iterator<typename T::value_type*>,
         std::move_iterator<typename T::value_type*>>;
 
+template <class T, std::size_t... Index>
+constexpr bool can_sample_elements(std::index_sequence<Index...>) {
+  return (movable_sample<std::tuple_element_t<Index, T>> && ...);
+}
+
+template <class T>
+concept nullable = std::is_convertible_v<std::nullptr_t, T> && !is_instance_of<T, std::optional>;
+
+template <class T>
+concept smart_pointer = nullable<T> && requires {
+  typename T::element_type;
+};
+
 /// A sample must not have a null pointer that the program never has, because `inspect` may follow
 /// it.
 template <class T>
 constexpr bool can_sample() {
-  if constexpr (!std::is_default_constructible_v<T>)
+  if constexpr (!std::is_default_constructible_v<T> || smart_pointer<T>)
     return false;
   else if constexpr (standard_array<T>)
     return can_sample<typename T::value_type>();
   else if constexpr (aggregate_struct<T>)
     return sampled_count<T>() == member_count<T>();
   else if constexpr (pair_or_tuple<T>)
-    return []<std::size_t... Index>(std::index_sequence<Index...>) {
-      return (movable_sample<std::tuple_element_t<Index, T>> && ...);
-    }
-  (std::make_index_sequence<std::tuple_size_v<T>>{});
-  else if constexpr (std::is_convertible_v<std::nullptr_t, T> && !is_instance_of<T, std::optional>) return needs_no_mark<
-      T> || std::is_same_v<T, std::string_view> || serializable<T>;
-  else return true;
+    return can_sample_elements<T>(std::make_index_sequence<std::tuple_size_v<T>>{});
+  else if constexpr (nullable<T>)
+    return needs_no_mark<T> || std::is_same_v<T, std::string_view> || serializable<T>;
+  else
+    return true;
 }
 
 // The members that cannot be sampled, and all later members, keep their defaults.
@@ -152,9 +172,11 @@ template <class T>
 T sample_container(sample_builder& builder) {
   using element = typename T::value_type;
   // A type may be recursive.
-  if (builder.is_open(typeid(element)) || !builder.fill())
+  if (builder.is_open(typeid(element)))
     return T();
   auto first = sample<element>(builder);
+  if (!builder.keeps_element())
+    return T();
   auto* const address = std::addressof(first);
   return T(std::make_move_iterator(address), std::make_move_iterator(address + 1));
 }
@@ -164,9 +186,9 @@ T sample_container(sample_builder& builder) {
 template <class T>
 T sample_part(sample_builder& builder) {
   if constexpr ((std::is_arithmetic_v<T> && !std::is_same_v<T, char>) || std::is_enum_v<T>)
-    return static_cast<T>(builder.fill());
+    return static_cast<T>(builder.number());
   else if constexpr (is_instance_of<T, std::chrono::duration>) // `inspect` may round it.
-    return std::chrono::ceil<T>(std::chrono::days{builder.fill()});
+    return std::chrono::ceil<T>(std::chrono::days{builder.number()});
   else if constexpr (is_instance_of<T, std::chrono::time_point>)
     return T{sample_part<typename T::duration>(builder)};
   else if constexpr (standard_array<T> && can_sample<T>())
