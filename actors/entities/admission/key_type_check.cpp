@@ -83,7 +83,7 @@ expected<void> verify_field_order(conditional_store& store, const std::string& o
         break;
       if (auto conflict =
               field_order_conflict(names, {{version, **loaded}}, printable(store.description())))
-        return fail(errc::wrong_interface, std::move(*conflict));
+        return fail(errc::invalid_config, std::move(*conflict));
     }
   return {};
 }

@@ -42,7 +42,7 @@ inline constexpr std::size_t parsed_keys_max = 4096;
 inline constexpr std::size_t recorded_name_lists_max = 64;
 
 /// Compares `names` with each list that the store has for the same version, and records new lists.
-/// `original_name` is the first name of the entity type. Blocks. Errors: wrong_interface for a
+/// `original_name` is the first name of the entity type. Blocks. Errors: invalid_config for a
 /// field that has moved, and those of the store.
 [[nodiscard]] expected<void> verify_field_order(conditional_store& store,
                                                 const std::string& original_name,
@@ -62,7 +62,7 @@ public:
     std::string problem;
     /// Only for a renamed type.
     std::optional<std::string> original_name{};
-    /// `problem` is the error of `check_not_rejected`.
+    /// `problem` is the error of `check_not_rejected`, or names a field that has moved.
     bool is_rejected = false;
   };
 

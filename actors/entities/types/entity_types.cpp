@@ -317,8 +317,7 @@ std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node)
               + ", because the other hosts use another store, key type or field order",
           "run gossipctl entities, and restart this node with their settings"};
     if (const auto refusal = known.region->verdict().get().refusal)
-      return not_ready_reason{"this node cannot host the " + subject
-                                  + ", because a cluster has rejected its store",
+      return not_ready_reason{"this node cannot host the " + subject + " with its store",
                               refusal->text};
     if (known.region->is_unfit())
       return not_ready_reason{"this node has given up the " + subject
