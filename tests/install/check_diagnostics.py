@@ -21,12 +21,16 @@ def check(command, macro):
                               env={**os.environ, "LC_ALL": "C"})
 
     expected = re.findall(r"\(void\).*// (error|warning): (.*)", run("-E", "-C").stdout.split("void host(")[-1])
-    output = run("-fsyntax-only", "-Wall", "-Wextra").stderr
+    compiled = run("-fsyntax-only", "-Wall", "-Wextra")
+    output = compiled.stderr
     given = re.findall(r"^(\S+:\d+):\d+: (?:fatal )?(error|warning): (.*)", output, re.MULTILINE)
     # clang warns twice of one call: for the template, and for its instance.
     warnings = {line: (kind, text) for line, kind, text in given if kind == "warning"}
     unexpected = [*warnings.values(), *((kind, text) for _, kind, text in given if kind == "error")]
-    problems = [] if expected else ["nothing is expected"]
+    if macro == "RIGHT_USES":
+        problems = ["it does not compile"] if compiled.returncode else []
+    else:
+        problems = [] if expected else ["nothing is expected"]
     for kind, text in expected:
         if found := next((item for item in unexpected if item[0] == kind and text in item[1]), None):
             unexpected.remove(found)

@@ -6,7 +6,6 @@
 #include <exception>
 #include <memory>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -110,9 +109,10 @@ BOOST_FIXTURE_TEST_SUITE(reordered_fields, reordering_fixture)
 BOOST_AUTO_TEST_CASE(are_refused_by_the_store_until_a_rollback) {
   start(release<listing::first>());
   check_moved(deploy(release<listing::swapped>()), "debt");
-  BOOST_CHECK_EXCEPTION(balance(), std::exception, [](const std::exception& refusal) {
-    return std::string_view{refusal.what()}.find("'debt' has moved") != std::string_view::npos;
-  });
+  BOOST_CHECK_THROW(balance(), std::exception);
+  const auto joined = nodes->node("host-1").await_joined(0s);
+  BOOST_REQUIRE(!joined);
+  check_moved(joined.error().text, "debt");
   BOOST_TEST(deploy(release<listing::first>()) == "");
   BOOST_TEST(balance() == 100);
 }

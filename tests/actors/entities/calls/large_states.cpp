@@ -19,6 +19,12 @@ struct counted_state {
 };
 CAF_GOSSIP_TEST_FIELDS(counted_state, (++counted_state::inspections, x.value))
 
+struct line_item {
+  int count = 0;
+  int price = 0;
+};
+CAF_GOSSIP_TEST_FIELDS(line_item, x.count)
+
 struct bank_with_maps : bank_nodes {
   bank_with_maps() {
     on_command = [](ledger_actor* self, const std::string& command, int key) {
@@ -101,6 +107,14 @@ BOOST_AUTO_TEST_CASE(a_changed_type_needs_an_upgrade) {
   CAF_GOSSIP_FAILS_WITH(call(accounts, 1, "key", 10), "its keys have the type");
   CAF_GOSSIP_FAILS_WITH(call(accounts, 1, "value", 10), "stored_map");
   BOOST_TEST(run("upgrade", 10) == 1007);
+}
+
+BOOST_AUTO_TEST_CASE(a_map_refuses_a_value_whose_inspect_omits_a_member) {
+  on_command = [](ledger_actor* self, const std::string&, int key) {
+    stored_map<int, line_item>{self, "items"}.set(key, {1, 2});
+    return 0;
+  };
+  CAF_GOSSIP_FAILS_WITH(call(accounts, 1, "set", 1), "`inspect` omits member 2 of");
 }
 
 BOOST_AUTO_TEST_CASE(a_map_needs_a_transactional_store) {

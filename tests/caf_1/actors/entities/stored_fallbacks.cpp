@@ -11,6 +11,7 @@
 #include "actors/cluster/common/serialization/content.hpp"
 #include "actors/entities/serialization/state_format.hpp"
 #include "caf_gossip/detail/state_class.hpp"
+#include "caf_gossip/not_stored.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip::test {
