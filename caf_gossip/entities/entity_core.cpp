@@ -82,8 +82,6 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     next.present.insert(next.present.end(), {member.rec.id, member.rec.incarnation, {}});
   has_blocked_peer_ = std::ranges::any_of(
       view.blocked, [&](const member_ref& member) { return next.present.contains(member); });
-  const auto bootstrap = bootstrap_wait_of(membership);
-  host_.buffer().bootstrap().update(bootstrap, now);
   const auto is_self = [&](const placement_member& entry) { return entry.member == self; };
   const bool awaits_states = lacks_states(view, next.living, now);
   awaits_states_since_ = awaits_states ? std::min(awaits_states_since_, now) : never;
@@ -96,6 +94,8 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     std::erase_if(next.living, is_self);
   if (std::ranges::any_of(next.living, is_self))
     next.self = self;
+  const auto bootstrap = bootstrap_wait_of(membership);
+  host_.buffer().set_bootstrap(bootstrap, next.self ? "" : why_bootstrap_waits(membership), now);
   if (next.self && next.self == standing_.self
       && (awaits_states || partition_rule_.awaits_recount(membership))) {
     next_poll_ = now + (awaits_states ? isolation_poll : join_poll);
@@ -111,9 +111,8 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     next_poll_ =
         now + join_poll
         + detail::placement_pace{config_.small_cluster}.view_delay(membership.members.size());
-  else if (next.self
-           && (partition_rule_.policy() != partition_policy::everybody
-               || bootstrap != bootstrap_wait::none))
+  else if (bootstrap != bootstrap_wait::none
+           || (next.self && partition_rule_.policy() != partition_policy::everybody))
     next_poll_ = now + isolation_poll;
   if (next == standing_)
     return;

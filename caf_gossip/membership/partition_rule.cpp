@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <iterator>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/membership/members/bootstrap_stage.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
+#include "caf_gossip/membership/readiness.hpp"
 
 namespace caf_gossip {
 
@@ -64,9 +66,24 @@ bootstrap_wait bootstrap_wait_of(const membership_snapshot& membership) {
   return result;
 }
 
+std::string why_bootstrap_waits(const membership_snapshot& membership) {
+  namespace stage = detail::bootstrap_stage;
+  if (bootstrap_wait_of(membership) != bootstrap_wait::open_ended)
+    return {};
+  if (const auto reason = why_founder_waits(membership))
+    return reason->what + "; " + reason->advice;
+  for (const auto& member : membership.members)
+    if (is_active(member.rec.status) && stage::of(member.rec) == stage::awaits_seeds)
+      return "a seed of the member " + in_quotes(member.rec.id)
+             + " does not respond, so an older cluster may still run there; run `gossipctl doctor` "
+               "on that member";
+  return "this new cluster has fewer members than gossip.bootstrap-expect; start or reconnect the "
+         "others, or restart the members with a lower value";
+}
+
 std::string why_nothing_starts(const membership_snapshot& membership) {
-  if (bootstrap_wait_of(membership) == bootstrap_wait::open_ended)
-    return std::string{bootstrap_refusal};
+  if (auto reason = why_bootstrap_waits(membership); !reason.empty())
+    return reason;
   const auto votes = active_votes(membership);
   return votes.empty() || has_majority(votes) ? ""
                                               : why_stopped(partition_policy::majority, membership);

@@ -13,7 +13,6 @@
 #include <cstdint>
 #include <map>
 #include <string>
-#include <string_view>
 
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/member_ref.hpp"
@@ -54,10 +53,8 @@ enum class bootstrap_wait : std::uint8_t {
 
 [[nodiscard]] bootstrap_wait bootstrap_wait_of(const membership_snapshot& membership);
 
-/// For the errors of requests during an `open_ended` wait.
-inline constexpr std::string_view bootstrap_refusal =
-    "this new cluster waits for its other seeds, or for gossip.bootstrap-expect members; start or "
-    "reconnect them, or set gossip.bootstrap-expect=1 to run without them";
+/// Returns which nodes an `open_ended` wait is for, and what ends it; empty without such a wait.
+[[nodiscard]] std::string why_bootstrap_waits(const membership_snapshot& membership);
 
 /// Returns why this side starts nothing that needs the majority; empty if there is no such reason.
 [[nodiscard]] std::string why_nothing_starts(const membership_snapshot& membership);

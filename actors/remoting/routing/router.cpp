@@ -1,5 +1,7 @@
 #include "actors/remoting/routing/router.hpp"
 
+#include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "actors/cluster/common/error.hpp"
@@ -17,14 +19,16 @@ namespace caf_gossip {
 
 namespace {
 
-/// Returns why no member starts the singleton with this name, as the end of an error's text.
-std::string singleton_suffix(caf::actor_system& sys, actor_directory& directory,
-                             const std::string& name) {
+/// No event reports that a new cluster has stopped waiting for survivors.
+constexpr std::chrono::milliseconds bootstrap_poll{250};
+
+/// Returns null unless a member offers a singleton with this name.
+std::shared_ptr<const membership_snapshot>
+singleton_membership(caf::actor_system& sys, actor_directory& directory, const std::string& name) {
   if (directory.is_closed()
       || directory.index().find(std::string{singleton_prefix} + name)->empty())
-    return {};
-  const auto reason = why_nothing_starts(*cluster::of(sys).snapshot());
-  return reason.empty() ? "" : ": " + reason;
+    return nullptr;
+  return cluster::of(sys).snapshot();
 }
 
 } // namespace
@@ -98,11 +102,16 @@ void router::keep(caf::mailbox_element_ptr what) {
   wait();
 }
 
+time_point router::next_expiry() const {
+  return std::max(waiting_.front().deadline,
+                  bootstrap_.earliest_expiry(clamp_limit(limits_.wait), state_->now()));
+}
+
 void router::wait() {
   duration left{};
   {
     const std::lock_guard guard{mutex_};
-    left = waiting_.front().deadline - state_->now();
+    left = next_expiry() - state_->now();
   }
   // The messages wait even if nobody has a handle of the router any more.
   const auto resume = [self = caf::strong_actor_ptr{ctrl()}](bool) {
@@ -113,18 +122,21 @@ void router::wait() {
     directory_->await(timer_name(id()), std::min<duration>(left, label_selector::poll_interval),
                       resume);
   else
-    directory_->await(name_, left, resume);
+    directory_->await(name_, std::min<duration>(left, bootstrap_poll), resume);
 }
 
 void router::wake() {
+  const auto membership = singleton_membership(home_system(), *directory_, name_);
   std::unique_lock guard{mutex_};
   if (std::exchange(is_flushing_, true))
     return; // the other call goes on with what has changed
+  if (membership)
+    bootstrap_.update(bootstrap_wait_of(*membership), state_->now());
   while (!waiting_.empty()) {
     const auto all = directory_->index().find(name_);
     const auto admitted = filter_.apply(all);
     const bool has_no_actor = must_wait(*all, *admitted);
-    if (has_no_actor && !directory_->is_closed() && waiting_.front().deadline > state_->now())
+    if (has_no_actor && !directory_->is_closed() && next_expiry() > state_->now())
       break;
     auto next = std::move(waiting_.front().what);
     waiting_.pop_front();
@@ -132,7 +144,8 @@ void router::wake() {
     if (has_no_actor) {
       auto failure = directory_->not_published(errc::actor_not_found, name_, limits_.wait);
       failure.text += filter_.selector().suffix();
-      failure.text += singleton_suffix(home_system(), *directory_, name_);
+      if (const auto reason = membership ? why_nothing_starts(*membership) : ""; !reason.empty())
+        failure.text += "; no singleton without a lease starts here: " + reason;
       if (const auto joined = directory_->require_joined();
           !joined && chooser_.is_broadcast() && !directory_->is_closed())
         failure = joined.error();

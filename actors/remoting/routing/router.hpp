@@ -14,6 +14,7 @@
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/routing/chooser.hpp"
 #include "actors/remoting/routing/zone_filter.hpp"
+#include "caf_gossip/membership/bootstrap_pause.hpp"
 #include "caf_gossip/routing.hpp"
 #include "seam/actors.hpp"
 
@@ -42,6 +43,8 @@ private:
                caf::mailbox_element_ptr what, detail::execution_unit* ctx);
   [[nodiscard]] bool must_wait(const actor_listing& all, const actor_listing& admitted) const;
   void keep(caf::mailbox_element_ptr what);
+  /// When the first waiting message expires. The caller holds `mutex_`.
+  [[nodiscard]] time_point next_expiry() const;
   void wait();
   /// There is an actor, or the time of the first message is over.
   void wake();
@@ -54,6 +57,8 @@ private:
   zone_filter filter_;
   std::mutex mutex_;
   std::deque<waiting_message> waiting_;
+  /// Updated only if the name is that of a singleton.
+  detail::bootstrap_pause bootstrap_;
   bool is_flushing_ = false;
   std::atomic<bool> has_waiting_{false};
 };

@@ -208,6 +208,16 @@ std::optional<shard_id> message_buffer::inherited_received(std::uint64_t number)
 
 // -- expiry ---------------------------------------------------------------------------------------
 
+void message_buffer::set_bootstrap(bootstrap_wait stage, std::string refusal, time_point now) {
+  bootstrap_.update(stage, now);
+  bootstrap_refusal_ = std::move(refusal);
+}
+
+std::string message_buffer::expiry_reason(std::string reason) const {
+  return bootstrap_refusal_.empty() ? std::move(reason)
+                                    : "no entities run yet: " + bootstrap_refusal_;
+}
+
 /// A rebalance waits for a busy entity, and a load for a store that is away. Meanwhile requests
 /// fail, because their senders can repeat them. Other messages would be lost.
 bool message_buffer::may_wait_longer(shard_id shard, const buffered_message& entry) const {
@@ -229,7 +239,7 @@ time_point message_buffer::expire_messages(shard_id shard, time_point now) {
   const auto& activations = table_.activations(shard);
   unbuffer(shard, [&](buffered_message& entry) {
     if (entry.deadline <= now && !placement_.is_running(shard))
-      entry.deadline = std::max(entry.deadline, bootstrap_.earliest_expiry(now));
+      entry.deadline = std::max(entry.deadline, earliest_expiry(now));
     if (entry.deadline <= now && may_wait_longer(shard, entry)) {
       entry.is_extended = true;
       entry.deadline += config_.handoff_timeout;
@@ -249,7 +259,7 @@ time_point message_buffer::expire_messages(shard_id shard, time_point now) {
       reason = "the entity was not activated in time: it waits for an entity that does not "
                "terminate, or does not load";
     else
-      reason = bootstrap_.explain(reason);
+      reason = expiry_reason(std::move(reason));
     reject(std::move(entry.message), {errc::timeout, std::move(reason)});
     return true;
   });

@@ -16,13 +16,13 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
-#include "caf_gossip/entities/activation/bootstrap_pause.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
+#include "caf_gossip/membership/bootstrap_pause.hpp"
 
 namespace caf_gossip::detail {
 
@@ -70,7 +70,14 @@ public:
   /// the shard, ahead of the confirmation that lets it run.
   void redirect_inherited(shard_id shard, const member_ref& owner, std::uint64_t epoch);
 
-  [[nodiscard]] bootstrap_pause& bootstrap() { return bootstrap_; }
+  /// `refusal` says why the new cluster keeps this node from hosting; empty if it does not.
+  void set_bootstrap(bootstrap_wait stage, std::string refusal, time_point now);
+  /// No message that waits for a shard to start expires before this time.
+  [[nodiscard]] time_point earliest_expiry(time_point now) const {
+    return bootstrap_.earliest_expiry(config_.wait, now);
+  }
+  /// Returns the text for such a message: the bootstrap's refusal, or else `reason`.
+  [[nodiscard]] std::string expiry_reason(std::string reason) const;
   /// Returns the shard's next deadline.
   time_point expire_messages(shard_id shard, time_point now);
   /// The earliest deadline that was added since `take_expiry`.
@@ -126,7 +133,8 @@ private:
   const activation_table& table_;
   const output_gate& gate_;
   std::vector<shard_entry> shards_;
-  bootstrap_pause bootstrap_{config_};
+  bootstrap_pause bootstrap_;
+  std::string bootstrap_refusal_;
   /// The number of the last recall, by origin.
   std::unordered_map<std::uint64_t, std::uint64_t> last_recalls_;
   std::size_t size_ = 0;

@@ -187,16 +187,16 @@ void shard_router::finish_recall(destination& target) {
 // -- time -----------------------------------------------------------------------------------------
 
 void shard_router::tick(time_point now) {
-  const auto& bootstrap = local_.buffer().bootstrap();
-  earliest_expiry_ = bootstrap.earliest_expiry(now);
-  while (next_expiry() <= now)
-    local_.buffer().reject(
-        std::move(buffer_.extract(buffer_.begin()).mapped()),
-        {errc::timeout, placement_.has_hosts()
-                            ? "the entity's last owner does not respond"
-                            : bootstrap.explain("no member hosts this entity type; see `gossipctl "
-                                                "entities`, and for a cluster that is starting "
-                                                "`gossipctl doctor`")});
+  auto& local_buffer = local_.buffer();
+  earliest_expiry_ = local_buffer.earliest_expiry(now);
+  while (next_expiry() <= now) {
+    auto reason = local_buffer.expiry_reason(
+        placement_.has_hosts() ? "the entity's last owner does not respond"
+                               : "no member hosts this entity type; see `gossipctl entities`, and "
+                                 "for a cluster that is starting `gossipctl doctor`");
+    local_buffer.reject(std::move(buffer_.extract(buffer_.begin()).mapped()),
+                        {errc::timeout, std::move(reason)});
+  }
   if (now >= next_recall_)
     send_recalls(now);
 }

@@ -99,7 +99,7 @@ private:
   /// Messages up to this number are awaited.
   std::uint64_t awaited_ = 0;
   time_point next_recall_ = never;
-  /// `bootstrap_pause::earliest_expiry` at the last tick.
+  /// `message_buffer::earliest_expiry` at the last tick.
   time_point earliest_expiry_{};
 };
 

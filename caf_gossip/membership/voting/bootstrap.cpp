@@ -50,7 +50,7 @@ duration bootstrap::survivor_wait() const {
 
 bootstrap::progress bootstrap::advance(bool wants_to_vote) {
   const auto result = next_stage(wants_to_vote);
-  if (result.stage != bootstrap_stage::awaits_survivors)
+  if (result.stage == bootstrap_stage::awaits_members || result.stage == bootstrap_stage::done)
     beacons_.set_founding(false);
   return result;
 }
@@ -92,7 +92,7 @@ bootstrap::progress bootstrap::next_stage(bool wants_to_vote) {
   if (node_.now < deadline)
     return {awaits_survivors, deadline};
   if (!beacons_.silent_seeds().empty())
-    return {awaits_survivors, node_.now + node_.cfg.join_retry_min};
+    return {awaits_seeds, node_.now + node_.cfg.join_retry_min};
   return {done};
 }
 

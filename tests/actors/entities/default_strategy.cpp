@@ -8,6 +8,7 @@
 
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/membership/bootstrap_pause.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "tests/actors/entities/majority_fixture.hpp"
@@ -54,14 +55,36 @@ struct default_nodes : entity_fixture {
 struct cold_nodes {
   void start(settings options, std::chrono::milliseconds wait) {
     options.emplace_back("actors-enabled", caf::config_value{true});
-    options.push_back(deterministic_actors::through_first());
+    options.emplace_back("seeds", caf::config_value{seeds});
     auto& node = world.add("n" + std::to_string(nodes.size()), options);
     nodes.push_back(&node);
     users.push_back(node.facade().entities<std::string>("user", count_for, {.wait = wait}).value());
+    bosses.push_back(node.facade()
+                         .singleton("boss", spawn_boss, {.settle = 1ms, .waiting = {.wait = wait}})
+                         .value());
     BOOST_REQUIRE(node.start().code() == errc::none);
   }
 
+  bool advance_to(bootstrap_wait stage) {
+    return world.advance_until(
+        [&] { return bootstrap_wait_of(*nodes[0]->facade().snapshot()) == stage; }, 30s);
+  }
+
+  /// Both an entity and the singleton refuse after the `wait` of 1 s.
+  void expect_refusals(std::size_t node, const std::string& part) {
+    std::vector<answer<int>> results;
+    for (int i = 0; i < 10; ++i)
+      results.push_back(nodes[node]->ask<int>(users[node], entity_fixture::name(i), 1));
+    const auto singleton = nodes[node]->ask<void>(bosses[node], 1);
+    world.advance(1100ms);
+    for (const auto& result : results)
+      BOOST_TEST(has_part(result.text(), part), result.text());
+    BOOST_TEST(has_part(singleton.text(), part), singleton.text());
+  }
+
   deterministic_actors world;
+  std::vector<std::string> seeds{to_string(deterministic_actors::at(0))};
+  std::vector<caf::actor> bosses;
   std::vector<virtual_node*> nodes;
   std::vector<caf::actor> users;
 };
@@ -71,7 +94,7 @@ struct cold_nodes {
 BOOST_FIXTURE_TEST_SUITE(default_strategy, default_nodes)
 
 BOOST_AUTO_TEST_CASE(stops_states_in_memory_on_the_smaller_side) {
-  run_on_all({.copies = 1});
+  run_on_all();
   isolate_third();
   expect_refusal();
   BOOST_TEST(add(0, name(1)) == 1);
@@ -129,51 +152,88 @@ BOOST_AUTO_TEST_CASE(names_the_lost_voters_to_the_caller_of_a_singleton) {
   BOOST_TEST(has_part(result.text(), "gossipctl remove-voter"), result.text());
 }
 
-// A host of 0.7.0 with its default behaves like one with `everybody`.
-BOOST_FIXTURE_TEST_CASE(shares_a_cluster_with_hosts_that_run_on_every_side, everybody_fixture) {
-  run_on_all({.copies = 1});
-  for (int i = 0; i < 60; ++i)
-    BOOST_TEST(add(0, name(i)) == 1);
-  started_nodes::add({{"actors-enabled", caf::config_value{true}}});
-  users.emplace_back();
-  run_on(3, {.copies = 1});
-  world.advance(5s);
-  for (int i = 0; i < 60; ++i)
-    BOOST_TEST(add(3, name(i)) == 2);
-  const auto left = nodes[3]->stop();
-  world.advance(5s);
-  BOOST_TEST(left.code() == errc::none);
-  for (int i = 0; i < 60; ++i)
-    BOOST_TEST(add(0, name(i)) == 3);
+// Hosts of 0.7.0 with their defaults behave like hosts with `everybody` and `copies = 0`.
+BOOST_FIXTURE_TEST_CASE(takes_over_from_hosts_with_the_old_defaults, everybody_fixture) {
+  run_on_all({.copies = 0});
+  int total = 0;
+  const auto add_to_all = [&](std::size_t node) {
+    world.advance(5s);
+    ++total;
+    for (int i = 0; i < 60; ++i)
+      BOOST_TEST(add(node, name(i)) == total);
+  };
+  add_to_all(0);
+  for (std::size_t old = 0; old < 3; ++old) {
+    const auto current = nodes.size();
+    auto& node =
+        world.add("new-" + std::to_string(old),
+                  {{"actors-enabled", caf::config_value{true}},
+                   {"seeds", caf::config_value{std::vector{to_string(nodes.back()->where())}}}});
+    nodes.push_back(&node);
+    users.push_back(node.facade().entities<std::string>("user", count_for).value());
+    BOOST_REQUIRE(node.start().code() == errc::none);
+    add_to_all(current);
+    const auto left = nodes[old]->stop();
+    add_to_all(current);
+    BOOST_TEST(left.code() == errc::none, left.text());
+  }
 }
 
 BOOST_FIXTURE_TEST_CASE(does_not_count_the_wait_for_survivors_against_wait, cold_nodes) {
-  start({}, 150ms);
-  start({}, 150ms);
-  const auto is_waiting = [&] {
-    return bootstrap_wait_of(*nodes[0]->facade().snapshot()) == bootstrap_wait::timed;
-  };
-  BOOST_REQUIRE(world.advance_until(is_waiting, 5s));
+  start({}, 300ms);
+  start({}, 300ms);
+  BOOST_REQUIRE(advance_to(bootstrap_wait::timed));
   std::vector<answer<int>> results;
   for (int i = 0; i < 20; ++i)
     results.push_back(nodes[0]->ask<int>(users[0], entity_fixture::name(i), 1));
-  world.advance(200ms);
+  const auto singleton = nodes[1]->ask<void>(bosses[1], 1);
+  world.advance(350ms);
   for (int i = 20; i < 40; ++i)
     results.push_back(nodes[0]->ask<int>(users[0], entity_fixture::name(i), 1));
   BOOST_TEST(!results.front().arrived());
+  BOOST_TEST(!singleton.arrived());
   world.advance(10s);
   for (const auto& result : results)
     BOOST_TEST(result.code() == errc::none, result.text());
+  BOOST_TEST(singleton.code() == errc::none, singleton.text());
 }
 
 BOOST_FIXTURE_TEST_CASE(refuses_after_wait_while_members_are_missing, cold_nodes) {
   for (std::size_t node = 0; node < 2; ++node) {
     start({{"bootstrap-expect", caf::config_value{3}}}, 1s);
     world.advance(5s);
-    const auto result = nodes[0]->ask<int>(users[0], "anna", 1);
-    world.advance(1500ms);
-    BOOST_TEST(has_part(result.text(), "gossip.bootstrap-expect=1"), result.text());
+    expect_refusals(node, "fewer members than gossip.bootstrap-expect");
   }
+}
+
+BOOST_FIXTURE_TEST_CASE(refuses_after_wait_while_a_seed_is_silent, cold_nodes) {
+  const auto silent = deterministic_actors::at(9);
+  world.network.cut(deterministic_actors::at(0), silent);
+  seeds.push_back(to_string(silent));
+  start({}, 1s);
+  BOOST_REQUIRE(advance_to(bootstrap_wait::open_ended));
+  world.advance(1s);
+  const auto command = "`gossipctl remove-voter " + to_string(silent) + "`";
+  expect_refusals(0, command);
+  seeds.pop_back();
+  start({}, 1s);
+  world.advance(5s);
+  expect_refusals(0, command);
+  expect_refusals(1, "does not respond, so an older cluster may still run");
+  world.network.mend(deterministic_actors::at(0), silent);
+  world.advance(10s);
+  BOOST_TEST(nodes[1]->ask<int>(users[1], "anna", 1).value() == 1);
+}
+
+BOOST_AUTO_TEST_CASE(limits_the_pause_of_a_bootstrap_that_never_ends) {
+  caf_gossip::detail::bootstrap_pause pause;
+  const time_point begin{1h};
+  auto now = begin;
+  for (; now < begin + 5min; now += 1s) {
+    pause.update(bootstrap_wait::timed, now);
+    pause.update(bootstrap_wait::open_ended, now + 500ms);
+  }
+  BOOST_TEST((pause.earliest_expiry(5s, now) == begin + 35s));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
