@@ -295,6 +295,8 @@ step_durability() {
 step_faults() {
   build release durability_node
   tests/durability/durability_test.py build/release/tests/durability/durability_node --rotate "$seed"
+  tests/durability/durability_test.py build/release/tests/durability/durability_node --defaults \
+    kill-one freeze-15 partition-20 rolling-restart
 }
 
 step_transactions() {

@@ -13,8 +13,8 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from alarms import REMINDER_TYPES
 from cluster import CLIENTS, HOSTS, Bootstrap
 from credentials import SECURITY
-from faults import (BOOTSTRAPS, DATABASE_FAULTS, DEFAULT_RUNS, DOUBLE_KILLS, FAULTS, RELAYED_FAULTS, database_failover,
-                    kill_all)
+from faults import (BOOTSTRAPS, DATABASE_FAULTS, DEFAULT_RUNS, DOUBLE_KILLS, FAULTS, PARTITIONS, RELAYED_FAULTS,
+                    database_failover, kill_all)
 from namespaces import require_virtual_hosts
 from runner import argument_parser, can_use_postgres, report, run_all
 from scenario import Plan
@@ -83,7 +83,8 @@ def default_plans(arguments):
         for security in arguments.security or SECURITY[:1]:
             yield Plan(name + "-sole-seed" * (len(seeds) == 1), FAULTS[name], "auto", types,
                        [arguments.program] * len(HOSTS + CLIENTS), arguments.rate, security=security,
-                       bootstrap=Bootstrap(seeds), has_defaults=True, loses_shards=name in DOUBLE_KILLS)
+                       bootstrap=Bootstrap(seeds), with_defaults=(arguments.program,),
+                       cuts_off_shards=name in PARTITIONS, loses_shards=name in DOUBLE_KILLS)
 
 
 def main():

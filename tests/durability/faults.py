@@ -289,6 +289,7 @@ DEFAULT_RUNS = [
         "shifting-partition", "flapping", "one-way", "rolling-restart", "restart-seeds", "restart-in-partition")),
     *((name, SOLE_SEED) for name in ("kill-one", "rolling-restart")),
 ]
+PARTITIONS = ("partition-5", "partition-20", "shifting-partition", "flapping")
 DOUBLE_KILLS = ("kill-two", "restart-seeds", "restart-in-partition")
 RELAYED_FAULTS = ("broken-link", "bridge")
 DATABASE_FAULTS = (database_restart, database_unreachable, unknown_commit, database_failover)

@@ -35,8 +35,9 @@ class Plan:
     bootstrap: Bootstrap = Bootstrap()
     scenario: type | None = None  # a subclass of Scenario
     with_pooler: bool = False  # only for ledgers
-    has_defaults: bool = False  # no option of entities, singletons or the shutdown is set
-    loses_shards: bool = False  # the fault can end all replicas of a shard, which must then refuse requests
+    with_defaults: tuple = ()  # the programs that set no option of entities, singletons or the shutdown
+    cuts_off_shards: bool = False  # the fault can cut off all replicas of a shard, which then refuses until the repair
+    loses_shards: bool = False  # the fault can end all replicas of a shard, which then refuses for good
 
     def is_timed(self):
         return getattr(getattr(self.fault, "func", self.fault), "is_timed", False)
@@ -70,8 +71,8 @@ class Scenario:
         self.workload = Workload(cluster, plan.rate)
         self.workload.throws = self.workload.deletes = True
         cluster.bootstrap = plan.bootstrap
-        if plan.has_defaults:
-            cluster.options |= {"defaults": True, "gossip.leave-timeout": None}
+        for program in plan.with_defaults:
+            cluster.program_options[program] = {"defaults": True, "gossip.leave-timeout": None}
         self.alarms = Alarms(cluster, self.workload)
         self.timed_types = cluster.timed_types = timed_types(plan.reminders)
         self.workload.send_alarm = self.alarms.send_next if self.timed_types else None
@@ -103,7 +104,7 @@ class Scenario:
         self.workload.start()
         self.workload.await_acknowledgments(LOAD_SECONDS)
         self.workload.is_fault_active = True
-        self.workload.allows_lost_shards = self.plan.has_defaults  # Both replicas may be on the other side.
+        self.workload.allows_lost_shards = self.plan.cuts_off_shards or self.plan.loses_shards
         self.workload.burst()
         self.plan.fault(self)
         self.workload.is_fault_active = False

@@ -9,8 +9,8 @@ import sys
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from alarms import REMINDER_TYPES  # noqa: E402
-from cluster import CLIENTS, HOSTS, Failure, pause_delivery  # noqa: E402
-from faults import FAULTS  # noqa: E402
+from cluster import CLIENTS, HOSTS, Bootstrap, Failure, pause_delivery  # noqa: E402
+from faults import FAULTS, THREE_SEEDS  # noqa: E402
 from flood import FLOODED_KEY, FloodScenario  # noqa: E402
 from ledger_history import Step  # noqa: E402
 from ledgers import LISTS, LedgerScenario  # noqa: E402
@@ -101,9 +101,13 @@ def make_plans(old, new, rate):
     upgrade_and_rollback = functools.partial(replace_hosts, programs=[new, old])
     lists = functools.partial(plan, types=[*STORES, "replicas"], reminders=REMINDER_TYPES)
     yield lists("lists-upgrade-and-rollback", upgrade_and_rollback, all_old)
-    # Old hosts run on every side, and new hosts keep the majority for the type without a store.
-    yield plan("defaults-upgrade-and-rollback", upgrade_and_rollback, all_old, [*STORES, "one-replica"], "auto")
-    yield plan("defaults-kill-one", FAULTS["kill-one"], mixed, [*STORES, "one-replica"], "auto")
+    # The previous program sets options by the type's name. `one-replica` runs on every side, as under the old default
+    # strategy, and `volatile` has no replica, as under the old default of `copies`.
+    unstored = ["one-replica", "volatile"]
+    yield plan("old-defaults-upgrade-and-rollback", upgrade_and_rollback, all_old, [*STORES, *unstored], "everybody")
+    defaults = functools.partial(plan, in_partition="auto", with_defaults=(new,), bootstrap=Bootstrap(THREE_SEEDS))
+    yield defaults("new-defaults-upgrade-and-rollback", upgrade_and_rollback, all_old, [*STORES, *unstored])
+    yield defaults("new-defaults-kill-one", FAULTS["kill-one"], mixed, [*STORES, "one-replica"])
     yield lists("lists-kill-two", FAULTS["kill-two"], [old, old, new, new, new])
     # Both sides write the same rows and compete for the same leases.
     yield lists("lists-partition-20", FAULTS["partition-20"], mixed, in_partition="everybody")
