@@ -38,6 +38,9 @@ std::string why_stopped(partition_policy policy, const membership_snapshot& memb
   if (policy == partition_policy::oldest)
     return "this node is alone, or cannot reach the oldest member";
   const auto& lost = membership.lost_voters;
+  if (membership.is_isolated && lost.empty())
+    return "this node hears no other member; check its network, or wait for "
+           "gossip.isolation-timeout, after which it counts the others as lost";
   std::string text = "this node cannot reach a majority of the members";
   for (const auto& voter : lost)
     text.append(&voter == &lost.front() ? ", and has lost " : ", ")
@@ -85,8 +88,9 @@ std::string why_nothing_starts(const membership_snapshot& membership) {
   if (auto reason = why_bootstrap_waits(membership); !reason.empty())
     return reason;
   const auto votes = active_votes(membership);
-  return votes.empty() || has_majority(votes) ? ""
-                                              : why_stopped(partition_policy::majority, membership);
+  if (votes.empty() || (has_majority(votes) && !membership.is_isolated))
+    return {};
+  return why_stopped(partition_policy::majority, membership);
 }
 
 bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now,

@@ -34,7 +34,7 @@ struct default_nodes : entity_fixture {
   void isolate_third() {
     world.advance(5s);
     cut_off(2);
-    world.advance(30s);
+    world.advance(60s);
   }
 
   bool does_anybody_vote() {
@@ -101,6 +101,19 @@ BOOST_AUTO_TEST_CASE(stops_states_in_memory_on_the_smaller_side) {
   reconnect(2);
   world.advance(60s);
   BOOST_TEST(add(2, name(1)) == 2);
+}
+
+BOOST_AUTO_TEST_CASE(blames_the_network_until_an_isolated_node_has_lost_the_others) {
+  run_on_all();
+  const auto boss = facade(2).singleton("boss", spawn_boss).value();
+  world.advance(5s);
+  cut_off(2);
+  world.advance(15s);
+  const auto entity = nodes[2]->ask<int>(users[2], name(1), 1);
+  const auto singleton = nodes[2]->ask<void>(boss, 1);
+  world.advance(6s);
+  for (const auto& text : {entity.text(), singleton.text()})
+    BOOST_TEST(has_part(text, "hears no other member; check its network"), text);
 }
 
 BOOST_AUTO_TEST_CASE(stops_write_behind_on_the_smaller_side) {
@@ -213,13 +226,12 @@ BOOST_FIXTURE_TEST_CASE(refuses_after_wait_while_a_seed_is_silent, cold_nodes) {
   start({}, 1s);
   BOOST_REQUIRE(advance_to(bootstrap_wait::open_ended));
   world.advance(1s);
-  const auto command = "`gossipctl remove-voter " + to_string(silent) + "`";
-  expect_refusals(0, command);
+  expect_refusals(0, "`gossipctl remove-voter " + to_string(silent) + "`");
   seeds.pop_back();
   start({}, 1s);
   world.advance(5s);
-  expect_refusals(0, command);
-  expect_refusals(1, "does not respond, so an older cluster may still run");
+  for (const std::size_t node : {0U, 1U})
+    expect_refusals(node, "does not respond, so an older cluster may still run");
   world.network.mend(deterministic_actors::at(0), silent);
   world.advance(10s);
   BOOST_TEST(nodes[1]->ask<int>(users[1], "anna", 1).value() == 1);
