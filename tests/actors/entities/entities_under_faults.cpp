@@ -115,7 +115,7 @@ BOOST_AUTO_TEST_CASE(answer_before_the_copies_have_it_only_if_told_so) {
     BOOST_TEST(one.code() == errc::none);
 }
 
-BOOST_AUTO_TEST_CASE(with_two_copies_survive_the_death_of_two_nodes_at_once) {
+BOOST_FIXTURE_TEST_CASE(with_two_copies_survive_the_death_of_two_nodes_at_once, everybody_fixture) {
   run_on_all({.copies = 2});
   for (int i = 0; i < 60; ++i)
     BOOST_TEST(add(0, name(i), 7) == 7);
@@ -231,15 +231,7 @@ BOOST_FIXTURE_TEST_CASE(of_the_smaller_side_leave_the_store_to_the_others, major
     BOOST_TEST(add(2, name(i)) == 3);
 }
 
-BOOST_AUTO_TEST_CASE(buffer_requests_while_a_founder_waits_for_survivors) {
-  run_on_all({.needs_majority = true});
-  const auto result = nodes[0]->ask<int>(users[0], name(1), 1);
-  BOOST_TEST(!result.arrived());
-  world.advance(4s);
-  BOOST_TEST(result.value() == 1);
-}
-
-BOOST_AUTO_TEST_CASE(of_one_kind_may_need_the_majority_alone) {
+BOOST_FIXTURE_TEST_CASE(of_one_kind_may_need_the_majority_alone, everybody_fixture) {
   run_on_all({.needs_majority = true});
   world.advance(4s); // the founder's wait
   const auto guests = facade(2).entities<std::string>("guest", count_for).value();

@@ -29,7 +29,8 @@ struct voting_cluster : simulator {
     take_address(number, neighbor);
     for (std::uint32_t step = 0; step < 10 * number; ++step)
       move(number);
-    take_address(neighbor, neighbor);
+    for (std::uint32_t other = 0; other < number; ++other) // The moves have passed their ports.
+      take_address(other, other);
     return number;
   }
 

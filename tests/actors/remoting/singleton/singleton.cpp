@@ -13,7 +13,11 @@ namespace caf_gossip::test {
 
 namespace {
 
-struct singleton_fixture : reaching_nodes {
+struct singleton_fixture : started_nodes {
+  explicit singleton_fixture(const char* in_partition = "auto")
+      : started_nodes(3, {{"actors-enabled", caf::config_value{true}},
+                          {"in-partition", caf::config_value{in_partition}}}) {}
+
   std::vector<counting_actor> roles{3};
   /// Nodes that run the actor now, and the most at any moment. The actors end after this object.
   struct record {
@@ -58,6 +62,10 @@ struct singleton_fixture : reaching_nodes {
     who->attach_functor([seen = seen, node](const caf::error&) { seen->running.erase(node); });
     return who;
   }
+};
+
+struct singleton_on_every_side : singleton_fixture {
+  singleton_on_every_side() : singleton_fixture("everybody") {}
 };
 
 } // namespace
@@ -171,7 +179,8 @@ BOOST_AUTO_TEST_CASE(gets_its_name_as_soon_as_the_state_has_room) {
   BOOST_TEST(facade(0).find("leader").has_value());
 }
 
-BOOST_AUTO_TEST_CASE(runs_once_after_its_node_was_restarted_and_cut_off) {
+BOOST_FIXTURE_TEST_CASE(runs_once_after_its_node_was_restarted_and_cut_off,
+                        singleton_on_every_side) {
   offer();
   BOOST_TEST(nodes[0]->stop().code() == errc::none);
   world.advance(5s);
@@ -182,6 +191,14 @@ BOOST_AUTO_TEST_CASE(runs_once_after_its_node_was_restarted_and_cut_off) {
   BOOST_TEST((seen->running == std::multiset<std::size_t>{0, 1}));
   reconnect(0);
   world.advance(60s);
+  BOOST_TEST(seen->running == std::multiset<std::size_t>{1});
+}
+
+BOOST_FIXTURE_TEST_CASE(may_need_the_majority_alone, singleton_on_every_side) {
+  offer({.needs_majority = true});
+  world.advance(15s);
+  cut_off(0);
+  world.advance(30s);
   BOOST_TEST(seen->running == std::multiset<std::size_t>{1});
 }
 
