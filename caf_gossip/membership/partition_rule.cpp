@@ -23,6 +23,19 @@ std::vector<vote> active_votes(const membership_snapshot& membership) {
   return votes;
 }
 
+std::uint64_t active_members(const membership_snapshot& membership) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(
+      membership.members, [](const auto& member) { return is_active(member.rec.status); }));
+}
+
+/// An isolated node cannot trust the votes of members that it does not hear. The last survivor
+/// stays isolated, but its count is then its own.
+bool is_majority_side(const membership_snapshot& membership, const std::vector<vote>& votes) {
+  return has_majority(votes)
+         && (!membership.is_isolated
+             || (active_members(membership) == 1 && is_majority_current(votes, 1)));
+}
+
 } // namespace
 
 partition_policy policy_of(const config& cfg, bool needs_majority, bool tolerates_split) {
@@ -88,7 +101,7 @@ std::string why_nothing_starts(const membership_snapshot& membership) {
   if (auto reason = why_bootstrap_waits(membership); !reason.empty())
     return reason;
   const auto votes = active_votes(membership);
-  if (votes.empty() || (has_majority(votes) && !membership.is_isolated))
+  if (votes.empty() || is_majority_side(membership, votes))
     return {};
   return why_stopped(partition_policy::majority, membership);
 }
@@ -103,16 +116,14 @@ bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now
   if (votes.empty())
     return follow_roster(roster, now, false);
   agreed_.clear();
-  return has_majority(votes) && !roster.is_isolated;
+  return is_majority_side(roster, votes);
 }
 
 bool partition_rule::awaits_recount(const membership_snapshot& membership) const {
   if (policy_ != partition_policy::majority)
     return false;
   const auto votes = active_votes(membership);
-  const auto members = std::ranges::count_if(
-      membership.members, [](const auto& member) { return is_active(member.rec.status); });
-  return has_majority(votes) && !is_majority_current(votes, static_cast<std::uint64_t>(members));
+  return has_majority(votes) && !is_majority_current(votes, active_members(membership));
 }
 
 bool partition_rule::awaits_bootstrap(const membership_snapshot& membership) const {

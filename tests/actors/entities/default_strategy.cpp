@@ -11,6 +11,7 @@
 #include "caf_gossip/membership/bootstrap_pause.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
+#include "caf_gossip/node_messages.hpp"
 #include "tests/actors/entities/majority_fixture.hpp"
 #include "tests/support/table_store.hpp"
 
@@ -114,6 +115,19 @@ BOOST_AUTO_TEST_CASE(blames_the_network_until_an_isolated_node_has_lost_the_othe
   world.advance(6s);
   for (const auto& text : {entity.text(), singleton.text()})
     BOOST_TEST(has_part(text, "hears no other member; check its network"), text);
+}
+
+BOOST_AUTO_TEST_CASE(resumes_on_the_last_survivor_after_the_command_of_the_refusal) {
+  run_on_all({.copies = 2});
+  const auto boss = facade(2).singleton("boss", spawn_boss).value();
+  BOOST_TEST(add(0, name(1)) == 1);
+  isolate_third();
+  expect_refusal();
+  for (const std::size_t lost : {0U, 1U})
+    nodes[2]->ask<void>(nodes[2]->owner().membership(), remove_voter{nodes[lost]->where()});
+  world.advance(5s);
+  BOOST_TEST(add(2, name(1)) == 2);
+  BOOST_TEST(nodes[2]->ask<void>(boss, 1).code() == errc::none);
 }
 
 BOOST_AUTO_TEST_CASE(stops_write_behind_on_the_smaller_side) {

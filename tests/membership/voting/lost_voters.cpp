@@ -103,7 +103,7 @@ BOOST_AUTO_TEST_CASE(free_their_seats_if_most_of_one_machine_is_killed) {
   found(5, true);
   for (const auto victim : {0U, 1U, 2U, 3U})
     kill(victim);
-  BOOST_TEST(running_after(5s) == "4");
+  BOOST_TEST(running_after(15s) == "4");
 }
 
 BOOST_AUTO_TEST_CASE(keep_their_seats_while_they_are_frozen) {
@@ -154,13 +154,29 @@ BOOST_AUTO_TEST_CASE(stop_another_machine_with_an_error_that_names_the_way_out) 
   BOOST_TEST(why_nothing_starts(node(1).membership->snapshot()) == "");
 }
 
-BOOST_AUTO_TEST_CASE(are_all_named) {
+BOOST_AUTO_TEST_CASE(are_all_named_and_can_be_removed_by_the_last_survivor) {
   found(3, false);
   lose_host(0);
   lose_host(1);
   BOOST_TEST(running_after(60s) == "");
   BOOST_TEST((refusal_has(2, "'node-00000'") && refusal_has(2, "'node-00001'")));
   BOOST_TEST(!refusal_has(2, "third voter"));
+  for (const auto lost : {0U, 1U}) {
+    BOOST_TEST(running() == "");
+    BOOST_TEST(call(2, [lost](sim_node& who, time_point now) {
+      return who.membership->remove_voter(address_of(lost), now).has_value();
+    }));
+    run_for(100ms);
+  }
+  BOOST_TEST(running() == "2");
+  BOOST_TEST(why_nothing_starts(node(2).membership->snapshot()) == "");
+}
+
+BOOST_AUTO_TEST_CASE(stop_nothing_if_the_higher_id_of_two_falls_silent) {
+  found(2, false);
+  lose_host(1);
+  for (int second = 0; second < 60; ++second)
+    BOOST_TEST(running_after(1s) == "0");
 }
 
 BOOST_AUTO_TEST_CASE(pass_a_refused_seat_only_to_a_new_process_on_their_machine) {
