@@ -92,9 +92,10 @@ expected<void> check_keys_for_host(entity_services& owner, const cluster& node,
 }
 
 expected<void> check_keys_for_singleton(entity_services& owner, const cluster& node,
-                                        const std::string& name) {
+                                        const std::string& name, bool has_lease) {
   constexpr std::size_t manager_and_instance = 2;
-  return check_free_keys(owner, node, "the singleton " + in_quotes(name), manager_and_instance);
+  return check_free_keys(owner, node, "the singleton " + in_quotes(name),
+                         manager_and_instance + (has_lease ? 1U : 0U));
 }
 
 bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys) {

@@ -24,7 +24,7 @@ struct entity_options;
                                                  const entity_options& options,
                                                  bool has_field_names);
 [[nodiscard]] expected<void> check_keys_for_singleton(entity_services& owner, const cluster& node,
-                                                      const std::string& name);
+                                                      const std::string& name, bool has_lease);
 
 /// See `local_registry::key_claims`.
 [[nodiscard]] bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys);

@@ -224,8 +224,8 @@ expected<caf::actor> cluster::add_singleton(const std::string& name, fenced_sing
       .and_then([&] { return check_singleton_name(name); })
       .and_then([&] { return check_lease_options(options, needs_token); })
       .and_then([&] {
-        return check_keys_for_singleton(*entity_services::of(system()), cluster::of(system()),
-                                        name);
+        return check_keys_for_singleton(*entity_services::of(system()), cluster::of(system()), name,
+                                        options.store != nullptr);
       })
       .and_then([&] { return make_router(name, {}, options.waiting, required); })
       .map([&](caf::actor proxy) {

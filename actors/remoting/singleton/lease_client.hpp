@@ -30,6 +30,8 @@ public:
   lease_client(caf::actor_system& sys, std::shared_ptr<conditional_store> store, std::string name,
                const std::string& node, std::chrono::milliseconds length);
 
+  [[nodiscard]] const conditional_store& database() const { return *store_; }
+
   void acquire(std::uint64_t tenure, caf::actor manager, callback done);
   void release(std::uint64_t tenure, caf::actor manager, callback done);
 

@@ -1,6 +1,7 @@
 #include "actors/remoting/singleton/singleton_manager.hpp"
 
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include <caf/exit_reason.hpp>
@@ -8,6 +9,7 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
@@ -23,6 +25,9 @@ namespace {
 
 /// How often a manager looks whether something is due.
 constexpr std::chrono::milliseconds look_interval{100};
+
+/// A map from the name of a singleton to the identity of its store.
+constexpr std::string_view lease_store_key = "caf.lease";
 
 std::string manager_name(const std::string& name) {
   return std::string{singleton_prefix} + name;
@@ -185,13 +190,38 @@ void singleton_manager::look() {
   if (rule_.is_on_right_side() != was_on_right_side)
     compat::send(this, stream_, publish_events{{side_changed{{}, name_, !was_on_right_side}}});
   if (store_)
-    follow_lease(may_run);
+    follow_lease(compare_lease_stores(*now) && may_run);
   else if (running_ && !may_run)
     compat::send_exit(running_);
   else if (!running_ && may_run && rule_.should_start(now->self.id, clock().now()))
     run();
   if (running_ && may_run && !is_published_) // The state may have room now.
     is_published_ = publish_(running_).has_value();
+}
+
+bool singleton_manager::compare_lease_stores(const membership_snapshot& membership) {
+  auto stores = node_.get_merged_map_state(lease_store_key, name_);
+  if (!stores || !node_.is_joined())
+    return !lease_stores_.excluded_by();
+  const auto& published = (*stores)[name_];
+  const auto identity = store_->database().identity();
+  byte_buffer own{identity.begin(), identity.end()};
+  const bool was_excluded = lease_stores_.excluded_by().has_value();
+  lease_stores_.update(membership, published, own);
+  const detail::library_state state{node_};
+  const auto& other = lease_stores_.excluded_by();
+  if (!other && !published.contains(membership.self.id)) // A full state must not stop the actor.
+    (void)state.set_map_state(lease_store_key, name_, std::move(own));
+  if (const auto directory = directory_.lock(); directory && other && !was_excluded) {
+    (void)state.remove_map_state(lease_store_key, name_);
+    directory->report_loss("singleton " + name_,
+                           "cannot run here, because " + in_quotes(*other)
+                               + " keeps the lease in another store than "
+                               + printable(store_->database().description())
+                               + "; restart this node with the same store; nodes on several "
+                                 "machines need one database server, such as PostgreSQL");
+  }
+  return !other;
 }
 
 void singleton_manager::follow_lease(bool is_wanted) {

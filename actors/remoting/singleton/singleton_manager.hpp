@@ -19,6 +19,7 @@
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/membership/lease_rule.hpp"
+#include "caf_gossip/membership/lease_store_rule.hpp"
 #include "caf_gossip/membership/singleton_rule.hpp"
 #include "caf_gossip/singleton.hpp"
 
@@ -60,6 +61,8 @@ private:
   /// Publishes this manager when the node has joined.
   void offer();
   void run();
+  /// Publishes this node's store, and returns whether it may hold the lease.
+  bool compare_lease_stores(const membership_snapshot& membership);
   void follow_lease(bool is_wanted);
   void on_store_response(lease_rule::store_call call, const lease_client::result& outcome);
   void kill_actor();
@@ -77,6 +80,7 @@ private:
   singleton_rule rule_;
   const std::chrono::milliseconds lease_duration_;
   lease_rule lease_;
+  lease_store_rule lease_stores_;
   /// Null without a store.
   std::unique_ptr<lease_client> store_;
   /// The log has reported a failed store call, and no acquisition has got a response since.

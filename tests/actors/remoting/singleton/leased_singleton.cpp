@@ -14,6 +14,7 @@
 
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
+#include "tests/support/captured_stderr.hpp"
 
 namespace caf_gossip::test {
 
@@ -30,7 +31,7 @@ struct virtual_lease_store : conditional_store {
   virtual_lease_store(std::shared_ptr<lease_row> shared, caf::actor_clock& node_clock)
       : row(std::move(shared)), clock(node_clock) {}
 
-  [[nodiscard]] std::string identity() const override { return "virtual"; }
+  [[nodiscard]] std::string identity() const override { return database; }
   [[nodiscard]] std::string description() const override { return "virtual store"; }
   expected<std::vector<stored_state>> load_rows(const std::string&,
                                                 std::span<const std::string>) override {
@@ -75,6 +76,7 @@ struct virtual_lease_store : conditional_store {
   std::shared_ptr<lease_row> row;
   caf::actor_clock& clock;
   bool is_down = false;
+  std::string database = "virtual";
 };
 
 struct unconditional_store : entity_store {
@@ -210,6 +212,29 @@ BOOST_AUTO_TEST_CASE(is_killed_in_time_and_moves_when_its_node_loses_the_databas
                            })
              == 1);
   kill(world, listener);
+}
+
+BOOST_AUTO_TEST_CASE(does_not_run_under_a_lease_in_a_second_database) {
+  const captured_stderr output;
+  const auto own_row = std::make_shared<lease_row>();
+  for (std::size_t node = 0; node < 2; ++node) {
+    const auto store = std::make_shared<virtual_lease_store>(node == 0 ? row : own_row,
+                                                             nodes[node]->sys().clock());
+    store->database = std::to_string(node);
+    const auto make = [seen = seen, node](auto& sys, auto token) {
+      return spawn_holder(sys, seen, node, token, 0s);
+    };
+    proxies.push_back(facade(node).singleton("leader", make, {.store = store}).value());
+  }
+  world.advance(2s);
+  BOOST_TEST(mentions(output.text(), "'a' keeps the lease in another store"), output.text());
+  cut_off(0);
+  world.advance(60s);
+  BOOST_TEST(holder() == "0:1");
+  reconnect(0);
+  world.advance(60s);
+  BOOST_TEST(holder() == "0:1");
+  BOOST_TEST(own_row->token == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(is_restarted_with_a_new_token) {
