@@ -107,7 +107,7 @@ last_turn take_last_turn(entity_body& body, entity_turn& turn, shard_region& reg
       return {.state = std::move(*state)};
     if (!type.may_use_last_message || !holds_handle_or_message(body, type))
       return {.state = tl::unexpected<error>{state.error()}};
-    region.reports().warn(
+    region.reports().warn_of_loss(
         key, "the state is dropped, because it holds actor handles or messages; keep names "
              "instead, or derive the state from caf_gossip::transient_state");
   }

@@ -316,10 +316,13 @@ private:
     if (!leave_holds_.empty() && !is_awaiting_claims()) {
       leave_holds_.clear();
     } else if (!leave_holds_.empty() && clock().now() >= last_progress_ + claim_patience) {
-      if (std::exchange(warned_progress_, last_progress_) != last_progress_)
-        region_->reports().warn(
+      if (std::exchange(warned_progress_, last_progress_) != last_progress_) {
+        const std::string text =
             "this host leaves before the next owners have taken over all subscriptions; "
-            "those entities miss the messages that are published until then");
+            "those entities miss the messages that are published until then";
+        region_->reports().warn(text);
+        region_->reports().print_loss(text);
+      }
       leave_holds_.clear();
     }
     if (!polled_.empty() || !leave_holds_.empty())

@@ -263,6 +263,7 @@ void region_manager::publish_stats() {
     notices.parked = core.parked_by_crashes();
     sample = detail::sample_deliveries(core, region_->config().inbox_max, time_of_day);
   });
+  print_parkings(sample.delivery.parked);
   sample.is_paused = notices.are_wakeups_paused;
   const auto& parked_error = inspection_->note_parked(stats.parked_messages, sample.parked_key);
   sample.parked_error = parked_error.text();
@@ -282,6 +283,14 @@ void region_manager::publish_stats() {
     publish_stats_soon();
   module_.entities().stats().set_local(stats);
   gossip_stats_if_due(stats);
+}
+
+/// By default there is no log, and a parked message holds its sender without failing a call.
+void region_manager::print_parkings(std::uint64_t total) {
+  if (const auto before = std::exchange(printed_parkings_, total); total > before)
+    region_->reports().print_loss("parked " + std::to_string(total - before)
+                                  + " more; parked messages and calls wait for an operator, see "
+                                  + detail::listing_command(region_->name(), true));
 }
 
 void region_manager::gossip_stats_if_due(const entity_census& stats) {

@@ -61,6 +61,7 @@ private:
   [[nodiscard]] bool awaits_successor();
   void poll_handoff();
   void publish_stats();
+  void print_parkings(std::uint64_t total);
   void gossip_stats_if_due(const entity_census& stats);
   [[nodiscard]] bool does_other_host_use_store();
   void update_fitness(const std::string& store_failure);
@@ -88,6 +89,7 @@ private:
   bool is_polling_stats_ = false;
   detail::stats_schedule stats_schedule_;
   detail::delivery_monitor deliveries_;
+  std::uint64_t printed_parkings_ = 0;
   /// The earliest timer that `gossip_stats_if_due` has set.
   time_point gossip_timer_ = never;
   /// The incarnation of this node that leaves. The node may start again.

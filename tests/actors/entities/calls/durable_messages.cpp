@@ -5,6 +5,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/support/captured_stderr.hpp"
 
 namespace caf_gossip::test {
 
@@ -104,6 +105,16 @@ BOOST_AUTO_TEST_CASE(poison_delays_only_its_sender_and_is_parked) {
   BOOST_TEST(region(1).resume_parked(std::nullopt, nullptr) == 1U);
   world.advance(1s);
   BOOST_TEST(balance(9) == 321);
+}
+
+BOOST_AUTO_TEST_CASE(a_parked_message_is_printed_once_without_a_log) {
+  const captured_stderr output;
+  add_host();
+  call(accounts, 1, "send poison", 1);
+  world.advance(10min);
+  const auto text = output.text();
+  BOOST_TEST(mentions(text, "`gossipctl messages list account --state parked`"), text);
+  BOOST_TEST(text.find("parked 1 more") == text.rfind("parked 1 more"), text);
 }
 
 BOOST_AUTO_TEST_CASE(a_type_chooses_its_attempts_and_keeps_the_order_behind_poison) {
