@@ -37,9 +37,9 @@ std::pair<const char*, const char*> explain_remnant(remnant_kind kind) {
       return {"tombstone", "the third purge after a deletion removes its tombstone, unless another "
                            "row names the entity"};
     case receipt:
-      return {"receipt", "they stop late duplicates until key_lifetime ends, or without one while "
-                         "another row names the entity; they have the hash of the id, in SQLite "
-                         "also the idempotency key"};
+      return {"receipt", "they stop late duplicates until key_lifetime ends; a chosen key without "
+                         "one stays for 24 h, and while another row names the entity; they have "
+                         "the hash of the id, in SQLite also the idempotency key"};
     case sent_message:
       return {"sent_message",
               "their receivers have not consumed them; see `gossipctl messages list`"};

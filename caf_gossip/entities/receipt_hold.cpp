@@ -5,9 +5,9 @@
 namespace caf_gossip::detail {
 
 expected<wake_time> receipt_expiry(const key_facts& key, wake_time now) {
-  if (key.is_chosen && !key.is_derived && key.has_default_lifetime)
-    return kept_until_purge;
   const auto own = now + key.lifetime.count();
+  if (key.is_chosen && !key.is_derived && key.has_default_lifetime)
+    return kept_until_purge + own;
   const auto inherited = key.outer != nullptr ? key.outer->expires_at : 0;
   if (key.message == nullptr && inherited < receipt_hold::first) {
     if (key.outer == nullptr || !key.is_derived)

@@ -19,9 +19,9 @@
 
 namespace caf_gossip::detail {
 
-/// The `expires_at` of a receipt that lasts until its entity is purged: a time that never comes, so
-/// every release and store keeps the receipt. A deferred response adds its delay, so such receipts
-/// have the range up to `receipt_hold::first`.
+/// Added to the `expires_at` of a receipt that lasts until its entity is purged. The sum is a time
+/// that never comes, so every release and store keeps the receipt. A purge respects the original
+/// time, because it cannot tell a deleted entity from an entity that has never stored a state.
 inline constexpr wake_time kept_until_purge = wake_time{1} << 60U;
 
 struct receipt_hold {
@@ -61,7 +61,7 @@ struct key_facts {
   const keyed_call* outer = nullptr;
   /// The receipt goes into the caller's database, and that is a built-in store.
   bool can_hold = false;
-  /// The caller has not set `lifetime`, which then does not limit a key that others can choose too.
+  /// The caller has not set `lifetime`, which is then only the minimum for a chosen key.
   bool has_default_lifetime = false;
 };
 

@@ -176,12 +176,13 @@ inline void check_purged_effects(const conformance::group_probe& probe) {
 }
 
 inline void check_lasting_receipts(const conformance::group_probe& probe) {
+  constexpr std::int64_t far_future = std::int64_t{1} << 50U;
   enable_erasure(probe);
-  for (const std::string key : {"deleted", "live", "named"}) {
+  for (const std::string key : {"deleted", "live", "named", "recent"}) {
     auto turn = probe.change(key);
-    // A deferred response adds its delay.
-    for (int delay = 0; delay < (key == "deleted" ? 1100 : 1); ++delay)
-      turn.added_receipts[std::to_string(delay)] = {"response", detail::kept_until_purge + delay};
+    const auto expiry = detail::kept_until_purge + (key == "recent" ? far_future : 1);
+    for (int id = 0; id < (key == "deleted" ? 1100 : 1); ++id)
+      turn.added_receipts[std::to_string(id)] = {"response", expiry};
     turn.added_receipts["emptied"] = {"", detail::kept_until_purge};
     if (key == "named")
       turn.sent.push_back({{probe.type, "live"}, 0, "waiting"});
@@ -194,11 +195,12 @@ inline void check_lasting_receipts(const conformance::group_probe& probe) {
   BOOST_TEST(probe.receipt("deleted", "1099").value().value == "response");
   const auto result = value_or_throw(probe.transactional().purge_tombstones(probe.type, {}));
   BOOST_TEST(result.deleted == 1U);
-  BOOST_TEST(result.kept_receipts == 2U);
+  BOOST_TEST(result.kept_receipts == 3U);
   for (const auto* id : {"0", "1099", "emptied"})
     BOOST_CHECK(!probe.receipt("deleted", id));
   BOOST_TEST(probe.receipt("live", "0").value().value == "response");
-  BOOST_TEST(probe.receipt("named", "0").value().value == "");
+  for (const auto* key : {"named", "recent"})
+    BOOST_TEST(probe.receipt(key, "0").value().value == "");
 }
 
 inline void check_purged_returns(const conformance::group_probe& probe) {

@@ -83,13 +83,10 @@ SELECT (SELECT count(*) FROM deleted), (SELECT key_hash FROM page ORDER BY key_h
   (SELECT count(*) FROM tombstones), due.key_hash
 FROM (SELECT) AS always LEFT JOIN (SELECT key_hash FROM tombstones WHERE stamp < $5) due ON true)"};
 
-static_assert(detail::kept_until_purge == 1LL << 60U && detail::receipt_hold::first == 1LL << 61U,
-              "the next statement selects this range");
-
 // Erases the effects of the entities whose tombstones $3 are still due. The locks on the tombstones
 // keep these entities from being created meanwhile. A receipt stays without its response, so that a
-// late duplicate of its request cannot create the entity. A receipt that is `kept_until_purge` is
-// deleted instead, if its tombstone is among the removable tombstones $5.
+// late duplicate of its request cannot create the entity. A receipt that is `kept_until_purge` ($6)
+// is deleted instead, if its time has come and its tombstone is among the removable tombstones $5.
 constexpr postgres::sql_template purge_effects_sql{R"(
 WITH due AS MATERIALIZED (
   SELECT found.key_hash, listed.hash = ANY ($5::bytea[]) AS is_removable
@@ -105,10 +102,11 @@ items AS MATERIALIZED (
     FOR UPDATE SKIP LOCKED) found LIMIT 1024),
 receipts AS MATERIALIZED (
   SELECT found.* FROM due, LATERAL (
-    SELECT ${row_address}, due.is_removable AND expires_at >> 60 = 1 AS has_ended
+    SELECT ${row_address},
+      due.is_removable AND expires_at - $6::bigint BETWEEN 0 AND ${statement_ms} AS has_ended
     FROM caf_gossip_receipts
     WHERE type = $2 AND key_hash = due.key_hash
-      AND (value <> '' OR due.is_removable AND expires_at >> 60 = 1)
+      AND (value <> '' OR due.is_removable AND expires_at - $6 BETWEEN 0 AND ${statement_ms})
     FOR UPDATE SKIP LOCKED) found LIMIT 1024),
 erased AS (DELETE FROM caf_gossip_items WHERE ${address_in:items} RETURNING 1),
 ended AS (DELETE FROM caf_gossip_receipts WHERE ${address_in:receipts WHERE has_ended} RETURNING 1),
@@ -199,7 +197,9 @@ public:
     const auto hashes = postgres::binary_array<std::string>(removable_, std::identity{});
     if (has_groups && !due_.empty()) {
       const auto due = postgres::binary_array<std::string>(due_, std::identity{});
-      const auto erased = run_for_type(pool_, build_sql(purge_effects_sql), type_, {due, hashes});
+      const auto erased =
+          run_for_type(pool_, build_sql(purge_effects_sql), type_,
+                       {due, hashes, postgres::binary_bigint(detail::kept_until_purge)});
       if (!erased || erased->number(0, 0) != 0)
         return erased.map([](const postgres::row_set&) {});
       progress.receipts += erased->number(0, 1);

@@ -43,12 +43,10 @@ private:
     const char* erase_or_count;
     bool has_hashes;
     bool counts;
-    /// It skips the entities that other rows name, because an open call may be repeated.
-    bool needs_filter;
+    /// The statement also gets `kept_until_purge` and the time. It skips the entities that other
+    /// rows name, because an open call may be repeated.
+    bool ends_keys;
   };
-
-  static_assert(detail::kept_until_purge == 1LL << 60U && detail::receipt_hold::first == 1LL << 61U,
-                "a statement selects this range");
 
   static constexpr std::array<table_statements, 4> tables{{
       {"SELECT min(key) FROM caf_gossip_items WHERE type = ?1 AND key >= ?2",
@@ -57,7 +55,7 @@ private:
        false, false, false},
       {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
        "DELETE FROM caf_gossip_receipts WHERE rowid IN (SELECT rowid FROM caf_gossip_receipts "
-       "WHERE type = ?1 AND key_hash = ?2 AND expires_at >> 60 = 1 LIMIT ?3)",
+       "WHERE type = ?1 AND key_hash = ?2 AND expires_at BETWEEN ?4 AND ?4 + ?5 LIMIT ?3)",
        true, false, true},
       {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
        "UPDATE caf_gossip_receipts SET value = x'' WHERE rowid IN (SELECT rowid FROM "
@@ -81,7 +79,7 @@ private:
     const auto previous = std::exchange(after_, key);
     const auto is_due =
         tombstones{database_, type_}.is_due(table.has_hashes ? key : detail::key_hash(key));
-    if (!is_due.value_or(false) || (table.needs_filter && !may_remove(key)))
+    if (!is_due.value_or(false) || (table.ends_keys && !may_remove(key)))
       return is_due.map([](bool) {});
     if (table.counts)
       return database_.query(table.erase_or_count, {type_, key, rows_left_})
@@ -89,7 +87,12 @@ private:
             receipts += static_cast<std::size_t>(count.front().integer);
             rows_left_ -= count.front().integer;
           });
-    return database_.execute(table.erase_or_count, {type_, key, rows_left_}).map([&] {
+    const auto erased = table.ends_keys
+                            ? database_.execute(table.erase_or_count,
+                                                {type_, key, rows_left_, detail::kept_until_purge,
+                                                 database_.now_ms()})
+                            : database_.execute(table.erase_or_count, {type_, key, rows_left_});
+    return erased.map([&] {
       rows_left_ -= database_.changes();
       if (rows_left_ == 0) // The key may have more rows.
         after_ = previous;
