@@ -61,11 +61,12 @@ expected<void> check_not_rejected(conditional_store& store, const std::string& t
   return has_any_entity(store, type).and_then([&](bool is_used) -> expected<void> {
     if (is_used)
       return {};
+    // SQLite's LIKE matches no BLOB, and `|| ''` is a conversion that PostgreSQL accepts too.
     return fail(errc::invalid_config,
                 "this host gets no shards: " + printable(store.description())
                     + " is empty, and was " + without_controls(**record)
                     + "; restart the host with that store, or accept the empty store with the SQL "
-                      "statement: DELETE FROM caf_gossip_key_types WHERE key_type LIKE '"
+                      "statement: DELETE FROM caf_gossip_key_types WHERE key_type || '' LIKE '"
                     + std::string{rejection_prefix} + "%'");
   });
 }

@@ -202,7 +202,8 @@ public:
   }
 
   expected<std::vector<std::string>> list_entity_types() override {
-    return query<std::vector<std::string>>(key_types_sql, {}, [](const row_set& rows) {
+    const statement request{build_sql(key_types_sql), {}};
+    return run_statement(pool_, request, access::poll).map([](const row_set& rows) {
       std::vector<std::string> types;
       for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 1); ++row)
         if (detail::names_entity_type(rows.bytes(row, 1), rows.bytes(row, 2)))

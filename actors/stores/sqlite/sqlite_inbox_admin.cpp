@@ -86,14 +86,16 @@ public:
   }
 
   expected<std::vector<std::string>> list_entity_types() override {
-    return query<std::vector<std::string>>([&](connection& reader, auto& types) {
-      return reader.scan("SELECT type, key_type FROM caf_gossip_key_types ORDER BY type", {},
-                         [&](row&& found) {
-                           if (detail::names_entity_type(found[0].bytes, found[1].bytes))
-                             types.push_back(std::move(found[0].bytes));
-                           return true;
-                         });
-    });
+    std::vector<std::string> types;
+    const auto add = [&](row&& found) {
+      if (detail::names_entity_type(found[0].bytes, found[1].bytes))
+        types.push_back(std::move(found[0].bytes));
+      return true;
+    };
+    const auto scan = [&](connection& reader) {
+      return reader.scan("SELECT type, key_type FROM caf_gossip_key_types ORDER BY type", {}, add);
+    };
+    return session_.read(scan).map([&] { return std::move(types); });
   }
 
   expected<detail::inbox_rows> read(const detail::inbox_range& range) override {

@@ -107,7 +107,9 @@ BOOST_AUTO_TEST_CASE(stays_usable_if_it_has_entities_of_any_type) {
   BOOST_TEST(own_call(audits, 1).value() == 1);
   add_host_on("other.db");
   check_refusal(join_error());
-  BOOST_TEST(on_other_file("SELECT count(*) FROM caf_gossip_key_types") == "1");
+  BOOST_TEST(
+      on_other_file("SELECT count(*) FROM caf_gossip_key_types WHERE instr(key_type, 'rejected')")
+      == "0");
   stop_hosts();
   BOOST_TEST(own_call(add_host_on("other.db"), 5).value() == 5);
 }
