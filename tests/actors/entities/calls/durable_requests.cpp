@@ -319,7 +319,10 @@ BOOST_FIXTURE_TEST_CASE(an_operator_sees_requests_and_refuses_them_by_a_discard,
 BOOST_FIXTURE_TEST_CASE(an_unhandled_response_is_parked_and_never_returned, market) {
   run_in(buyers, 1, [](clerk_actor* self) {
     request_durable(self, sellers_of(self), std::tuple{"unknown"}, 1, 21);
-    request_durable(self, sellers_of(self), std::tuple{"unknown"}, 1, "refuse");
+  });
+  nodes.advance(10s);
+  run_in(buyers, 1, [](clerk_actor* self) { // The parked response holds only those of seller 1.
+    request_durable(self, sellers_of(self), std::tuple{"unknown"}, 2, "refuse");
   });
   nodes.advance(10s);
   const auto parked = inbox("buyer");
