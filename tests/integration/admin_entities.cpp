@@ -791,10 +791,15 @@ BOOST_AUTO_TEST_CASE(need_the_flag_for_a_move_that_an_older_host_cannot_check) {
   BOOST_REQUIRE(shop.reaches(6));
   const auto gate =
       to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, remoting_revision_min});
-  entity_services::of(old.sys())->state()->with([&](gossiper& core, time_point now) {
-    BOOST_REQUIRE(core.set_entry(map_entry_key(actors_key, "1"), *gate, now));
-  });
+  const auto key = map_entry_key(actors_key, "1");
+  const auto state = entity_services::of(old.sys())->state();
   const std::string move = "PUT /v1/followers/sum?database=till&to=";
+  // Peers read the revision only from a new entry.
+  BOOST_REQUIRE(eventually([&] { return http(move + "resume").status == 200; }));
+  state->with([&](gossiper& core, time_point now) { BOOST_REQUIRE(core.remove_entry(key, now)); });
+  BOOST_REQUIRE(eventually([&] { return mentions(http(move + "0").body, "joining or leaving"); }));
+  state->with(
+      [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.set_entry(key, *gate, now)); });
   BOOST_TEST(eventually([&] { return mentions(http(move + "0").body, "'old' cannot check"); }));
   BOOST_TEST(http(move + "resume").status == 200);
   // Such a host knows only `move`, which this one checks.

@@ -189,12 +189,13 @@ BOOST_FIXTURE_TEST_CASE(transactions_and_their_keys_follow_the_clock, small_bank
   const auto transfer = nodes.transaction<transfer_handle>("transfer");
   BOOST_TEST(nodes.request(transfer, 1, 2, 3).error_text() == "insufficient funds");
   add(1, 10);
-  BOOST_TEST(nodes.call(once(transfer, "key"), 1, 2, 3) == 7);
+  const auto keyed = once(transfer, "key", {.key_lifetime = 24h});
+  BOOST_TEST(nodes.call(keyed, 1, 2, 3) == 7);
   nodes.restart_all();
   nodes.advance(23h);
-  BOOST_TEST(nodes.call(once(transfer, "key"), 1, 2, 3) == 7);
+  BOOST_TEST(nodes.call(keyed, 1, 2, 3) == 7);
   nodes.advance(2h);
-  BOOST_TEST(nodes.call(once(transfer, "key"), 1, 2, 3) == 4);
+  BOOST_TEST(nodes.call(keyed, 1, 2, 3) == 4);
 }
 
 BOOST_FIXTURE_TEST_CASE(the_store_fails_and_heals, bank) {
