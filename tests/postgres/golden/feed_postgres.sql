@@ -194,6 +194,7 @@ WHERE EXISTS (TABLE guard) AND substr(name, 1, 2) = convert_from($7::bytea, 'UTF
 main AS (
 UPDATE caf_gossip_followers SET position = $3::bigint, stamp = $4::bigint, is_dropped = 0
 WHERE name = convert_from($2::bytea, 'UTF8') AND is_dropped BETWEEN $5::bigint AND $6::bigint AND EXISTS (TABLE guard)
+  AND (position <= $3::bigint OR position <= $8::bigint)
   AND (is_dropped = 0 OR (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = 0) < 1000)
 RETURNING 1)
 SELECT (SELECT set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL), r.*

@@ -136,14 +136,15 @@ SELECT CAST(?1 AS TEXT), ?2, ?3, CASE WHEN length(?4) > 0 THEN ?4 END, ?5, ?6
 WHERE true AND (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = 0) < ?7
 ON CONFLICT DO NOTHING RETURNING 1;
 -- place_follower
-WITH unused AS (SELECT ?7) UPDATE caf_gossip_feed_meta SET version = version + 1 WHERE start_position <= ?2;
-WITH unused AS (SELECT ?7)
+WITH unused AS (SELECT ?8) UPDATE caf_gossip_feed_meta SET version = version + 1 WHERE start_position <= ?2;
+WITH unused AS (SELECT ?8)
 DELETE FROM caf_gossip_followers AS n
 WHERE true AND substr(name, 1, 2) = CAST(?6 AS TEXT) AND NOT EXISTS (
   SELECT 1 FROM caf_gossip_followers WHERE stamp < 0 AND n.name = CAST(?6 AS TEXT) || (0 - stamp));
-WITH unused AS (SELECT ?7)
+WITH unused AS (SELECT ?8)
 UPDATE caf_gossip_followers SET position = ?2, stamp = ?3, is_dropped = 0
 WHERE name = CAST(?1 AS TEXT) AND is_dropped BETWEEN ?4 AND ?5 AND true
+  AND (position <= ?2 OR position <= ?7)
   AND (is_dropped = 0 OR (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = 0) < 1000)
 RETURNING 1;
 -- rename_follower
