@@ -840,9 +840,9 @@ void membership_coordinator::delivery_failed(std::uint64_t correlation, const au
                                              const error& why, time_point now) {
   if (!proceed(now) || parts_->beacons.failed(correlation, why.code))
     return;
-  // What this node could not even send shows nothing about others.
-  if (parts_->partition_healing.owns(correlation))
+  if (parts_->partition_healing.failed(correlation))
     return;
+  // What this node could not even send shows nothing about others.
   const bool is_own_fault = why.code == errc::limit_reached || why.code == errc::network_error;
   if (is_own_fault)
     parts_->self_check.network_failed();

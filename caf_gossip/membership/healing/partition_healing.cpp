@@ -23,18 +23,17 @@ bool partition_healing::is_lost(const member_entry& entry) const {
          && node_.members.table().find(entry.rec->address) == nullptr;
 }
 
+/// Over TCP, because the network may drop all datagrams, or those with a large tombstone. The
+/// connection is a new one, because an older one may hang since the partition began. As a request,
+/// the ping closes its connection after `request-timeout`, even if the member is frozen.
 void partition_healing::ping_dead(const member_entry& dead) {
-  node_.send(ref_of(*dead.rec), ping{.updates = {dead.rec}}, channel::datagram,
-             node_.new_correlation());
-}
-
-/// The network may drop all datagrams, or those with a large tombstone. The connection is a new
-/// one, because an older one may hang since the partition began.
-void partition_healing::ping_dead_by_stream(const member_entry& dead) {
-  if (stream_correlation_ == 0)
-    stream_correlation_ = node_.new_correlation();
-  node_.send(ref_of(*dead.rec), ping{.updates = {dead.rec}}, channel::new_stream,
-             stream_correlation_);
+  std::erase_if(pings_, [this](const auto& item) { return item.second <= node_.now; });
+  if (pings_.size() >= pings_max)
+    return;
+  const auto correlation = node_.new_correlation();
+  pings_.emplace(correlation, node_.now + 2 * node_.cfg.gossip_request_timeout);
+  node_.send(ref_of(*dead.rec), ping{.updates = {dead.rec}}, channel::new_stream, correlation,
+             true);
 }
 
 /// By datagram, because a partition would need more connections at once than a node may open.
@@ -43,7 +42,8 @@ void partition_healing::tell(const member_entry& dead) {
     return;
   const auto active = static_cast<double>(node_.members.table().active_count());
   if (node_.random.fraction() * active < members_that_tell)
-    ping_dead(dead);
+    node_.send(ref_of(*dead.rec), ping{.updates = {dead.rec}}, channel::datagram,
+               node_.new_correlation());
 }
 
 time_point partition_healing::next_deadline() const {
@@ -75,13 +75,8 @@ void partition_healing::tick() {
       chosen = &entry;
   });
   // The members share the pings, and none sends more than one.
-  if (chosen == nullptr
-      || node_.random.fraction() * static_cast<double>(table.active_count()) >= pings)
-    return;
-  is_turn_of_stream_ = !is_turn_of_stream_;
-  if (is_turn_of_stream_)
-    ping_dead_by_stream(*chosen);
-  else
+  if (chosen != nullptr
+      && node_.random.fraction() * static_cast<double>(table.active_count()) < pings)
     ping_dead(*chosen);
 }
 
@@ -106,7 +101,7 @@ bool partition_healing::contradicts(const node_id& seed) {
   if (std::exchange(contradicted_, {}) == ref_of(*entry->rec))
     return false;
   contradicted_ = ref_of(*entry->rec);
-  ping_dead_by_stream(*entry);
+  ping_dead(*entry);
   return true;
 }
 

@@ -3,10 +3,12 @@
 ///
 /// Who declares a member dead, or learns of it, tells the member, which then joins again. If the
 /// message does not arrive, all members together ping each dead member about once per
-/// `reconnect-interval`, by UDP and by TCP in turn. Of two sides the smaller one gives way.
+/// `reconnect-interval`, over TCP. Of two sides the smaller one gives way.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <map>
 
 #include "caf_gossip/base/envelope.hpp"
 #include "caf_gossip/membership/node/node_context.hpp"
@@ -23,6 +25,9 @@ public:
     /// The sender is unknown, but its cluster knew this node: ask it to let this node in.
     join_sender,
   };
+
+  /// Pings in flight. Probes and joins need the transport's other dedicated connections.
+  static constexpr std::size_t pings_max = 8;
 
   explicit partition_healing(node_context& node) : node_(node) {}
 
@@ -47,16 +52,13 @@ public:
   /// one, tells it so and returns true. But only once: both sides may have grown meanwhile.
   [[nodiscard]] bool contradicts(const node_id& seed);
 
-  /// Is this the correlation id of a ping over TCP? A dead member is expected to be unreachable.
-  [[nodiscard]] bool owns(std::uint64_t correlation) const {
-    return correlation != 0 && correlation == stream_correlation_;
-  }
+  /// Returns whether the failed request was a ping to a dead member, which is expected to fail.
+  bool failed(std::uint64_t correlation) { return pings_.erase(correlation) > 0; }
 
   [[nodiscard]] time_point next_deadline() const override;
 
 private:
   void ping_dead(const member_entry& dead);
-  void ping_dead_by_stream(const member_entry& dead);
   [[nodiscard]] double pings_per_interval(const member_entry& dead) const;
   [[nodiscard]] bool is_lost(const member_entry& entry) const;
   [[nodiscard]] bool is_larger_side() const;
@@ -64,9 +66,8 @@ private:
   node_context& node_;
   time_point next_ = never;
   member_ref contradicted_;
-  /// Shared by all pings over TCP; 0 before the first.
-  std::uint64_t stream_correlation_ = 0;
-  bool is_turn_of_stream_ = false;
+  /// The correlation id of each ping, and the time at which it has surely ended.
+  std::map<std::uint64_t, time_point> pings_;
 };
 
 } // namespace caf_gossip

@@ -1,5 +1,7 @@
 #include "caf_gossip/membership/healing/partition_healing.hpp"
 
+#include <algorithm>
+
 #include <boost/test/unit_test.hpp>
 
 #include "tests/support/membership/coordinator_fixture.hpp"
@@ -31,6 +33,46 @@ BOOST_AUTO_TEST_CASE(pings_dead_members_and_tells_them_so) {
   const auto message = sent<ping>()[0];
   BOOST_TEST(message.target == record_of("a").address);
   BOOST_TEST(std::get<ping>(message.payload).updates[0]->status == dead);
+}
+
+BOOST_AUTO_TEST_CASE(pings_over_few_connections_that_close_by_themselves) {
+  node.cfg.gossip_request_timeout = 1h;
+  add("a", dead);
+  sut.start();
+  const auto pings_after = [&](int intervals) {
+    for (int i = 0; i < intervals; ++i) {
+      node.now = sut.next_deadline();
+      sut.tick();
+    }
+    return sent<ping>();
+  };
+  const auto pings = pings_after(50);
+  BOOST_REQUIRE(pings.size() == caf_gossip::partition_healing::pings_max);
+  for (const auto& message : pings)
+    BOOST_TEST((message.via == channel::new_stream && message.expects_reply));
+  BOOST_TEST(sut.failed(pings[0].head.correlation));
+  BOOST_TEST(!sut.failed(pings[0].head.correlation));
+  BOOST_TEST(pings_after(10).size() == pings.size() + 1);
+}
+
+BOOST_FIXTURE_TEST_CASE(a_dead_member_gets_its_tombstone_as_the_response, probing_fixture) {
+  down(subject);
+  pass(1s);
+  forget();
+  (void)receive(subject, ping{}, 77);
+  BOOST_REQUIRE(sent<delta>(subject).size() == 1U);
+  BOOST_TEST(outbounds.back().head.correlation == 77U, "over the request's connection");
+}
+
+BOOST_FIXTURE_TEST_CASE(a_failed_ping_to_a_dead_member_is_no_event, probing_fixture) {
+  for (const auto& peer : peers)
+    down(peer);
+  forget();
+  pass(cfg.reconnect_interval);
+  BOOST_REQUIRE(std::ranges::count(outbounds, channel::new_stream, &membership_outbound::via) > 0);
+  for (const auto& peer : peers)
+    fail_stream(peer, errc::unreachable);
+  BOOST_TEST(told<gossip_send_failed>().empty());
 }
 
 BOOST_AUTO_TEST_CASE(tells_a_member_at_once_that_it_was_declared_dead) {
