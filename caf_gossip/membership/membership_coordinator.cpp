@@ -443,7 +443,8 @@ expected<void> membership_coordinator::route(const membership_message& what) {
     return {};
   }
   parts_->bootstrap.observe(what);
-  if (std::holds_alternative<ping_ack>(what.payload) && parts_->beacons.responded(head)
+  // A seed that has declared this node dead responds with the tombstone.
+  if (parts_->beacons.responded(head) && std::holds_alternative<ping_ack>(what.payload)
       && table().find(head.sender.id) == nullptr)
     return {};
   if (const auto* asked = std::get_if<ping>(&what.payload)) {

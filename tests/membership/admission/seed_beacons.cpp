@@ -108,6 +108,14 @@ BOOST_AUTO_TEST_CASE(a_response_holds_only_while_its_member_is_up) {
   BOOST_TEST(take<ping>().size() == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(a_tombstone_as_the_response_completes_a_beacon) {
+  form_behind_balancer();
+  const auto correlation = take<ping>().at(0).head.correlation;
+  (void)receive(stranger, delta{0, {record_of(self, member_status::dead)}}, correlation);
+  pass(cfg.join_retry_min);
+  BOOST_TEST(take<ping>().size() == 1U);
+}
+
 BOOST_AUTO_TEST_CASE(a_frozen_seed_gets_one_beacon_at_a_time) {
   form_behind_balancer();
   pass(1s);
