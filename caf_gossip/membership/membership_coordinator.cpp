@@ -766,6 +766,8 @@ expected<void> membership_coordinator::on(const envelope& head, const join_respo
   }
   if (!head.is_for(node_.self))
     return fail(errc::stale_incarnation, "this node's incarnation changed during admission");
+  const auto* seed = table().find(head.sender.id);
+  const bool was_seed_active = seed != nullptr && is_active(seed->rec->status);
   parts_->joining.admitted(head);
   merge_page(head, what.page);
   // The merge drops an untrusted record silently, and the seed cannot know that.
@@ -780,6 +782,10 @@ expected<void> membership_coordinator::on(const envelope& head, const join_respo
                                     "node's gossip.security-nodes-file lists the seed"});
   // The seed waits for a sign of life, and need not be an observer of this node.
   node_.send(head.sender, heartbeat{node_.own_version(), {}});
+  // A node asks again while it is not up. The network may drop datagrams, and if all members are
+  // joining, none of them probes this node over TCP.
+  if (was_seed_active && node_.is<life::joining>())
+    node_.send(head.sender, heartbeat{node_.own_version(), {}}, channel::stream);
   return {};
 }
 

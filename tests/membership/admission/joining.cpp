@@ -1,6 +1,8 @@
 // What an operator learns who sends a node to another one.
 #include "caf_gossip/membership/admission/joining.hpp"
 
+#include <algorithm>
+
 #include <boost/test/unit_test.hpp>
 
 #include "tests/support/membership/coordinator_fixture.hpp"
@@ -49,6 +51,28 @@ BOOST_AUTO_TEST_CASE(does_not_tell_of_seeds_that_are_not_there_yet) {
   for (int i = 0; i < 8; ++i)
     fail_next();
   BOOST_TEST(told<join_refused>().empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_node_that_stays_joining_repeats_its_heartbeat_over_tcp) {
+  const auto seed = named("seed");
+  const auto heartbeats_over_tcp_after_admission = [&] {
+    const auto request = std::ranges::find_if(outbounds, [](const auto& message) {
+      return std::holds_alternative<join_request>(message.payload);
+    });
+    BOOST_REQUIRE(request != outbounds.end());
+    const auto correlation = request->head.correlation;
+    forget();
+    const roster_page page{{record_of(seed, member_status::joining)}, {}};
+    BOOST_REQUIRE(receive(seed, join_response{{}, page}, correlation).has_value());
+    return std::ranges::count_if(outbounds, [](const auto& message) {
+      return std::holds_alternative<heartbeat>(message.payload) && message.via == channel::stream;
+    });
+  };
+  start({seed.address});
+  tick();
+  BOOST_TEST(heartbeats_over_tcp_after_admission() == 0);
+  pass(3100ms);
+  BOOST_TEST(heartbeats_over_tcp_after_admission() == 1);
 }
 
 BOOST_AUTO_TEST_CASE(refuses_orders_that_it_cannot_follow) {
