@@ -30,7 +30,7 @@ constexpr std::size_t lookups_at_once = 16;
 /// What a name, a file or the function lists. A host has addresses without ports.
 struct listing {
   std::vector<service_host> hosts;
-  /// Names the first entry that is no address. A cluster may be behind it.
+  /// Names the first entry that is no address.
   std::optional<error> bad_entry{};
 };
 
@@ -123,6 +123,16 @@ missing_seed missing(const authority& seed, const error& why) {
   return {missing_seed::kind::unknown, seed, why.code, why.text};
 }
 
+/// A bad entry counts like a name without addresses. An inventory can list a stopped machine for
+/// weeks, and that must not prevent a cold start of the other machines.
+std::vector<service_host> usable_hosts(const listing& list, const authority& seed,
+                                       std::vector<missing_seed>& without) {
+  if (list.bad_entry)
+    without.push_back(
+        {missing_seed::kind::nobody, seed, list.bad_entry->code, list.bad_entry->text});
+  return list.hosts;
+}
+
 } // namespace
 
 /// Owned by the object and by its threads, which may outlive it.
@@ -138,8 +148,8 @@ struct seed_lookup::shared : std::enable_shared_from_this<shared> {
 
   struct file {
     /// The last usable list.
-    std::vector<service_host> lines;
-    /// Why the last read has failed, or its first bad line.
+    listing lines;
+    /// Why the last read has failed.
     std::optional<error> failure;
   };
 
@@ -209,10 +219,10 @@ std::vector<service_host> seed_lookup::shared::targets_of(const seed_source& fro
   const auto& read = files[from.name];
   if (read.failure)
     without.push_back(missing(seed, *read.failure));
-  else if (read.lines.empty())
+  else if (read.lines.hosts.empty())
     without.push_back(
         missing(seed, {errc::unknown_authority, "no addresses in '" + from.name + "'"}));
-  return read.lines;
+  return usable_hosts(read.lines, seed, without);
 }
 
 std::vector<service_host> seed_lookup::shared::known(const question& what, const authority& seed,
@@ -227,9 +237,9 @@ std::vector<service_host> seed_lookup::shared::known(const question& what, const
                                                   : "no DNS response yet for '" + what.name + "'"});
   else if (!*one.answer)
     without.push_back(missing(seed, one.answer->error()));
-  else if (const auto& bad_entry = (*one.answer)->bad_entry)
-    without.push_back(missing(seed, *bad_entry));
-  return one.answer && *one.answer ? (*one.answer)->hosts : std::vector<service_host>{};
+  else
+    return usable_hosts(**one.answer, seed, without);
+  return {};
 }
 
 void seed_lookup::shared::begin(const question& what, name& to) {
@@ -289,7 +299,7 @@ expected<void> seed_lookup::begin() {
     auto& file = all.files[source.name];
     auto lines = read_seeds(source.name);
     if (lines) {
-      file = {std::move(lines->hosts), std::move(lines->bad_entry)};
+      file = {std::move(*lines), std::nullopt};
     } else {
       file.failure = lines.error();
       result = tl::unexpected{lines.error()};

@@ -35,7 +35,7 @@ struct found_seeds {
 
 /// Looks up names in the background, one at a time per name, until the system's resolver answers or
 /// gives up. So an answer counts whenever it comes. It is remembered until the next one. A bad
-/// entry of a file or of the function is a missing seed, and the other entries count.
+/// entry of a file or of the function stands for nobody, and the other entries count.
 class seed_lookup {
 public:
   /// `told` is called on any thread when an answer has come. It must not call this object. Without

@@ -235,7 +235,7 @@ BOOST_AUTO_TEST_CASE(a_bad_entry_of_a_function_is_a_missing_seed_beside_the_good
     BOOST_TEST(eventually([&] { return found(sut) == texts{"10.0.0.1:1", "10.0.0.3:3"}; }));
     const auto known = sut.known();
     BOOST_REQUIRE(known.missing.size() == 1U);
-    BOOST_TEST((known.missing.front().what == missing::unknown));
+    BOOST_TEST((known.missing.front().what == missing::nobody), "a cold start goes on");
     BOOST_TEST(known.missing.front().reason
                == "the seed function returned '" + bad + "'; expected HOST:PORT");
   }
@@ -247,7 +247,7 @@ BOOST_AUTO_TEST_CASE(a_bad_line_of_a_file_is_a_missing_seed_beside_the_good_line
   BOOST_TEST(sut.begin().has_value());
   BOOST_TEST(found(sut) == (texts{"10.0.0.1:1", "10.0.0.3:3"}));
   BOOST_REQUIRE(sut.known().missing.size() == 1U);
-  BOOST_TEST((sut.known().missing.front().what == missing::unknown));
+  BOOST_TEST((sut.known().missing.front().what == missing::nobody));
   BOOST_TEST(sut.known().missing.front().reason.starts_with("line 2 of"));
   std::ofstream{path} << "10.0.0.1:1\n";
   BOOST_TEST(sut.begin().has_value());
