@@ -59,8 +59,9 @@ private:
     std::size_t bytes = 0;
     std::size_t count = 0;
     for (const auto& rec : records) {
+      const auto receiver = what_.head.receiver_incarnation; // A beacon names none.
       const bool is_about_receiver = rec->address == what_.target
-                                     && rec->incarnation == what_.head.receiver_incarnation
+                                     && (receiver == 0 || rec->incarnation == receiver)
                                      && rec->status == member_status::suspect;
       const auto size = estimated_bytes(*rec);
       is_one_piece_ = is_one_piece_ || size > bytes_max / 2;

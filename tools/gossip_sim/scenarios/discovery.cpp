@@ -279,6 +279,9 @@ void run_discovery(test::simulator& world, const options& how, outcome& result) 
                                     : how.arrangement};
   world.thorough = true;
   world.network.loss = how.loss;
+  // Under `auto` the hosts of entities vote, which decides who joins whom.
+  if (world.random().below(2) == 0 && world.cfg.in_partition == config{}.in_partition)
+    world.cfg.in_partition = "majority";
   discovery_schedule schedule{world, how.nodes, arrange(world, arrangement)};
   duration slowest{};
   const auto recovers_from = [&](const std::string& fault) {
