@@ -47,7 +47,7 @@ BOOST_AUTO_TEST_CASE(a_node_bound_to_all_interfaces_names_the_one_that_others_re
   node everywhere{cfg, {"0.0.0.0", 0}};
   // tests/faults/addresses_test.py checks the choice, on hosts with known routes.
   BOOST_TEST(!is_unspecified(everywhere.at.host));
-  node sender;
+  node sender{cfg};
   sender.send(everywhere.at);
   BOOST_TEST(everywhere.got.wait_for_frames(1));
 }
