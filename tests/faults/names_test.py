@@ -110,6 +110,12 @@ class Names(unittest.TestCase):
         self.server.use(SILENT, options="timeout:1 attempts:1")
         self.one_cluster(self.start(V4.format(1), f"dns:nodes.test:{PORT}", options=["--gossip.form-alone-after=0s"]))
 
+    def test_cold_start_with_a_malformed_line_in_the_seed_file(self):
+        seeds = pathlib.Path(self.folder, "seeds")
+        seeds.write_text(f":{PORT}\n{V4.format(1)}:{PORT}\n{V4.format(2)}:{PORT}\n")
+        self.one_cluster(*[self.start(V4.format(number), f"file:{seeds}", options=["--gossip.form-alone-after=100ms"])
+                           for number in (1, 2)])
+
     def test_slow_answers(self):
         self.server.delay = 1.5
         self.server.set("nodes.test", A, V4.format(1), V4.format(2))
