@@ -125,6 +125,9 @@ bool seed_beacons::handle(const membership_message& message) {
   if (sender == probe->updates.end() || own == nullptr)
     return false;
   if (const auto* known = table.find(head.sender.id)) {
+    // A sender that suspects this node adds the suspicion, which this node must refute.
+    if (probe->updates.size() > 1)
+      return false;
     // The sender may have declared this node dead, so its beacon must not count as contact.
     const bool is_member = ref_of(*known->rec) == head.sender && is_active(known->status());
     if (is_member)

@@ -151,6 +151,16 @@ BOOST_AUTO_TEST_CASE(a_node_asks_the_sender_of_a_beacon_at_once) {
   BOOST_TEST(sent<ping_ack>(stranger).size() == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(a_node_refutes_the_suspicion_in_a_beacon) {
+  start();
+  add(stranger);
+  const auto version = core->table().find(self.id)->rec->version;
+  deliver({cfg.cluster_name, stranger, 0, 9},
+          ping{{record_of(self, member_status::suspect, version),
+                record_of(stranger, member_status::up)}});
+  BOOST_TEST(core->table().find(self.id)->rec->version > version);
+}
+
 BOOST_AUTO_TEST_CASE(a_voter_leaves_it_to_a_new_cluster_to_join) {
   cfg.in_partition = "majority";
   start();
