@@ -122,8 +122,11 @@ void suspicion::report(const member_entry& entry, evidence found) {
   const auto others = node_.probes_in_turn()
                           ? helpers_for(node_, updates_, subject.id, 0, node_.cfg.probe_helpers)
                           : other_observers_of(node_, subject.id);
+  // A death needs the reports of two observers, and the network may drop all datagrams.
+  const bool is_overdue = entry.status() == member_status::suspect
+                          && node_.now >= entry.how->since + node_.cfg.suspicion_timeout;
   for (const auto& other : others)
-    node_.send(other, said);
+    node_.send(other, said, is_overdue ? channel::stream : channel::datagram);
 }
 
 expected<const member_entry*> suspicion::handle(const envelope& head,

@@ -1,9 +1,11 @@
 #include "caf_gossip/membership/healing/partition_healing.hpp"
 
 #include <algorithm>
+#include <cstdint>
 
 #include <boost/test/unit_test.hpp>
 
+#include "simulator/simulator.hpp"
 #include "tests/support/membership/coordinator_fixture.hpp"
 #include "tests/support/membership/protocol_fixture.hpp"
 
@@ -73,6 +75,22 @@ BOOST_FIXTURE_TEST_CASE(a_failed_ping_to_a_dead_member_is_no_event, probing_fixt
   for (const auto& peer : peers)
     fail_stream(peer, errc::unreachable);
   BOOST_TEST(told<gossip_send_failed>().empty());
+}
+
+BOOST_AUTO_TEST_CASE(without_udp_a_paused_member_dies_and_returns) {
+  for (const std::uint32_t count : {3U, 4U, 7U}) {
+    simulator world{count};
+    world.network.passing_datagram_bytes_max = 0;
+    while (world.size() < count)
+      world.add();
+    for (std::uint32_t number = 0; number < count; ++number)
+      world.start(number, {0});
+    world.run_for(20s);
+    world.pause(count - 1, 30s);
+    world.run_for(30s);
+    BOOST_TEST(world.node(0).membership->table().active_count() == count - 1);
+    BOOST_TEST(world.run_until([&] { return world.converged(); }, 15s), count << " nodes");
+  }
 }
 
 BOOST_AUTO_TEST_CASE(tells_a_member_at_once_that_it_was_declared_dead) {
