@@ -8,9 +8,10 @@ namespace caf_gossip::test {
 received_message::received_message(const membership_coordinator& core,
                                    const membership_message& what)
     : what_(what) {
-  // A node follows the beacon of another cluster, but believes none of its records.
-  if (std::holds_alternative<ping>(what.payload)
-      && core.table().find(what.head.sender.id) == nullptr)
+  // A node accepts a beacon or its response from an unknown node, but none of their records.
+  const bool may_be_beacon =
+      std::holds_alternative<ping>(what.payload) || std::holds_alternative<ping_ack>(what.payload);
+  if (may_be_beacon && core.table().find(what.head.sender.id) == nullptr)
     return;
   std::visit(
       [&](const auto& payload) {
