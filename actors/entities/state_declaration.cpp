@@ -52,7 +52,7 @@ expected<entity_kind_type> declare_state(entity_kind_type type, const std::strin
   type.is_portable = type.schema != nullptr;
   type.state_version = options.state_version;
   type.may_use_last_message = type.is_portable && support == state_support::plain
-                              && options.state_version == 0 && options.copies == 0
+                              && options.state_version == 0 && options.copies == 0U
                               && !options.store;
   return type;
 }

@@ -259,10 +259,10 @@ bool test_deployment::is_stable() {
       region->decide([&](const entity_core& core, time_point) { stats = core.stats(); });
       const bool may_own_none =
           region->is_admitted() && !detail::published_shares(node.process->facade()).empty();
-      if ((stats.slots == 0 && !may_own_none) || !stats.coming.empty() || !stats.going.empty())
+      const auto placed = stats.slots + stats.lost_shards;
+      if ((placed == 0 && !may_own_none) || !stats.coming.empty() || !stats.going.empty())
         return false;
-      missing_shards.try_emplace(region->name(), region->config().shards).first->second -=
-          stats.slots;
+      missing_shards.try_emplace(region->name(), region->config().shards).first->second -= placed;
     }
   }
   return std::ranges::all_of(missing_shards, [](const auto& type) { return type.second == 0; });

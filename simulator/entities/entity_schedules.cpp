@@ -211,6 +211,21 @@ void cut_off_two(simulator& nodes, entity_hosts& all) {
     all.restart(number);
 }
 
+/// One host of the running side survives. The absent host returns with outdated knowledge.
+void crash_without_one(simulator& nodes, entity_hosts& all) {
+  const auto away = all.any();
+  nodes.network.set_group(away, 1);
+  all.run(12s, 20ms);
+  auto victims = all_nodes(nodes);
+  std::erase(victims, away);
+  std::erase(victims, victims[nodes.random().below(victims.size())]);
+  for (const auto number : victims)
+    all.kill(number);
+  nodes.network.heal();
+  for (const auto number : victims)
+    all.restart(number);
+}
+
 /// Afterwards no process is left that has seen an earlier crash.
 void restart_in_turn(simulator& nodes, entity_hosts& all) {
   const bool is_graceful = nodes.random().below(2) == 0;
@@ -226,10 +241,12 @@ void suffer_outages(simulator& nodes, entity_hosts& all) {
   all.restart_seeds = all_nodes(nodes);
   for (int round = 0; round < 4; ++round) {
     all.run(1s, 20ms); // until all have a seat
-    if (const auto fault = nodes.random().below(5); fault < 2)
+    if (const auto fault = nodes.random().below(6); fault < 2)
       restart_together(nodes, all, several_hosts(nodes, all));
     else if (fault < 4)
       cut_off_two(nodes, all);
+    else if (fault == 4)
+      crash_without_one(nodes, all);
     else
       restart_in_turn(nodes, all);
     all.run(3s, 50ms);

@@ -881,7 +881,8 @@ entity_config config_for(entity_schedule which, std::size_t shards, random_sourc
 entity_totals run_entities(simulator& nodes, entity_schedule which, const entity_scale& scale) {
   using enum entity_schedule;
   auto cfg = config_for(which, scale.shards, nodes.random());
-  cfg.accepts_loss = scale.starts_lost_shards;
+  if (scale.weaken != nullptr)
+    scale.weaken(cfg);
   const auto policy = policy_for(which, cfg, nodes.random());
   const bool has_started = start_cluster(nodes, which, policy, scale.hosts);
   entity_world all{nodes, cfg, policy, scale};

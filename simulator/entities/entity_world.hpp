@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "caf_gossip/entities/entity_config.hpp"
 #include "simulator/entities/control_traffic.hpp"
 #include "simulator/entities/entity_schedules.hpp"
 #include "simulator/entities/placement_costs.hpp"
@@ -31,8 +32,8 @@ struct entity_scale {
   std::size_t shards = 16;
   /// During the schedule, hosts are also drained and change their weights.
   bool changes_shares = false;
-  /// Lost shards start empty at once, as in 0.7.0, and yet the checks of the defaults apply.
-  bool starts_lost_shards = false;
+  /// Changes the options, but not the checks, which shows that these can fail.
+  void (*weaken)(entity_config&) = nullptr;
 };
 
 struct entity_totals {

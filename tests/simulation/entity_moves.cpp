@@ -79,15 +79,18 @@ BOOST_AUTO_TEST_CASE(the_defaults_lose_a_write_only_when_an_operator_accepts_it)
   BOOST_TEST(totals_of(entity_schedule::outages, 8).accepted_shards > 0U);
 }
 
-BOOST_AUTO_TEST_CASE(that_check_fails_if_lost_shards_start_empty) {
-  std::size_t failed_seeds = 0;
-  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
-    simulator nodes{seed};
-    const auto totals = run_entities(nodes, entity_schedule::outages, {.starts_lost_shards = true});
-    BOOST_TEST((totals.losses == 0 || !nodes.violations().empty()), "seed " << seed);
-    failed_seeds += totals.losses > 0 ? 1 : 0;
+BOOST_AUTO_TEST_CASE(that_check_fails_without_a_replica_and_if_lost_shards_start_empty) {
+  for (const auto weaken : {+[](entity_config& config) { config.replicas = 0; },
+                            +[](entity_config& config) { config.accepts_loss = true; }}) {
+    std::size_t failed_seeds = 0;
+    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+      simulator nodes{seed};
+      const auto totals = run_entities(nodes, entity_schedule::outages, {.weaken = weaken});
+      BOOST_TEST((totals.losses == 0 || !nodes.violations().empty()), "seed " << seed);
+      failed_seeds += totals.losses > 0 ? 1 : 0;
+    }
+    BOOST_TEST(failed_seeds > 0U);
   }
-  BOOST_TEST(failed_seeds > 0U);
 }
 
 BOOST_AUTO_TEST_CASE(requests_messages_and_transactions_take_effect_once) {

@@ -62,10 +62,8 @@ constexpr std::chrono::milliseconds stats_delay{500};
 /// The regions whose executor this thread is. Such a thread must never wait for another executor.
 thread_local std::size_t executing_regions = 0;
 
-/// `checked_bytes_max` has an effect only without replicas.
 std::size_t default_replicas(const entity_options& options, const entity_kind_type& type) {
-  const bool is_always_serialized = options.checked_bytes_max == entity_options{}.checked_bytes_max;
-  return type.is_portable && !options.store && is_always_serialized ? 1 : 0;
+  return type.is_portable && !options.store ? 1 : 0;
 }
 
 entity_config entity_config_for(const config& node, const std::string& name,

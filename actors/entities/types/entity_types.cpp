@@ -87,7 +87,7 @@ expected<void> check_entity_options(const config& node, const std::string& name,
       || options.request_age_max.count() < 0)
     return invalid("`mailbox_max` and `running_bytes_max` must be 1 or more, and `request_age_max` "
                    "0ms or more");
-  if (type.make && !type.is_portable && (options.copies > 0 || options.store))
+  if (type.make && !type.is_portable && (options.copies > 0U || options.store))
     return invalid("`copies` and `store` need a state that has an `inspect`");
   if (type.make && options.remember && options.store
       && store_traits::of(options.store.get()).conditional == nullptr)

@@ -94,6 +94,11 @@ void shard_placement::set_members(const std::vector<placement_member>& members,
     for (auto& [id, other] : peers_)
       other.knows_self = false;
   }
+  // The owners have announced their first uses to other witnesses meanwhile.
+  if (was_dead && config_.refuses_lost_shards())
+    for (auto& entry : shards_)
+      if (entry.announced_use == shard_use::unused)
+        entry.announced_use = shard_use::unknown;
   // Nothing would keep these states from replacing what a successor has saved.
   if (was_dead && config_.store == store_kind::unconditional)
     for (const auto& entry : shards_)

@@ -128,7 +128,7 @@ BOOST_AUTO_TEST_CASE(have_a_default_replica_only_where_it_is_the_sole_protection
   BOOST_TEST(replicas("plain", make_sum, {}) == 1U);
   BOOST_TEST(replicas("volatile", make_sum, {.copies = 0}) == 0U);
   BOOST_TEST(replicas("transient", make_scratch, {}) == 0U);
-  BOOST_TEST(replicas("unchecked", make_sum, {.checked_bytes_max = 1024}) == 0U);
+  BOOST_TEST(replicas("unchecked", make_sum, {.checked_bytes_max = 1024}) == 1U);
   BOOST_TEST(replicas("stored", make_sum, {.store = nodes.store()}) == 0U);
   BOOST_TEST(replicas("behind", make_sum, {.store = nodes.store(), .save_after = 1s}) == 0U);
   BOOST_TEST(replicas("both", make_sum, {.copies = 2, .store = nodes.store(), .save_after = 1s})

@@ -122,7 +122,7 @@ BOOST_AUTO_TEST_CASE(outlast_all_processes_that_have_seen_the_crash) {
   use_shard();
   crash("ab", "c");
   for (const std::string pair : {"cd", "de", "ea", "ab"}) {
-    show(pair);
+    show({std::min(pair[0], pair[1]), std::max(pair[0], pair[1])});
     crash(pair.substr(0, 1), pair.substr(1));
     BOOST_TEST(ask(pair[1]) == "refused", pair);
     BOOST_TEST(lost_shards() == 1U);
@@ -200,6 +200,20 @@ BOOST_AUTO_TEST_CASE(are_noticed_because_no_use_precedes_its_announcement) {
   intercept = nullptr;
   pass(1s);
   BOOST_TEST(response == "1");
+}
+
+BOOST_AUTO_TEST_CASE(are_not_called_unused_by_a_witness_that_was_declared_dead) {
+  cfg.shards = 1;
+  show("abe", "abe", "ab");
+  show("abc", "abc", "ab");
+  cut("e");
+  BOOST_TEST(ask('c') == "1");
+  intercept = nullptr;
+  for (const char name : {'a', 'b', 'c'})
+    cores.erase(name);
+  started_after['e'] += 1min;
+  show("e");
+  BOOST_TEST(ask('e') == "refused");
 }
 
 BOOST_AUTO_TEST_CASE(are_only_reported_where_the_options_accept_them) {
