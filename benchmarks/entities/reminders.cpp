@@ -91,8 +91,8 @@ double heap_mib() {
 
 struct host {
   host(const std::string& type, const store_ptr& store)
-      : clocks(checked(
-          node.entities<std::int32_t>(type, make_alarm_clock, {.wait = 60s, .copies = 0, .store = store}))) {
+      : clocks(checked(node.entities<std::int32_t>(type, make_alarm_clock,
+                                                   {.wait = 60s, .copies = 0, .store = store}))) {
     start_and_join(node);
   }
 

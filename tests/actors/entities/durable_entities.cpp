@@ -276,7 +276,7 @@ BOOST_AUTO_TEST_CASE(fail_at_once_and_roll_back_if_their_state_cannot_be_written
 BOOST_AUTO_TEST_CASE(check_a_large_state_after_each_message_too) {
   counting_actor role;
   auto listener = role.in(*nodes[0]);
-  host(0, {});
+  host(0, {.copies = 0});
   const auto events = nodes[0]->subscribed();
   BOOST_TEST(ask(0, "anna", caf::add_atom{}, 600'000).value() == 1);
   BOOST_TEST(has_logged(events, "checked_bytes_max"));
@@ -300,14 +300,14 @@ BOOST_AUTO_TEST_CASE(check_a_large_state_after_each_message_too) {
 BOOST_AUTO_TEST_CASE(stay_active_with_an_unchecked_state_that_cannot_be_written) {
   counting_actor role;
   auto listener = role.in(*nodes[0]);
-  host(0, {.idle = 1s, .checked_bytes_max = 1024});
+  host(0, {.idle = 1s, .copies = 0, .checked_bytes_max = 1024});
   const auto events = nodes[0]->subscribed();
   BOOST_TEST(ask(0, "anna", caf::add_atom{}, 2000).value() == 1);
   BOOST_TEST(ask(0, "anna", caf::join_atom{}, listener).value() == 2);
   world.advance(5s);
   BOOST_TEST(has_logged(events, "stays active"));
   BOOST_TEST(ask(0, "anna", 0).value() == 2);
-  host(1, {});
+  host(1, {.copies = 0});
   BOOST_REQUIRE(facade(0).owner("ledger", std::string{"anna"}).value() == "a");
   const auto stopped = nodes[0]->stop();
   world.advance(5s);

@@ -148,6 +148,7 @@ BOOST_AUTO_TEST_CASE(happens_once_and_must_fit_the_handles) {
 
 BOOST_AUTO_TEST_CASE(reports_the_states_that_were_lost_with_the_only_host) {
   options.store = nullptr;
+  options.copies = 0;
   add_host();
   BOOST_TEST(call(accounts, 1, 5).value() == 5);
   const auto events = nodes[0]->subscribed();

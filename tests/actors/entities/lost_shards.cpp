@@ -77,25 +77,40 @@ std::string errors_of(const Action& action) {
 BOOST_AUTO_TEST_SUITE(lost_shards)
 
 BOOST_AUTO_TEST_CASE(do_not_follow_from_one_crash) {
-  summing_hosts cluster{2};
-  cluster.nodes.restart("host-2");
-  cluster.nodes.restart("host-1");
-  BOOST_TEST(cluster.count(7) == cluster.entities);
+  summing_hosts kit{2};
+  kit.nodes.restart("host-2");
+  kit.nodes.restart("host-1");
+  BOOST_TEST(kit.count(7) == kit.entities);
+}
+
+BOOST_AUTO_TEST_CASE(do_not_follow_from_a_rollout_of_the_replica_or_its_rollback) {
+  summing_hosts kit{2, {.copies = 0}};
+  const auto replace = [&](const node_id& host, const entity_options& options) {
+    kit.nodes.stop(host);
+    kit.nodes.restart(
+        host, [options](cluster& node) { return node.entities<int>("sum", make_sum, options); });
+    BOOST_TEST(kit.count(7) == kit.entities, host);
+  };
+  replace("host-1", {});
+  replace("host-2", {});
+  kit.nodes.restart("host-2");
+  replace("host-1", {.copies = 0});
+  replace("host-2", {.copies = 0});
 }
 
 BOOST_AUTO_TEST_CASE(refuse_requests_and_name_the_command_that_starts_them) {
-  summing_hosts cluster{1};
-  auto& nodes = cluster.nodes;
+  summing_hosts kit{1};
+  auto& nodes = kit.nodes;
   const std::string command = "`gossipctl entities accept-loss ";
   check_contains(errors_of([&] { nodes.restart("host-1"); }), command + "sum`");
   nodes.add_host();
   nodes.stop("host-1");
-  auto response = nodes.request<int>(cluster.sums, 0, 1);
+  auto response = nodes.request<int>(kit.sums, 0, 1);
   BOOST_TEST(not_delivered(response.error()));
   check_throws(command + "sum`", [&] { response.value(); });
 
-  const auto lost = cluster.lost_shards();
-  BOOST_TEST((lost > 0 && lost <= cluster.entities));
+  const auto lost = kit.lost_shards();
+  BOOST_TEST((lost > 0 && lost <= kit.entities));
   doctor_window<std::vector<entity_census>> window;
   std::vector<finding> findings;
   diagnose_entities(nodes.system(), window, false, findings);
@@ -106,15 +121,15 @@ BOOST_AUTO_TEST_CASE(refuse_requests_and_name_the_command_that_starts_them) {
   BOOST_TEST((nodes.node().accept_loss("other").error().code == errc::actor_not_found));
   BOOST_TEST((nodes.node().accept_loss("").error().code == errc::invalid_argument));
   BOOST_TEST(nodes.node().accept_loss("sum").value() == lost);
-  BOOST_TEST(cluster.count(0) == cluster.entities);
-  BOOST_TEST(cluster.lost_shards() == 0U);
+  BOOST_TEST(kit.count(0) == kit.entities);
+  BOOST_TEST(kit.lost_shards() == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(start_empty_and_are_printed_if_the_options_say_so) {
   for (const auto& options : std::vector<entity_options>{{.copies = 0}, {.accept_loss = true}}) {
-    summing_hosts cluster{1, options};
-    check_contains(errors_of([&] { cluster.nodes.restart("host-1"); }), "states are lost");
-    BOOST_TEST(cluster.count(0) == cluster.entities);
+    summing_hosts kit{1, options};
+    check_contains(errors_of([&] { kit.nodes.restart("host-1"); }), "states are lost");
+    BOOST_TEST(kit.count(0) == kit.entities);
   }
 }
 

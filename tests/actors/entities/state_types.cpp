@@ -165,7 +165,8 @@ BOOST_AUTO_TEST_CASE(a_last_message_still_replaces_a_plain_state) {
         [self](entity_ends) { return caf::make_message(caf::put_atom{}, compat::state_of(self)); },
         [self](caf::put_atom, int total) { compat::state_of(self) += 10 * total; }};
   };
-  BOOST_TEST(total_after_passivation("number", make) == 51);
+  BOOST_TEST(total_after_passivation("number", make, {.copies = 0}) == 51);
+  BOOST_TEST(total_after_passivation("replicated", make) == 6);
 }
 
 BOOST_AUTO_TEST_CASE(a_dropped_state_is_logged_unless_it_is_transient) {
@@ -178,11 +179,14 @@ BOOST_AUTO_TEST_CASE(a_dropped_state_is_logged_unless_it_is_transient) {
   };
   const auto events = nodes[0]->subscribed();
   BOOST_TEST(total_after_passivation("cache", make_total<cache>) == 1);
-  BOOST_TEST(total_after_passivation("handles", with_handles) == 1);
+  BOOST_TEST(total_after_passivation("handles", with_handles, {.copies = 0}) == 1);
   const auto warnings = events.told<gossip_input_refused>();
   BOOST_REQUIRE(warnings.size() == 1U);
   BOOST_TEST(
       (warnings[0].what == "handles" && mentions(warnings[0].reason, "holds actor handles")));
+  const auto replicated = facade(0).entities<std::string>("replicated", with_handles).value();
+  world.advance(1s);
+  BOOST_TEST(mentions(add(0, replicated, 1).text(), "actor handle"));
 }
 
 BOOST_AUTO_TEST_CASE(an_omitted_member_is_refused_unless_it_is_marked) {

@@ -127,7 +127,6 @@ BOOST_AUTO_TEST_CASE(outlast_all_processes_that_have_seen_the_crash) {
     BOOST_TEST(ask(pair[1]) == "refused", pair);
     BOOST_TEST(lost_shards() == 1U);
   }
-  BOOST_TEST(refused_shards == 1U, "only the first claimant reports it");
 }
 
 BOOST_AUTO_TEST_CASE(reach_a_member_that_has_joined_without_claiming) {
@@ -139,6 +138,7 @@ BOOST_AUTO_TEST_CASE(reach_a_member_that_has_joined_without_claiming) {
   pass(1s);
   crash("c", "d");
   BOOST_TEST(ask('d') == "refused");
+  BOOST_TEST(refused_shards == 1U, "a known loss is not reported again");
 }
 
 BOOST_AUTO_TEST_CASE(keep_a_host_from_leaving_until_a_successor_knows) {
