@@ -511,9 +511,9 @@ std::vector<admin_route> cluster_routes(admin_context& at) {
 /// Does the path belong to remote actors or entities? A node without them can then say so.
 bool needs_full_library(std::string_view path) {
   constexpr std::string_view resources[] = {
-      "actors",      "calls",          "drain", "entities",      "entity",         "feed",
-      "feed-events", "followers",      "hosts", "message-types", "messages",       "parked",
-      "purge",       "retry-messages", "top",   "traffic",       "wakeups-paused", "weight"};
+      "accept-loss",    "actors",    "calls",   "drain",          "entities", "entity", "feed",
+      "feed-events",    "followers", "hosts",   "message-types",  "messages", "parked", "purge",
+      "retry-messages", "top",       "traffic", "wakeups-paused", "weight"};
   constexpr std::string_view prefix = "/v1/";
   return path.starts_with(prefix)
          && std::ranges::count(resources,
