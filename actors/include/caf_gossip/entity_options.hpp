@@ -49,8 +49,8 @@ struct entity_options {
   /// the replicas.
   std::chrono::milliseconds wait{5000};
   /// The number of replicas: a state survives when this many hosts crash at once. The default is 1,
-  /// but 0 with a store, a transient state or `checked_bytes_max`. Without a store, 0 makes the
-  /// state volatile: it starts empty after a crash. Write-through needs none, and ignores it.
+  /// but 0 with a store or a transient state. Without a store, 0 makes the state volatile: it
+  /// starts empty after a crash. Write-through needs none, and ignores it.
   std::optional<std::size_t> copies{};
   /// A response waits until the replicas have what the request has changed. Otherwise a crash can
   /// lose acknowledged changes.
@@ -76,9 +76,8 @@ struct entity_options {
   bool remember = false;
   /// A rebalance waits at most this long for an entity that awaits responses.
   std::chrono::milliseconds handoff_timeout{std::chrono::minutes{1}};
-  /// Without a store and replicas, a larger state is not serialized after each message, but only
+  /// With `copies = 0` and no store, a larger state is not serialized after each message, but only
   /// for its passivation. That is faster, but a failure then rolls back more than one message.
-  /// Setting it makes `copies` default to 0.
   std::size_t checked_bytes_max = std::numeric_limits<std::size_t>::max();
   /// The version of the state type. It is saved with each state. Raise it with each change of the
   /// type, and add an upgrade.
