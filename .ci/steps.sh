@@ -161,7 +161,11 @@ sweep() { # <scenario> <seeds for a release> <seeds at night>
 
 step_chaos() { sweep chaos 100 1000; }
 step_discovery() { sweep discovery 300 6000; }
-step_entities() { sweep entities 500 10000; }
+
+step_entities() {
+  sweep entities 500 10000
+  sweep outages 100 2000
+}
 
 step_effects() {
   sweep effects 500 10000

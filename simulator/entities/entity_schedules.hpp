@@ -35,9 +35,8 @@ enum class entity_schedule : std::uint8_t {
   outages,
 };
 
-inline constexpr std::uint8_t entity_schedule_count = 9;
-/// Those before `outages` also run with a store.
-inline constexpr std::uint8_t store_schedule_count = 8;
+/// Seeds take the schedules before `outages` in turn, because these suit every configuration.
+inline constexpr std::uint8_t entity_schedule_count = 8;
 /// A minority of two hosts must leave a majority.
 inline constexpr std::uint32_t schedule_hosts_min = 5;
 

@@ -94,7 +94,7 @@ BOOST_AUTO_TEST_CASE(that_check_fails_without_a_replica_and_if_lost_shards_start
 }
 
 BOOST_AUTO_TEST_CASE(requests_messages_and_transactions_take_effect_once) {
-  for (std::uint8_t seed = 0; seed < store_schedule_count; ++seed) {
+  for (std::uint8_t seed = 0; seed < entity_schedule_count; ++seed) {
     simulator nodes{seed};
     const auto totals = run_effects(nodes, static_cast<entity_schedule>(seed));
     for (const auto& violation : nodes.violations())

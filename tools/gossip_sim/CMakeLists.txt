@@ -59,6 +59,7 @@ if(CAF_GOSSIP_TESTS)
   # A short leave abandons an activation that waits for a worker.
   caf_gossip_scenario(sagas.starved --seed 577683080)
   caf_gossip_scenario(entities --seeds 10)
+  caf_gossip_scenario(outages --nodes 8 --seeds 2)
   # A host loses a shard while it writes the second crash mark of a harmless reminder.
   caf_gossip_scenario(entities.mark --seed 526344748)
   caf_gossip_scenario(entities.hosts --nodes 15 --seeds 2)

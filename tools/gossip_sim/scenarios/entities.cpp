@@ -22,19 +22,8 @@ void add_control_traffic(const std::string& name, test::control_traffic traffic,
   result.add(name + " bytes", static_cast<double>(traffic.bytes), "bytes");
 }
 
-} // namespace
-
-void run_placement(test::simulator& world, const options& how, outcome& result) {
-  if (!start_cluster(world, how, result))
-    return;
-  world.network.loss = 0;
-  for (const auto& [event, traffic] :
-       test::run_placement(world, scale_of(how, shard_count), how.write_through))
-    add_control_traffic(event, traffic, result);
-}
-
-void run_entity_schedule(test::simulator& world, const options& how, outcome& result) {
-  const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
+void measure_entities(test::simulator& world, test::entity_schedule which, const options& how,
+                      outcome& result) {
   const auto shards = std::min(std::size_t{16} * (how.nodes / 5), shard_count);
   auto scale = scale_of(how, shards);
   scale.changes_shares = result.seed / 100 % 2 == 1;
@@ -54,8 +43,28 @@ void run_entity_schedule(test::simulator& world, const options& how, outcome& re
   add_control_traffic("control", totals.traffic, result);
 }
 
+} // namespace
+
+void run_placement(test::simulator& world, const options& how, outcome& result) {
+  if (!start_cluster(world, how, result))
+    return;
+  world.network.loss = 0;
+  for (const auto& [event, traffic] :
+       test::run_placement(world, scale_of(how, shard_count), how.write_through))
+    add_control_traffic(event, traffic, result);
+}
+
+void run_entity_schedule(test::simulator& world, const options& how, outcome& result) {
+  const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
+  measure_entities(world, which, how, result);
+}
+
+void run_outages(test::simulator& world, const options& how, outcome& result) {
+  measure_entities(world, test::entity_schedule::outages, how, result);
+}
+
 void run_effect_schedule(test::simulator& world, const options& how, outcome& result) {
-  const auto which = static_cast<test::entity_schedule>(result.seed % test::store_schedule_count);
+  const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
   const auto totals = test::run_effects(world, which, how.nodes);
   result.add("answered requests", static_cast<double>(totals.requests), "", true);
   result.add("transactions", static_cast<double>(totals.transactions), "", true);

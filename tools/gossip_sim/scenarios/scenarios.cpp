@@ -47,7 +47,7 @@ constexpr honored_options of_placement{.loss = false,
                                        .host_settings = true,
                                        .without_state = false};
 
-constexpr std::array<scenario, 26> scenarios{{
+constexpr std::array<scenario, 27> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},
     {"kill", "a process is killed: failure detection time", 100, 0, true, run_kill},
     {"host-loss", "a host disappears: failure detection time", 100, 0, true, run_host_loss},
@@ -80,6 +80,8 @@ constexpr std::array<scenario, 26> scenarios{{
      true, run_clocks, without_loss},
     {"entities", "entities under load during joins, leaves, crashes and partitions", 5, 0, false,
      run_entity_schedule, of_entities},
+    {"outages", "entities with default options while all hosts but one crash", 5, 0, false,
+     run_outages, of_entities},
     {"effects", "keyed requests, durable messages and transactions under the same faults", 5, 0,
      false, run_effect_schedule, of_effects},
     {"backlog", "hosts start with many waiting durable messages: delivery time of new messages", 5,
