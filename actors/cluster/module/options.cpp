@@ -81,12 +81,20 @@ caf::config_value parse_anything(std::string_view text) {
       return to_caf_value(value);
   if (auto value = compat::parse_as<cli_type<Field>>(text))
     return std::move(*value);
-  // CAF 0.17 ends a string without quotes at its own punctuation, such as '=' and '['.
-  if constexpr (std::is_same_v<Field, std::vector<std::string>>)
-    return to_caf_value(detail::split_list(text));
   if (auto value = caf::config_value::parse(view(text)))
     return std::move(*value);
   return caf::config_value{std::string{text}};
+}
+
+/// CAF only unquotes the entries, because it would end the others at its own punctuation, such as
+/// '=' and '['.
+template <>
+caf::config_value parse_anything<std::vector<std::string>>(std::string_view text) {
+  caf::config_value::list entries;
+  for (const auto entry : detail::split_list(text))
+    entries.push_back(entry.starts_with('"') ? parse_anything<std::string>(entry)
+                                             : caf::config_value{std::string{entry}});
+  return caf::config_value{std::move(entries)};
 }
 
 /// Lets every value through, because CAF's own errors do not say what is allowed: `read_config`

@@ -63,25 +63,32 @@ std::string problem_of_item(const setting& entry, std::string_view item) {
   return item.empty() ? "is empty" : "does not have that form";
 }
 
+/// Returns the position of the first comma outside double quotes, or the size of `text`.
+std::size_t end_of_item(std::string_view text) {
+  bool is_quoted = false;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '"')
+      is_quoted = !is_quoted;
+    else if (is_quoted && text[i] == '\\')
+      ++i;
+    else if (!is_quoted && text[i] == ',')
+      return i;
+  }
+  return text.size();
+}
+
 } // namespace
 
-std::vector<std::string> split_list(std::string_view text) {
+std::vector<std::string_view> split_list(std::string_view text) {
   text = trimmed(text);
   if (text.starts_with('[') && text.ends_with(']'))
     text = text.substr(1, text.size() - 2);
-  std::vector<std::string> items;
-  bool is_quoted = false;
-  for (std::size_t begin = 0, end = 0; end <= text.size(); ++end) {
-    if (end < text.size() && text[end] == '"')
-      is_quoted = !is_quoted;
-    if (end < text.size() && (is_quoted || text[end] != ','))
-      continue;
-    const auto item = trimmed(text.substr(begin, end - begin));
-    if (item.size() >= 2 && item.starts_with('"') && item.ends_with('"'))
-      items.emplace_back(item.substr(1, item.size() - 2));
-    else if (!item.empty())
-      items.emplace_back(item);
-    begin = end + 1;
+  std::vector<std::string_view> items;
+  while (!text.empty()) {
+    const auto end = end_of_item(text);
+    if (const auto item = trimmed(text.substr(0, end)); !item.empty())
+      items.push_back(item);
+    text.remove_prefix(std::min(end + 1, text.size()));
   }
   return items;
 }

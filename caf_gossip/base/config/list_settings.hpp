@@ -10,8 +10,8 @@
 namespace caf_gossip::detail {
 
 /// Reads `a,b` or `[a, b]`. An entry may have any character, such as the brackets of `[::1]:4711`.
-/// Commas between double quotes separate nothing.
-[[nodiscard]] std::vector<std::string> split_list(std::string_view text);
+/// Commas between double quotes separate nothing. The entries keep their quotes and escapes.
+[[nodiscard]] std::vector<std::string_view> split_list(std::string_view text);
 
 /// Returns a clause such as "; entry 2, 'a b', contains a space" for the first invalid entry of a
 /// list. Returns "" if there is none, and for other values.

@@ -94,25 +94,6 @@ std::string parse_text(std::string_view text) {
   return std::string{text};
 }
 
-std::vector<std::string> parse_texts(std::string_view text) {
-  // "[::1]:7946" is one address.
-  if (text.starts_with('[') && text.ends_with(']'))
-    text = text.substr(1, text.size() - 2);
-  std::vector<std::string> texts;
-  bool is_quoted = false;
-  std::size_t begin = 0;
-  for (std::size_t end = 0; end <= text.size(); ++end) {
-    is_quoted ^= end < text.size() && text[end] == '"';
-    if (end < text.size() && (is_quoted || text[end] != ','))
-      continue;
-    const auto item = text.substr(begin, end - begin);
-    if (const auto first = item.find_first_not_of(' '); first != std::string_view::npos)
-      texts.push_back(parse_text(item.substr(first, item.find_last_not_of(' ') + 1 - first)));
-    begin = end + 1;
-  }
-  return texts;
-}
-
 /// For a service named "gossip", Kubernetes sets GOSSIP_PORT to a URL such as tcp://10.0.0.1:7946,
 /// and for "gossip-actors" it sets GOSSIP_ACTORS_PORT.
 std::string declared_name(std::string_view group, std::string_view name) {

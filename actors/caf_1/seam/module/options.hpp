@@ -28,16 +28,13 @@ inline constexpr const char* file_syntax = "group { name = value } blocks and # 
   return text;
 }
 
-/// Both accept what CAF 0.17 does: quotes are optional, and so are the brackets of a list.
+/// Quotes are optional, as with CAF 0.17.
 [[nodiscard]] std::string parse_text(std::string_view text);
-[[nodiscard]] std::vector<std::string> parse_texts(std::string_view text);
 
 template <class T>
 [[nodiscard]] std::optional<caf::config_value> parse_as(std::string_view text) {
   if constexpr (std::is_same_v<T, std::string>)
     return caf::config_value{parse_text(text)};
-  else if constexpr (std::is_same_v<T, std::vector<std::string>>)
-    return caf::config_value{parse_texts(text)};
   else
     return std::nullopt;
 }

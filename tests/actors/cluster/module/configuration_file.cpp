@@ -259,16 +259,20 @@ BOOST_AUTO_TEST_CASE(is_overridden_by_all_values_of_a_repeated_list_option) {
   BOOST_TEST((taken().seeds == list{"code:1"}), "the program has replaced them");
 }
 
-BOOST_AUTO_TEST_CASE(takes_labels_without_quotes_from_the_command_line) {
+BOOST_AUTO_TEST_CASE(takes_labels_without_quotes) {
   using list = std::vector<std::string>;
-  const std::pair<std::string, list> forms[] = {{"gpu=a100", {"gpu=a100"}},
-                                                {"a=1,b=x=y", {"a=1", "b=x=y"}},
-                                                {"[a=1, b=]", {"a=1", "b="}},
-                                                {R"(["a=1,2"])", {"a=1,2"}}};
+  const std::pair<std::string, list> forms[] = {
+      {"gpu=a100", {"gpu=a100"}},
+      {"a=1,b=x=y", {"a=1", "b=x=y"}},
+      {"[a=1, b=]", {"a=1", "b="}},
+      {R"(["a=1,2"])", {"a=1,2"}},
+      {R"("a=\",",b=[2],c=3)", {"a=\",", "b=[2]", "c=3"}}};
   for (const auto& [text, labels] : forms) {
     BOOST_REQUIRE(read("", {"--gossip.labels=" + text}));
     BOOST_TEST((taken().labels == labels), text);
   }
+  BOOST_REQUIRE(read("[gossip]\nlabels=\"a=1,b=2\"\nroles=\"x, y\"\n"));
+  BOOST_TEST((taken().labels == list{"a=1", "b=2"} && taken().roles == list{"x", "y"}));
 }
 
 BOOST_AUTO_TEST_CASE(takes_the_same_lists_from_each_source) {
