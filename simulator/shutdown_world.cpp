@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <optional>
 #include <utility>
 
 #include "caf_gossip/base/random.hpp"
@@ -48,7 +49,8 @@ private:
   static constexpr millis latency_max{20};
   static constexpr millis gossip_max{100};
   static constexpr millis handler_max{200};
-  static constexpr millis migration_max{800};
+  static constexpr millis shard_time_max{400};
+  static constexpr std::uint64_t shards_max = 16;
   static constexpr millis hang{60'000};
   static constexpr time_point traffic_end{millis{6'000}};
 
@@ -70,8 +72,11 @@ private:
     bool is_running = true;
     bool acknowledges = true;
     bool has_singleton = true;
-    time_point migrated_at = never;
-    millis limit{5'000};
+    bool has_hurried = false;
+    /// When each shard has migrated, in ascending order. Drawn when the migration begins.
+    std::optional<std::vector<time_point>> migrated_at;
+    std::uint64_t responses_sent = 0;
+    drain_limits limits{millis{10'000}, millis{1'000}, singleton_time_min};
     time_point begun = never;
     time_point singleton_signalled = never;
     time_point armed = never;
@@ -87,12 +92,14 @@ private:
     node.to[self].is_closed = true;
     later(self, {}, [=, this] { send_request(self); });
     if (self == 0 || (self + 1 < nodes_.size() && random_.below(2) == 0)) {
-      if (has_faults_)
-        node.limit = random_.below(8) == 0 ? millis{0} : up_to(millis{3'000});
+      if (auto& limits = node.limits; has_faults_) {
+        limits.drain = random_.below(8) == 0 ? millis{0} : up_to(millis{6'000});
+        limits.stall = random_.below(3) == 0 ? limits.drain : up_to(limits.drain / 2);
+      }
       const auto start = up_to(millis{1'000});
       later(self, start, [=, this] { begin(self); });
       if (is_faulty())
-        later(self, start + up_to(node.limit), [=, this] { begin(self); });
+        later(self, start + up_to(node.limits.drain), [=, this] { begin(self); });
     } else {
       node.acknowledges = random_.below(3) != 0;
     }
@@ -149,6 +156,7 @@ private:
     check(has_faults_ || nodes_[self].singleton_signalled == never, self,
           "has got a request after it has stopped its singleton");
     later(self, is_faulty(64) ? hang : up_to(handler_max), [=, this] {
+      ++nodes_[self].responses_sent;
       transmit(self, requester, [=, this] {
         ++totals_.responses;
         --nodes_[requester].to[self].in_flight;
@@ -189,7 +197,22 @@ private:
     auto& node = nodes_[self];
     node.begun = now_;
     node.singleton_signalled = never;
-    node.core.begin({node.limit, node.limit, singleton_time_min}, now_);
+    node.has_hurried = false;
+    node.core.begin(node.limits, now_);
+  }
+
+  [[nodiscard]] std::size_t shards_left(const model_node& node) const {
+    if (!node.migrated_at)
+      return shards_max;
+    return static_cast<std::size_t>(node.migrated_at->end()
+                                    - std::ranges::upper_bound(*node.migrated_at, now_));
+  }
+
+  [[nodiscard]] drain_sample sample(const model_node& node) const {
+    drain_sample result{.entity_backlog = shards_left(node), .responses_sent = node.responses_sent};
+    for (const auto& out : node.to)
+      result.requests_in_flight += out.in_flight;
+    return result;
   }
 
   void complete(std::size_t self, graceful_shutdown::task_id task) {
@@ -203,6 +226,8 @@ private:
     auto& node = nodes_[self];
     if (!node.is_running)
       return;
+    if (node.core.is_sample_due(now_))
+      node.core.observe(sample(node), now_);
     while (const auto step = node.core.next_step(now_))
       execute(self, *step);
     const auto deadline = node.core.next_deadline();
@@ -216,9 +241,7 @@ private:
       case shutdown_step::hand_over_entities:
         return hand_over_entities(self);
       case shutdown_step::end_migration:
-        lose(self, nodes_[self].migrated_at > now_ ? 1 : 0, "entity states");
-        nodes_[self].migrated_at = now_;
-        return;
+        return end_migration(self);
       case shutdown_step::drain_peers:
         return drain_peers(self);
       case shutdown_step::stop_singletons:
@@ -228,21 +251,38 @@ private:
       case shutdown_step::finish:
         return finish(self);
       case shutdown_step::hurry_entities:
-        return;
+        return check(!std::exchange(nodes_[self].has_hurried, true), self, "hurries twice");
     }
   }
 
   void hand_over_entities(std::size_t self) {
     auto& node = nodes_[self];
-    if (node.migrated_at == never)
-      node.migrated_at = now_ + (is_faulty() ? hang : up_to(migration_max));
-    later(self, std::max(node.migrated_at, now_) - now_,
+    auto times = node.migrated_at.value_or(std::vector{now_});
+    for (auto rest = node.migrated_at ? 0 : random_.below(shards_max); rest > 0; --rest)
+      times.push_back(times.back() + (is_faulty(24) ? hang : up_to(shard_time_max)));
+    later(self, std::max(times.back(), now_) - now_,
           [this, self, task = node.core.add_task()] { complete(self, task); });
+    node.migrated_at = std::move(times);
+  }
+
+  /// The requests that a node serves meanwhile must not prolong a migration that has stalled.
+  void end_migration(std::size_t self) {
+    auto& node = nodes_[self];
+    auto progress = node.begun;
+    for (const auto time : node.migrated_at.value_or(std::vector<time_point>{}))
+      progress = time <= now_ ? std::max(progress, time) : progress;
+    if (shards_left(node) > 0) {
+      lose(self, 1, "entity states");
+      totals_.stalls += now_ < node.begun + node.limits.drain ? 1 : 0;
+      check(now_ <= progress + graceful_shutdown::sample_interval + node.limits.stall, self,
+            "has waited too long for a stalled migration");
+    }
+    node.migrated_at = std::vector{now_};
   }
 
   void drain_peers(std::size_t self) {
     auto& node = nodes_[self];
-    check(node.migrated_at <= now_, self, "drains while its entities migrate");
+    check(shards_left(node) == 0, self, "drains while its entities migrate");
     for (std::size_t peer = 0; peer < nodes_.size(); ++peer) {
       if (node.to[peer].is_closed)
         continue;
@@ -291,9 +331,11 @@ private:
     const auto& node = nodes_[self];
     const auto elapsed = now_ - node.begun;
     ++totals_.shutdowns;
-    totals_.timeouts += elapsed >= node.limit ? 1 : 0;
-    check(elapsed <= node.limit + singleton_time_min, self, "finishes too late");
-    check(has_faults_ || elapsed < node.limit, self, "has waited for its limit without a fault");
+    totals_.timeouts += elapsed >= node.limits.drain ? 1 : 0;
+    totals_.prolonged += elapsed > node.limits.stall + singleton_time_min ? 1 : 0;
+    check(elapsed <= node.limits.drain + singleton_time_min, self, "finishes too late");
+    check(has_faults_ || elapsed < node.limits.drain, self,
+          "has waited for its limit without a fault");
     check(node.singleton_signalled != never
               && (!node.has_singleton || now_ >= node.singleton_signalled + singleton_time_min),
           self, "has given its singleton too little time");

@@ -23,6 +23,10 @@ struct shutdown_totals {
   std::uint64_t shutdowns = 0;
   /// Shutdowns that took at least their limit.
   std::uint64_t timeouts = 0;
+  /// Shutdowns that progress has kept going for longer than their `stall`.
+  std::uint64_t prolonged = 0;
+  /// Migrations that were given up before the limit, because they made no progress.
+  std::uint64_t stalls = 0;
   std::uint64_t responses = 0;
   std::uint64_t unacknowledged_drains = 0;
   /// Requests, one-way messages and entity states.

@@ -424,7 +424,10 @@ void simulator::handed_over(std::uint32_t number) {
 
 void simulator::take(sim_node& who, stop_step step) {
   if (step == stop_step::hand_over) {
-    on_hand_over&& who.core->may_await_peers() ? on_hand_over(who) : handed_over(who.number);
+    if (on_hand_over && who.core->may_await_peers())
+      on_hand_over(who);
+    else
+      handed_over(who.number);
   } else if (step == stop_step::leave) {
     call(who.number,
          [](sim_node& same, time_point now) { (void)same.membership->leave_cluster(now); });

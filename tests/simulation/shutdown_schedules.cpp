@@ -17,6 +17,8 @@ shutdown_totals run_seeds(shutdown_faults faults) {
       BOOST_FAIL("seed " << seed << ": " << totals.violations.front());
     sum.shutdowns += totals.shutdowns;
     sum.timeouts += totals.timeouts;
+    sum.prolonged += totals.prolonged;
+    sum.stalls += totals.stalls;
     sum.responses += totals.responses;
     sum.unacknowledged_drains += totals.unacknowledged_drains;
     sum.losses += totals.losses;
@@ -33,6 +35,7 @@ BOOST_AUTO_TEST_CASE(lose_nothing_without_faults) {
   BOOST_TEST(sum.losses == 0U);
   BOOST_TEST(sum.timeouts == 0U);
   BOOST_TEST(sum.shutdowns > 700U);
+  BOOST_TEST(sum.prolonged > 300U);
   BOOST_TEST(sum.responses > 10'000U);
   BOOST_TEST(sum.unacknowledged_drains > 100U);
 }
@@ -42,6 +45,7 @@ BOOST_AUTO_TEST_CASE(finish_in_time_under_faults) {
   BOOST_TEST(sum.shutdowns > 600U);
   BOOST_TEST(sum.timeouts > 100U);
   BOOST_TEST(sum.timeouts < sum.shutdowns);
+  BOOST_TEST(sum.stalls > 50U);
   BOOST_TEST(sum.losses > 100U);
 }
 
