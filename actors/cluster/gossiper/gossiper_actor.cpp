@@ -291,10 +291,9 @@ template <class... Answer, class Handle, class Message>
 void gossiper_actor::have_done(stop_step step, const Handle& by, milliseconds limit, Message what) {
   compat::request(this, by, limit + answer_grace, what)
       .then([this, step](const Answer&...) { done(step); },
-            [this, step](caf::error& why) {
-              // A slow application is no fault of the node, but lost entity states are.
-              if (step != stop_step::hand_over || why == errc::invalid_state)
-                stop_error_ = why;
+            [this, step](caf::error& failure) {
+              if (!stop_error_) // The first error may name lost entity states.
+                stop_error_ = failure;
               done(step);
             });
 }
