@@ -13,6 +13,7 @@
 #include "actors/cluster/common/error.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
+#include "caf_gossip/ask_all.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
 #include "caf_gossip/state/store/key.hpp"
@@ -92,6 +93,19 @@ BOOST_AUTO_TEST_CASE(are_found_and_answer) {
   BOOST_REQUIRE(found.has_value());
   BOOST_TEST(ask(cluster[1], *found, 1).value() == 2);
   BOOST_TEST(cluster[1].facade().find("adder").error().code == errc::wrong_interface);
+}
+
+BOOST_AUTO_TEST_CASE(are_all_asked_by_a_node_that_is_still_joining) {
+  reaching_hosts cluster{1};
+  const auto adding = cluster[0].sys().spawn<caf::hidden>(any, 1);
+  BOOST_REQUIRE(cluster[0].facade().publish("adder", adding).has_value());
+  host newcomer{{{"seeds", list({cluster[0].address()})}}, true};
+  auto node = newcomer.facade();
+  BOOST_TEST(node.ask_all<int>("adder", patience, 1).error().code == errc::not_started);
+  BOOST_REQUIRE(node.start().has_value());
+  const auto responses = node.ask_all<int>("adder", patience, 1).value();
+  BOOST_REQUIRE(responses.size() == 1U);
+  BOOST_TEST(responses.front().result.value() == 2);
 }
 
 BOOST_AUTO_TEST_CASE(that_block_hold_up_no_actor_that_they_have_woken) {
