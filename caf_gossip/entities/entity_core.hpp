@@ -113,6 +113,10 @@ public:
   [[nodiscard]] std::size_t handoff_backlog() const {
     return 2 * host_.table().size() + host_.table().states() + placement_.shards_held();
   }
+  /// Does this member keep shards that a living host can still take over?
+  [[nodiscard]] bool awaits_hosts() const {
+    return standing_.may_run && placement_.has_hosts() && !placement_.is_empty();
+  }
   /// Counts the work that this leave has cut off, or is about to.
   [[nodiscard]] std::size_t unfinished_work() { return host_.work().unfinished(); }
   /// The time for the leave is over. Returns how many states are neither handed over nor saved.

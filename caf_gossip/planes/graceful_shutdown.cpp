@@ -34,7 +34,9 @@ void graceful_shutdown::begin(const drain_limits& limits, time_point now) {
   limits_ = limits;
   steps_taken_ = 0;
   deadline_max_ = now + clamp_limit(limits.drain);
-  next_sample_ = hurry_at_ = limits.stall < limits.drain ? now : never;
+  const bool may_stall = limits.stall < limits.drain;
+  next_sample_ = may_stall ? now : never;
+  hurry_at_ = may_stall ? now + clamp_limit(limits.stall) / 2 : never;
   last_sample_.reset();
   postpone_deadline(now);
   pending_.clear();
@@ -44,8 +46,11 @@ void graceful_shutdown::begin(const drain_limits& limits, time_point now) {
 
 void graceful_shutdown::observe(drain_sample sample, time_point now) {
   assert(is_sample_due(now));
-  if (std::exchange(has_completed_, false) || shows_progress(sample))
+  const bool has_progressed = std::exchange(has_completed_, false) || shows_progress(sample);
+  if (has_progressed || (sample.awaits_hosts && phase_ == shutdown_phase::migrating))
     postpone_deadline(now);
+  if (has_progressed && hurry_at_ != never)
+    hurry_at_ = now + clamp_limit(limits_.stall) / 2;
   if (last_sample_)
     sample.entity_backlog = std::min(sample.entity_backlog, last_sample_->entity_backlog);
   last_sample_ = sample;
@@ -64,10 +69,7 @@ bool graceful_shutdown::shows_progress(const drain_sample& sample) const {
 }
 
 void graceful_shutdown::postpone_deadline(time_point now) {
-  const auto stall = clamp_limit(limits_.stall);
-  deadline_ = std::min<time_point>(now + stall, deadline_max_);
-  if (hurry_at_ != never)
-    hurry_at_ = now + stall / 2;
+  deadline_ = std::min<time_point>(now + clamp_limit(limits_.stall), deadline_max_);
 }
 
 std::optional<shutdown_step> graceful_shutdown::next_step(time_point now) {

@@ -81,6 +81,10 @@ struct drain_sample {
   std::uint64_t responses_sent = 0;
   /// Requests of this node. They count once it sends no new requests.
   std::size_t requests_in_flight = 0;
+  /// Any `entity_core::awaits_hosts`. The hosts first copy replicas to each other, which this node
+  /// cannot see. So this counts as progress of the migration, but does not postpone
+  /// `hurry_entities`. The failure detector ends the wait for a host that has failed.
+  bool awaits_hosts = false;
 };
 
 class graceful_shutdown {

@@ -161,6 +161,13 @@ BOOST_AUTO_TEST_CASE(ends_at_its_limit_in_spite_of_progress) {
   BOOST_TEST((times.hurried == duration::max() && times.finished == 20s));
 }
 
+BOOST_AUTO_TEST_CASE(hurries_but_keeps_migrating_while_a_host_can_take_its_shards) {
+  const auto awaiting = [](std::size_t second) { return drain_sample{.awaits_hosts = second < 7}; };
+  const auto times = run_stuck_drain(shutdown_phase::migrating, awaiting);
+  BOOST_TEST((times.hurried == 1500ms && times.finished == 9980ms));
+  BOOST_TEST((run_stuck_drain(shutdown_phase::draining, awaiting).finished == 3s));
+}
+
 BOOST_AUTO_TEST_CASE(takes_the_load_of_a_running_node_for_no_progress) {
   const auto times = run_stuck_drain(shutdown_phase::migrating, [](std::size_t second) {
     return drain_sample{10 + second % 2, 0, second, 100 - second};

@@ -39,6 +39,7 @@ drain_sample shutdown_driver::sample() const {
   for (const auto& type : deps_.entities.all())
     type.region->decide([&result](const entity_core& core, time_point) {
       result.entity_backlog += core.handoff_backlog();
+      result.awaits_hosts = result.awaits_hosts || core.awaits_hosts();
     });
   for (const auto& peer : deps_.wire.peers()) {
     result.requests_in_flight += peer->requests_in_flight();

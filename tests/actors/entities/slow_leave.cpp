@@ -55,6 +55,21 @@ struct leaving_host : entity_fixture {
     return ids;
   }
 
+  /// Writes 7 to each of 60 entities, and lets the second node leave while `fault` lasts.
+  template <class Fault>
+  void check_outlasts(const entity_options& options, const Fault& fault) {
+    run_on_all(options);
+    for (int i = 0; i < 60; ++i)
+      add(0, name(i), 7);
+    fault(nodes[2]->sys().node());
+    const auto left = nodes[1]->stop();
+    world.advance(8s);
+    world.wires->go_on();
+    world.advance(10s);
+    BOOST_TEST((left.arrived() && left.code() == errc::none), left.text());
+    BOOST_TEST(!has_printed("the leave has failed"), output.text());
+  }
+
   void respond_each_second(std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) {
       world.advance(1s);
@@ -81,6 +96,24 @@ BOOST_AUTO_TEST_CASE(waits_while_entities_migrate) {
     BOOST_TEST(add(0, id, 0) == 8);
   BOOST_TEST(!has_printed("the leave has failed"), output.text());
   BOOST_TEST(nodes[1]->owner().supervision().result().has_value());
+}
+
+BOOST_AUTO_TEST_CASE(waits_for_a_host_that_is_slow_to_read) {
+  check_outlasts({.copies = 0}, [this](const caf::node_id& host) {
+    world.wires->stalled.insert(host);
+    world.wires->busy.insert(host);
+  });
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(0, name(i), 0) == 7);
+}
+
+BOOST_AUTO_TEST_CASE(waits_until_a_host_that_has_crashed_is_declared_dead) {
+  check_outlasts({}, [this](const caf::node_id& host) {
+    cut_off(2);
+    world.wires->silent.insert(host);
+  });
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(0, name(i), 0) == 7);
 }
 
 BOOST_AUTO_TEST_CASE(migrates_stalled_entities_within_the_leave_timeout) {
