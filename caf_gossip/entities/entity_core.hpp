@@ -3,6 +3,7 @@
 /// Not thread-safe. Inputs append actions, which the shell takes and executes in order.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -113,9 +114,14 @@ public:
   [[nodiscard]] std::size_t handoff_backlog() const {
     return 2 * host_.table().size() + host_.table().states() + placement_.shards_held();
   }
-  /// Does this member keep shards that a living host can still take over?
+  /// Does this member keep shards that another living host can still take over?
   [[nodiscard]] bool awaits_hosts() const {
-    return standing_.may_run && placement_.has_hosts() && !placement_.is_empty();
+    // A view that is kept for lack of states can still list this member as a host.
+    const auto is_successor = [this](const placement_member& entry) {
+      return entry.is_host && entry.member != standing_.self;
+    };
+    return standing_.may_run && std::ranges::any_of(standing_.living, is_successor)
+           && !placement_.is_empty();
   }
   /// Counts the work that this leave has cut off, or is about to.
   [[nodiscard]] std::size_t unfinished_work() { return host_.work().unfinished(); }
