@@ -150,7 +150,7 @@ void ask_all(
 struct stage {
   explicit stage(std::size_t with_copies) : copies(with_copies) {
     std::fill(shared->runs.begin(), shared->runs.end(), 0);
-    if (!node.start())
+    if (!node.start() || !node.await_joined(60s))
       throw std::runtime_error{"the node does not start"};
   }
 

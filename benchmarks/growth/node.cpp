@@ -118,6 +118,8 @@ caf::behavior observer(caf::event_based_actor* self, const std::vector<caf::acto
 
 /// Do so many hosts run all shards of all types, and does none migrate?
 bool is_settled(const caf_gossip::cluster& node, std::size_t hosts, std::size_t types) {
+  if (!node.is_joined())
+    return false;
   const auto all = checked(node.entities_of());
   std::uint64_t shards = 0;
   for (const auto& host : all) {

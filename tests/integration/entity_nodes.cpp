@@ -121,6 +121,7 @@ BOOST_AUTO_TEST_CASE(are_shown_by_gossipctl_on_a_node_without_actors) {
   host watcher{
       {{"admin-address", caf::config_value{"127.0.0.1:0"}}, {"seeds", list({first.address()})}}};
   BOOST_REQUIRE(watcher.facade().start().has_value());
+  BOOST_REQUIRE(watcher.facade().await_joined(patience).has_value());
   BOOST_REQUIRE(eventually([&] {
     const auto all = watcher.facade().entities_of("account").value();
     return !all.empty() && all[0].running == 50 && all[0].slots == 4096;
@@ -142,6 +143,7 @@ BOOST_AUTO_TEST_CASE(a_host_without_the_store_is_named_by_doctor_and_entities) {
   host watcher{
       {{"admin-address", caf::config_value{"127.0.0.1:0"}}, {"seeds", list({first.address()})}}};
   BOOST_REQUIRE(watcher.facade().start().has_value());
+  BOOST_REQUIRE(watcher.facade().await_joined(patience).has_value());
   BOOST_REQUIRE(eventually([&] {
     const auto hosts = watcher.facade().entities_of("account").value();
     return hosts.size() == 2 && !(hosts[0].problem + hosts[1].problem).empty();
