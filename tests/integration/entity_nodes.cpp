@@ -116,7 +116,7 @@ BOOST_AUTO_TEST_CASE(sqlite_refuses_what_is_no_database_and_leaves_it_alone) {
 
 #ifdef CAF_GOSSIP_CONTROL_PROGRAM
 BOOST_AUTO_TEST_CASE(are_shown_by_gossipctl_on_a_node_without_actors) {
-  bank first{{.wait = patience}, nullptr};
+  bank first{{.wait = patience, .copies = 0}, nullptr};
   first.expect_totals(1);
   host watcher{
       {{"admin-address", caf::config_value{"127.0.0.1:0"}}, {"seeds", list({first.address()})}}};
