@@ -415,7 +415,7 @@ void simulator::start_with(std::uint32_t number, std::vector<authority> seeds,
 }
 
 expected<void> simulator::stop(std::uint32_t number) {
-  return call(number, [](sim_node& who, time_point now) { return who.core->stop(now); });
+  return call(number, [](sim_node& who, time_point) { return who.core->stop(); });
 }
 
 void simulator::handed_over(std::uint32_t number) {

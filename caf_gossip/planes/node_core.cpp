@@ -66,7 +66,7 @@ void node_core::finish_start(bool has_succeeded) {
   look_at_state();
 }
 
-expected<void> node_core::stop(time_point) {
+expected<void> node_core::stop() {
   if (is_starting_)
     return fail(errc::invalid_state, "the gossiper is still starting");
   if (step_ != stop_step::none)
@@ -250,7 +250,7 @@ node_outcome node_core::take_outcome(time_point now, planes which) {
 
 void node_core::take_state_outcome(node_outcome& result, time_point now) {
   if (!is_starting_ && news_.take_defeat())
-    (void)stop(now);
+    (void)stop();
   auto taken = state_.take_outcome();
   auto& all = result.state_outbounds = std::exchange(answers_, {});
   for (auto& [target, token, head, what] : taken.requests) {

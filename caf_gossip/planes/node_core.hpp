@@ -106,7 +106,7 @@ public:
 
   /// Begins to stop; the outcomes name the steps. Errors: not_started, invalid_state (while it
   /// starts), already_stopped (also while it stops).
-  expected<void> stop(time_point now);
+  expected<void> stop();
   /// An isolated node gets no responses, so its `hand_over` only counts what the leave loses.
   [[nodiscard]] bool may_await_peers() const;
   /// The shell has done a step, or has failed in it. Without effect unless it is the present one.

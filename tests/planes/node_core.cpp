@@ -143,7 +143,7 @@ BOOST_AUTO_TEST_CASE(starts_in_steps_as_its_settings_say) {
   BOOST_REQUIRE(how && late.enter(*how, now));
   BOOST_TEST((late.state().self() == member_ref{"c", 10, {"outside", 3}}));
   BOOST_TEST((how->seeds.at(0) == first.address));
-  BOOST_TEST(late.stop(now).error().code == errc::invalid_state);
+  BOOST_TEST(late.stop().error().code == errc::invalid_state);
   BOOST_TEST((late.next_deadline(planes::state) == never));
   late.finish_start(true);
   BOOST_TEST((late.next_deadline(planes::state) == now + cfg.gossip_interval));
@@ -151,8 +151,8 @@ BOOST_AUTO_TEST_CASE(starts_in_steps_as_its_settings_say) {
 
 BOOST_AUTO_TEST_CASE(stops_in_steps_although_no_peer_answers) {
   using enum stop_step;
-  BOOST_REQUIRE(a.stop(now));
-  BOOST_TEST(a.stop(now).error().code == errc::already_stopped);
+  BOOST_REQUIRE(a.stop());
+  BOOST_TEST(a.stop().error().code == errc::already_stopped);
   BOOST_TEST((after(a, none) == hand_over));
   BOOST_TEST((after(a, leave) == none), "that is not the present step");
   BOOST_TEST((after(a, hand_over) == announce));
@@ -170,16 +170,16 @@ BOOST_AUTO_TEST_CASE(stops_in_steps_although_no_peer_answers) {
   BOOST_TEST((last.stopping == ended));
   BOOST_TEST(std::holds_alternative<gossip_request_failed>(last.state_events.at(0)));
   BOOST_TEST((a.next_deadline() == never));
-  BOOST_TEST((a.start({"a", 11, first.address}, {}, now) && a.stop(now)));
+  BOOST_TEST((a.start({"a", 11, first.address}, {}, now) && a.stop()));
 }
 
 BOOST_AUTO_TEST_CASE(stops_a_client_without_a_leave) {
   cfg.mode = "client";
   caf_gossip::node_core client{cfg, 3};
-  BOOST_TEST(client.stop(now).error().code == errc::not_started);
+  BOOST_TEST(client.stop().error().code == errc::not_started);
   BOOST_REQUIRE(client.start({"c", 10, {"h", 3}}, {first.address}, now));
   BOOST_TEST((client.membership().mode() == node_mode::client));
-  BOOST_REQUIRE(client.stop(now));
+  BOOST_REQUIRE(client.stop());
   BOOST_TEST((after(client, stop_step::hand_over) == stop_step::shut_down));
 }
 
@@ -191,7 +191,7 @@ BOOST_AUTO_TEST_CASE(awaits_no_peer_in_its_drain_while_it_hears_nobody) {
   auto& last = *world.node(0).core;
   BOOST_TEST(last.may_await_peers());
   BOOST_REQUIRE(world.run_until([&] { return last.membership().summary().is_isolated; }, 20s));
-  BOOST_REQUIRE(last.stop(world.now()));
+  BOOST_REQUIRE(last.stop());
   BOOST_TEST((last.take_outcome(world.now()).stopping == stop_step::hand_over));
   BOOST_TEST(!last.may_await_peers());
 }

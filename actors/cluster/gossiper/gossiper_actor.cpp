@@ -275,8 +275,7 @@ void gossiper_actor::start_failed(const caf::error& why) {
 
 caf::result<void> gossiper_actor::stop() {
   expected<void> begun;
-  auto first =
-      context_.state->step([&](node_core& node, time_point now) { begun = node.stop(now); });
+  auto first = context_.state->step([&](node_core& node, time_point) { begun = node.stop(); });
   if (!begun) {
     carry_out(std::move(first));
     return to_caf(begun.error());
