@@ -100,7 +100,7 @@ struct membership_coordinator::protocol_set {
   const std::array<protocol*, 18> all{
       &heartbeats,    &reconciliation, &probing,   &dissemination,     &suspicion, &self_check,
       &leaving,       &admission,      &joining,   &partition_healing, &rejoin,    &probe_relay,
-      &process_watch, &clock_check,    &following, &beacons, &bootstrap,         &voting};
+      &process_watch, &clock_check,    &following, &beacons,           &bootstrap, &voting};
 };
 
 membership_coordinator::membership_coordinator(config cfg, std::uint64_t seed, unix_clock clock,

@@ -119,8 +119,8 @@ bool seed_beacons::handle(const membership_message& message) {
   if (probe == nullptr || head.receiver_incarnation != 0)
     return false;
   const auto& table = node_.members.table();
-  const auto sender = std::ranges::find(probe->updates, head.sender.id,
-                                        [](const auto& rec) { return rec->id; });
+  const auto sender =
+      std::ranges::find(probe->updates, head.sender.id, [](const auto& rec) { return rec->id; });
   const auto* own = table.find(node_.self.id);
   if (sender == probe->updates.end() || own == nullptr)
     return false;

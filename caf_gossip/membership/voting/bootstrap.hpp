@@ -2,7 +2,8 @@
 ///
 /// A seed that restarts without a state directory cannot tell a cold start from a cluster that it
 /// does not reach yet. So it waits for the beacons that members send to absent seeds, and until no
-/// other seed is silent, or else for `bootstrap-expect` members. Docs: internals/protocol/voting.md.
+/// other seed is silent, or else for `bootstrap-expect` members. Docs:
+/// internals/protocol/voting.md.
 ///
 /// Invariant: a cluster that has had enough members never waits for members again.
 #pragma once
