@@ -175,7 +175,9 @@ std::size_t entity_core::accept_loss(time_point now) {
 
 std::size_t entity_core::finish_leave() {
   // Without a store, states end with the cluster. They stay here for the next start.
-  if (!config_.has_store() && !placement_.has_peers() && !has_blocked_peer_ && standing_.may_run)
+  const bool does_cluster_end =
+      !placement_.has_staying_peers() && !has_blocked_peer_ && standing_.may_run;
+  if (!config_.has_store() && does_cluster_end)
     return 0;
   const auto remaining = placement_.states_not_handed_over();
   std::size_t count = config_.tracks_changes() ? 0 : host_.table().unrecorded();

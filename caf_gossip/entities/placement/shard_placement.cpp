@@ -54,6 +54,7 @@ bool shard_placement::update_peers(const std::vector<placement_member>& members,
     auto& other = is_new ? peers_[entry.member.id]
                          : peers_.insert(peers_.end(), previous.extract(known))->second;
     other.is_host = entry.is_host;
+    other.has_hosted |= entry.is_host;
     other.knows_lost_shards = entry.knows_lost_shards;
     if (is_new) {
       other.member = entry.member;
@@ -137,6 +138,11 @@ const member_ref* shard_placement::owner(shard_id shard) const {
 
 const member_ref* shard_placement::heir(shard_id shard) const {
   return is_revoked(shard) ? nullptr : owner(shard);
+}
+
+bool shard_placement::has_staying_peers() const {
+  return std::ranges::any_of(
+      peers_, [](const auto& item) { return item.second.is_host || !item.second.has_hosted; });
 }
 
 bool shard_placement::can_inherit(const member_ref& member) const {

@@ -138,7 +138,8 @@ public:
   [[nodiscard]] bool is_wanted(shard_id shard) const { return phases_.wanted[shard]; }
   [[nodiscard]] bool runs_any() const { return phases_.running.any(); }
   [[nodiscard]] bool has_hosts() const { return host_count() > 0; }
-  [[nodiscard]] bool has_peers() const { return !peers_.empty(); }
+  /// A peer that has hosted the type, and no longer does, is leaving.
+  [[nodiscard]] bool has_staying_peers() const;
   [[nodiscard]] bool is_running(shard_id shard) const { return phases_.running[shard]; }
   [[nodiscard]] bool is_draining(shard_id shard) const { return phases_.draining[shard]; }
   [[nodiscard]] bool is_lost(shard_id shard) const { return phases_.lost[shard]; }
@@ -229,6 +230,7 @@ private:
     member_ref member;
     std::uint64_t hash = 0;
     bool is_host = false;
+    bool has_hosted = false;
     bool knows_lost_shards = true;
     /// It learns of the first use of each own shard, and gets the claims of a deputy.
     bool is_witness = false;

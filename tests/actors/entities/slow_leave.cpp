@@ -165,6 +165,19 @@ BOOST_AUTO_TEST_CASE(prints_the_states_that_it_loses) {
   BOOST_TEST(nodes[1]->owner().supervision().result().error().text == left.text());
 }
 
+BOOST_AUTO_TEST_CASE(succeeds_if_all_hosts_leave_together) {
+  run_on_all();
+  for (int i = 0; i < 60; ++i)
+    add(0, name(i), 7);
+  std::vector<decltype(nodes[0]->stop())> leaves;
+  for (const auto& node : nodes)
+    leaves.push_back(node->stop());
+  world.advance(10s);
+  for (const auto& left : leaves)
+    BOOST_TEST((left.arrived() && left.code() == errc::none), left.text());
+  BOOST_TEST(!has_printed("the leave has failed"), output.text());
+}
+
 BOOST_AUTO_TEST_CASE(reports_the_states_of_an_isolated_node_without_waiting) {
   started_nodes::add({{"actors-enabled", caf::config_value{true}}});
   run_on_all();
