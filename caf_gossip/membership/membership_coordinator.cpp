@@ -90,8 +90,8 @@ struct membership_coordinator::protocol_set {
   caf_gossip::partition_healing partition_healing{node};
   caf_gossip::rejoin rejoin{node, dissemination, joining};
   caf_gossip::following following{node, suspicion};
-  detail::seed_beacons beacons{node, joining};
-  detail::bootstrap bootstrap{node, joining, beacons};
+  detail::seed_beacons seed_beacons{node, joining};
+  detail::bootstrap bootstrap{node, joining, seed_beacons};
   caf_gossip::voting voting{node, bootstrap};
   caf_gossip::topology_window topology_window{node.cfg.topology_emit_interval};
 
@@ -100,7 +100,7 @@ struct membership_coordinator::protocol_set {
   const std::array<protocol*, 18> all{
       &heartbeats,    &reconciliation, &probing,   &dissemination,     &suspicion, &self_check,
       &leaving,       &admission,      &joining,   &partition_healing, &rejoin,    &probe_relay,
-      &process_watch, &clock_check,    &following, &beacons,           &bootstrap, &voting};
+      &process_watch, &clock_check,    &following, &seed_beacons,      &bootstrap, &voting};
 };
 
 membership_coordinator::membership_coordinator(config cfg, std::uint64_t seed, unix_clock clock,
@@ -232,7 +232,7 @@ expected<void> membership_coordinator::remove_voter(const authority& address, ti
     return fail(errc::invalid_state, to_string(address)
                                          + " is an active member; only a member that is gone can "
                                            "be removed from the voter set");
-  if (parts_->beacons.write_off(address))
+  if (parts_->seed_beacons.write_off(address))
     return {};
   return parts_->voting.write_off(address);
 }
@@ -274,7 +274,7 @@ expected<void> membership_coordinator::looked_up(seed_answers answers, time_poin
   if (auto running = proceed(now); !running)
     return running;
   parts_->joining.looked_up(std::move(answers));
-  parts_->beacons.schedule();
+  parts_->seed_beacons.schedule();
   return {};
 }
 
@@ -437,14 +437,14 @@ expected<void> membership_coordinator::route(const membership_message& what) {
                 "cluster '" + head.cluster + "' is not '" + node_.cfg.cluster_name + "'");
   if (head.sender == node_.self)
     return on_echo(what);
-  if (parts_->beacons.handle(what)) {
+  if (parts_->seed_beacons.handle(what)) {
     if (table().find(head.sender.id) == nullptr)
       parts_->bootstrap.survivor_heard();
     return {};
   }
   parts_->bootstrap.observe(what);
   // A seed that has declared this node dead responds with the tombstone.
-  if (parts_->beacons.responded(head) && std::holds_alternative<ping_ack>(what.payload)
+  if (parts_->seed_beacons.responded(head) && std::holds_alternative<ping_ack>(what.payload)
       && table().find(head.sender.id) == nullptr)
     return {};
   if (const auto* asked = std::get_if<ping>(&what.payload)) {
@@ -473,7 +473,7 @@ expected<void> membership_coordinator::on_echo(const membership_message& echo) {
   const auto correlation = echo.head.correlation;
   if (std::holds_alternative<join_request>(echo.payload) && parts_->joining.is_open(correlation))
     parts_->joining.reached_itself(correlation);
-  else if (!parts_->beacons.responded(echo.head))
+  else if (!parts_->seed_beacons.responded(echo.head))
     return fail(errc::invalid_state, "this node received its own message");
   return {};
 }
@@ -818,7 +818,7 @@ expected<void> membership_coordinator::on(const envelope& head, const roster_res
 
 void membership_coordinator::rejected(std::uint64_t correlation, const authority& by,
                                       const refusal& why, time_point now) {
-  if (!proceed(now) || parts_->beacons.failed(correlation, why.code))
+  if (!proceed(now) || parts_->seed_beacons.failed(correlation, why.code))
     return;
   if (parts_->joining.is_open(correlation))
     refused_by_seed(correlation, by, {}, why);
@@ -845,7 +845,7 @@ void membership_coordinator::refused_by_seed(std::uint64_t correlation, const au
 
 void membership_coordinator::delivery_failed(std::uint64_t correlation, const authority& target,
                                              const error& why, time_point now) {
-  if (!proceed(now) || parts_->beacons.failed(correlation, why.code))
+  if (!proceed(now) || parts_->seed_beacons.failed(correlation, why.code))
     return;
   if (parts_->partition_healing.failed(correlation))
     return;
@@ -1036,7 +1036,7 @@ void membership_coordinator::tick_member() {
   parts_->heartbeats.tick();
   parts_->partition_healing.tick();
   parts_->leaving.tick();
-  parts_->beacons.tick();
+  parts_->seed_beacons.tick();
   parts_->voting.tick();
   publish_labels();
 }
@@ -1122,7 +1122,7 @@ membership_snapshot membership_coordinator::summary() const {
   result.is_isolated = node_.is<life::isolated>();
   result.is_cut_off = !node_.cfg.ready_when_cut_off && parts_->self_check.is_cut_off();
   result.has_formed = has_formed();
-  result.silent_seeds = parts_->beacons.silent_seeds();
+  result.silent_seeds = parts_->seed_beacons.silent_seeds();
   result.lost_voters = parts_->voting.lost_voters();
   result.version = table().version();
   result.roster_hash = table().roster_hash();

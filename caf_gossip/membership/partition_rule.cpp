@@ -60,7 +60,8 @@ std::string why_stopped(partition_policy policy, const membership_snapshot& memb
         .append(in_quotes(voter.id) + " at " + to_string(voter.address));
   text += "; restart or reconnect the lost voters, or run `gossipctl remove-voter "
           + (lost.size() == 1 ? to_string(lost.front().address) : "HOST:PORT")
-          + "` for a voter that is gone for good";
+          + "` for a voter that is gone for good (without gossip.admin-address on this side, "
+            "start a node at that voter's address instead)";
   if (std::ranges::any_of(active_votes(membership),
                           [](const vote& cast) { return cast.seats == 2; }))
     text += "; with a `gossipd` as third voter, either of two nodes can fail";

@@ -52,7 +52,7 @@ std::optional<not_ready_reason> why_founder_waits(const membership_snapshot& now
       "the seed " + seed + (more == 0 ? "" : " (and " + std::to_string(more) + " more)")
           + " does not respond, so an older cluster may still run there",
       "check the network; if that machine is down, run `gossipctl remove-voter " + seed
-          + "` on each member, or start them with gossip.bootstrap-expect=1"};
+          + "` on this member, or start the members with gossip.bootstrap-expect=1"};
 }
 
 std::optional<not_ready_reason> why_not_ready(const readiness_facts& what) {

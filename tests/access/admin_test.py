@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """Who may use the admin endpoint, and over which connections: admin_test.py GOSSIPD GOSSIPCTL [TEST...]
 
-Both addresses are in the test's own network namespace. A connection from REMOTE to NODE looks like one from another host.
+Both addresses are in the test's own network namespace. A connection from REMOTE to NODE looks like one from
+another host.
 """
 
 import contextlib
@@ -16,11 +17,11 @@ import tempfile
 import unittest
 
 sys.path.append(str(pathlib.Path(__file__).parents[1] / "support"))
-from certificates import make_certificate
-from gossipd import PATIENCE, Node
-from namespaces import enter_namespaces, failure_of
-from postgres_server import IS_ROOT
-from skipping import require_programs, run_unittests
+from certificates import make_certificate  # noqa: E402
+from gossipd import PATIENCE, Node  # noqa: E402
+from namespaces import enter_namespaces, failure_of  # noqa: E402
+from postgres_server import IS_ROOT  # noqa: E402
+from skipping import require_programs, run_unittests  # noqa: E402
 
 GOSSIPD, GOSSIPCTL = sys.argv[1:3]
 NODE, REMOTE, PORT = "10.78.0.1", "10.78.0.2", 8558
@@ -72,7 +73,8 @@ class BeyondLoopback(Endpoint):
         self.start(host, f"--gossip.admin-token-file={self.token_file}", *options, token=TOKEN)
 
     def start_with_tls(self):
-        self.start_public(f"--gossip.admin-certificate-file={self.certificate}", f"--gossip.admin-certificate-key-file={self.key}")
+        self.start_public(f"--gossip.admin-certificate-file={self.certificate}",
+                          f"--gossip.admin-certificate-key-file={self.key}")
 
     def check_plain_text(self):
         for path in "/health/live", "/metrics":
@@ -118,7 +120,8 @@ class BeyondLoopback(Endpoint):
     def test_events_stream_over_tls(self):
         self.start_with_tls()
         with subprocess.Popen([GOSSIPCTL, f"--address={NODE}:{PORT}", f"--token-file={self.token_file}",
-                               f"--ca-file={self.certificate}", "--json", "events", "--follow"], stdout=subprocess.PIPE) as events:
+                               f"--ca-file={self.certificate}", "--json", "events", "--follow"],
+                              stdout=subprocess.PIPE) as events:
             line = events.stdout.readline()
             events.kill()
         self.assertIn(b'"event"', line)
@@ -142,7 +145,8 @@ class BeyondLoopback(Endpoint):
     def test_an_unusable_certificate_opens_no_endpoint(self):
         for key, reason in ((self.token_file, "has no private key"), ('""', "needs both")):
             result = subprocess.run([GOSSIPD, "--gossip.port=0", f"--gossip.admin-certificate-file={self.certificate}",
-                                     f"--gossip.admin-certificate-key-file={key}"], capture_output=True, text=True, timeout=PATIENCE)
+                                     f"--gossip.admin-certificate-key-file={key}"],
+                                    capture_output=True, text=True, timeout=PATIENCE)
             self.assertNotEqual(result.returncode, 0)
             self.assertIn(reason, result.stdout + result.stderr)
 
@@ -179,7 +183,8 @@ class UserNamespace(unittest.TestCase):
         """Without a mapping, the kernel reports every user with the node's own id."""
         if reason := failure_of("unshare", "--user", GOSSIPD, "--version"):
             self.skipTest(reason)
-        result = subprocess.run(["unshare", "--user", GOSSIPD, "--gossip.port=0"], capture_output=True, text=True, timeout=PATIENCE)
+        result = subprocess.run(["unshare", "--user", GOSSIPD, "--gossip.port=0"],
+                                capture_output=True, text=True, timeout=PATIENCE)
         self.assertNotEqual(result.returncode, 0)
         self.assertIn("does not tell which user owns a socket", result.stdout + result.stderr)
 

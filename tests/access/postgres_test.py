@@ -13,10 +13,10 @@ import tempfile
 import unittest
 
 sys.path.append(str(pathlib.Path(__file__).parents[1] / "support"))
-from certificates import make_certificate
-from namespaces import enter_namespaces
-from postgres_server import IS_ROOT, NOBODY, PATIENCE, PostgresServer, missing_postgres
-from skipping import require_programs, run_unittests, skip_script
+from certificates import make_certificate  # noqa: E402
+from namespaces import enter_namespaces  # noqa: E402
+from postgres_server import IS_ROOT, NOBODY, PATIENCE, PostgresServer, missing_postgres  # noqa: E402
+from skipping import require_programs, run_unittests, skip_script  # noqa: E402
 
 PROGRAM = sys.argv[1]
 ADDRESS, OTHER_ADDRESS = "10.78.0.1", "10.78.0.2"
@@ -39,7 +39,8 @@ class Database(unittest.TestCase):
         """Returns the program's errors, and the server's log lines of its logins."""
         log = self.server.directory / "log"
         start = len(log.read_text())
-        errors = subprocess.run([PROGRAM, "rename", text, "old", "new"], env={"HOME": str(self.directory), **environment},
+        errors = subprocess.run([PROGRAM, "rename", text, "old", "new"],
+                                env={"HOME": str(self.directory), **environment},
                                 capture_output=True, text=True, timeout=PATIENCE).stderr
         return errors, "".join(line for line in log.read_text()[start:].splitlines() if "connection authorized" in line)
 
@@ -56,14 +57,17 @@ class Database(unittest.TestCase):
     def test_a_server_without_tls_needs_an_sslmode_beyond_loopback(self):
         self.restart(has_tls=False)
         services = self.directory / "services"
-        services.write_text(f"[remote]\nhost={ADDRESS}\n[plain]\nhost={ADDRESS}\nsslmode=disable\n[local]\nhost=127.0.0.1\n")
+        services.write_text(f"[remote]\nhost={ADDRESS}\n[plain]\nhost={ADDRESS}\nsslmode=disable\n"
+                            "[local]\nhost=127.0.0.1\n")
         files = {"PGSERVICEFILE": str(services)}
-        for text in (f"host={ADDRESS} {LOGIN}", f"postgresql://postgres@{ADDRESS}/postgres", f"host={ADDRESS} sslmode='' {LOGIN}",
-                     f"host=localhost hostaddr={ADDRESS} {LOGIN}", f"host={ADDRESS},{OTHER_ADDRESS} {LOGIN}", f"service=remote {LOGIN}"):
+        for text in (f"host={ADDRESS} {LOGIN}", f"postgresql://postgres@{ADDRESS}/postgres",
+                     f"host={ADDRESS} sslmode='' {LOGIN}", f"host=localhost hostaddr={ADDRESS} {LOGIN}",
+                     f"host={ADDRESS},{OTHER_ADDRESS} {LOGIN}", f"service=remote {LOGIN}"):
             self.check_refused(text, **files)
         self.check_refused(LOGIN, PGHOST=ADDRESS)
         self.check_refused(LOGIN, PGSERVICE="remote", **files)
-        for text in ("host=127.0.0.1", "host=localhost", f"host={self.server.directory}", f"host={ADDRESS},127.0.0.1", "service=local",
+        for text in ("host=127.0.0.1", "host=localhost", f"host={self.server.directory}",
+                     f"host={ADDRESS},127.0.0.1", "service=local",
                      f"host={ADDRESS} sslmode=disable", f"host={ADDRESS} sslmode=prefer", "service=plain"):
             self.check_connected(f"{text} {LOGIN}", **files)
         self.check_connected(f"host={ADDRESS} {LOGIN}", PGSSLMODE="prefer")
@@ -79,7 +83,8 @@ class Database(unittest.TestCase):
         self.assertIn("SSL enabled", self.check_connected(f"host={ADDRESS} sslrootcert={certificate} {LOGIN}"))
         self.check_refused(f"host={ADDRESS} {LOGIN}")
         self.check_refused(f"host={OTHER_ADDRESS} sslrootcert={certificate} {LOGIN}")
-        self.check_refused(f"host={ADDRESS} sslrootcert={make_certificate(self.directory, 'other', ADDRESS)[0]} {LOGIN}")
+        other_ca, _ = make_certificate(self.directory, "other", ADDRESS)
+        self.check_refused(f"host={ADDRESS} sslrootcert={other_ca} {LOGIN}")
         self.check_connected(f"host={OTHER_ADDRESS} sslmode=require {LOGIN}")
 
 

@@ -10,9 +10,9 @@ import time
 import unittest
 
 sys.path.append(str(pathlib.Path(__file__).parents[1] / "support"))
-from gossipd import PATIENCE, Node
-from namespaces import failure_of, require_virtual_hosts
-from skipping import run_unittests
+from gossipd import PATIENCE, Node  # noqa: E402
+from namespaces import failure_of, require_virtual_hosts  # noqa: E402
+from skipping import run_unittests  # noqa: E402
 
 PROGRAM = sys.argv[1]
 PORT = 7946

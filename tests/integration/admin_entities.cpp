@@ -551,6 +551,7 @@ BOOST_AUTO_TEST_CASE(have_a_command_and_a_metric_for_lost_shards) {
     return console.run("entities accept-loss order", -1) == "accepted the loss of 0 shards\n";
   }));
   BOOST_TEST(mentions(console.run("entities accept-loss other", 1), "no member hosts"));
+  BOOST_TEST(mentions(http("POST /v1/accept-loss/other").body, "no member hosts"));
   BOOST_TEST(mentions(http("GET /metrics").body, "entities_lost_shards{type=\"order\"} 0\n"));
 }
 #endif

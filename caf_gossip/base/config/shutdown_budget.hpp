@@ -38,7 +38,7 @@ inline constexpr std::chrono::milliseconds default_shutdown_limit{25'000};
 [[nodiscard]] inline shutdown_budget shutdown_budget_of(const config& cfg) {
   using std::chrono::milliseconds;
   // An unanswered request ends by its own timeout, so `announce` waits slightly longer.
-  shutdown_budget budget{.drain = {},
+  shutdown_budget budget{.drain = milliseconds::zero(),
                          .stall = cfg.leave_timeout,
                          .singletons = milliseconds{500},
                          .announce = cfg.gossip_request_timeout + milliseconds{100},

@@ -81,7 +81,7 @@ bootstrap::progress bootstrap::next_stage(bool wants_to_vote) {
     return {awaits_members};
   if (is_vote_present || !wants_to_vote)
     return {done};
-  beacons_.set_founding(node_.cfg.bootstrap_expect == 0);
+  beacons_.set_founding(node_.cfg.bootstrap_expect == 0 && !does_older_wait);
   if (does_older_wait)
     return {awaits_survivors};
   // Survivors could reach the oldest member before this node came. Incarnations count microseconds.

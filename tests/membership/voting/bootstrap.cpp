@@ -153,6 +153,20 @@ BOOST_AUTO_TEST_CASE(does_not_take_silent_seeds_for_absent_ones) {
   BOOST_TEST(node(0).membership->table().active_count() == 3U);
 }
 
+BOOST_AUTO_TEST_CASE(needs_a_silent_seed_written_off_only_on_the_oldest_member) {
+  boot("1", 0s);
+  lose_host(1);
+  boot("0");
+  boot("2");
+  BOOST_TEST(!why_founder_waits(node(2).membership->snapshot()));
+  const auto remove = [&](auto& self, time_point at) {
+    return self.membership->remove_voter(address_of(1), at);
+  };
+  BOOST_TEST(call(0, remove).has_value());
+  run_for(2s);
+  BOOST_TEST(hosting() == "02");
+}
+
 BOOST_AUTO_TEST_CASE(holds_every_member_of_a_new_cluster_with_a_silent_seed) {
   boot("1", 0s);
   lose_host(1);
