@@ -53,12 +53,22 @@ std::vector<listed_field> split_fields(std::string_view text) {
   return fields;
 }
 
-/// A name can repeat, because the key and the value of a map share one list.
-std::optional<std::size_t> unique_position(const std::vector<listed_field>& fields,
-                                           std::string_view name) {
-  if (std::ranges::count(fields, name, &listed_field::name) != 1)
+std::ptrdiff_t count_of(std::span<const listed_field> fields, std::string_view name) {
+  return std::ranges::count(fields, name, &listed_field::name);
+}
+
+/// Finds `ours[index]` in `theirs`. A name can repeat, because the elements of an array, a tuple or
+/// a map share one list. Its occurrences correspond in order, unless their numbers differ.
+std::optional<std::size_t> position_in(std::span<const listed_field> theirs,
+                                       std::span<const listed_field> ours, std::size_t index) {
+  const auto name = ours[index].name;
+  if (count_of(ours, name) != count_of(theirs, name))
     return std::nullopt;
-  return std::ranges::find(fields, name, &listed_field::name) - fields.begin();
+  auto earlier = count_of(ours.first(index), name);
+  std::size_t position = 0;
+  while (theirs[position].name != name || earlier-- > 0)
+    ++position;
+  return position;
 }
 
 void add_leaves(const std::vector<listed_field>& fields, std::vector<listed_field>& leaves) {
@@ -79,7 +89,7 @@ std::vector<listed_field> leaves_of(const std::vector<listed_field>& fields) {
 /// Is a field of `flat` within a nested struct of `grouped`?
 bool groups_field(const std::vector<listed_field>& flat, const std::vector<listed_field>& grouped) {
   return std::ranges::any_of(leaves_of(grouped), [&](const listed_field& leaf) {
-    return unique_position(flat, leaf.name) && !unique_position(grouped, leaf.name);
+    return count_of(flat, leaf.name) > count_of(grouped, leaf.name);
   });
 }
 
@@ -102,8 +112,7 @@ std::optional<std::string> moved_within(const std::vector<listed_field>& ours,
   std::size_t earliest = 0;
   for (std::size_t index = 0; index < ours.size(); ++index) {
     const auto name = ours[index].name;
-    const auto position =
-        unique_position(ours, name) ? unique_position(theirs, name) : std::nullopt;
+    const auto position = position_in(theirs, ours, index);
     if (position && (keeps_positions ? *position != index : *position < earliest))
       return std::string{name};
     earliest = position.value_or(earliest);

@@ -31,7 +31,9 @@ BOOST_AUTO_TEST_CASE(finds_a_name_at_another_position) {
   BOOST_TEST(moved("a,b(c,d)", "a,renamed(d,c)") == "b.c");
   BOOST_TEST(moved("a,b", "added,b,a") == "b");
   BOOST_TEST(moved("a,b(c,d)", "added,a,b(d,c)") == "b.c");
-  BOOST_TEST(moved("map(id,a,id,b)", "map(id,a,b,id)") == "map.b");
+  BOOST_TEST(moved("map(id,a,id,b)", "map(id,a,b,id)") == "map.id");
+  BOOST_TEST(moved("array(a,b,a,b)", "array(b,a,b,a)") == "array.a");
+  BOOST_TEST(moved("array(a,b,a,b)", "array(b,a,added,b,a,added)") == "array.b");
   BOOST_TEST(moved("a,b", "group(b,a)") == "b");
   BOOST_TEST(moved("a,group(b,c)", "b,group(a,c)") == "b");
 }
@@ -43,6 +45,8 @@ BOOST_AUTO_TEST_CASE(accepts_renamed_added_and_grouped_fields) {
   BOOST_TEST(moved("a,b,c", "group(a,b),c,added") == "");
   BOOST_TEST(moved("a,b(c,d)", "a,b") == "");
   BOOST_TEST(moved("map(id,a,id,b)", "map(key,a,id,b)") == "");
+  BOOST_TEST(moved("array(a,b,a,b)", "array(a,added,b,a,added,b)") == "");
+  BOOST_TEST(moved("array(a,b,c,a,b,c)", "array(group(a,b),c,added,group(a,b),c,added)") == "");
   BOOST_TEST(moved("a,b", "") == "");
 }
 
