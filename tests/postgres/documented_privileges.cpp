@@ -8,6 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/admission/store_rejection.hpp"
 #include "caf_gossip/feed.hpp"
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/postgres/feed_database.hpp"
@@ -147,6 +148,21 @@ BOOST_AUTO_TEST_CASE(each_group_of_grants_lets_a_host_use_its_features) {
     features.at(found->str(1))(open("user=app password=secret"));
   }
   BOOST_TEST(groups == features.size());
+}
+
+BOOST_FIXTURE_TEST_CASE(the_grants_of_every_host_let_it_record_a_rejection, feed_database) {
+  BOOST_REQUIRE(postgres_store::open(server.connection_string(), {patience}));
+  const auto block = lines_of_page("-- Every host", "```").str();
+  server.sql("CREATE ROLE app LOGIN PASSWORD 'secret';" + block.substr(0, block.find("\n--")));
+  const auto login = server.connection_string("user=app password=secret");
+  const auto opened = postgres_store::open(login, {patience});
+  BOOST_TEST_REQUIRE(error_text(opened) == "");
+  auto& store = dynamic_cast<postgres_store&>(**opened);
+  BOOST_REQUIRE(record_rejection(store, "account", "the other store"));
+  const auto refusal = error_text(check_not_rejected(store, "account"));
+  BOOST_TEST_REQUIRE(mentions(refusal, "the other store"), refusal);
+  server.sql(refusal.substr(refusal.find("DELETE")));
+  BOOST_TEST(error_text(check_not_rejected(store, "account")) == "");
 }
 
 BOOST_AUTO_TEST_SUITE_END()
