@@ -10,6 +10,14 @@
 
 namespace caf_gossip::detail {
 
+namespace {
+
+/// A beacon to a silent seed holds one of the transport's dedicated connections until it times out.
+/// Probes and joins need the others.
+constexpr std::size_t in_flight_max = 24;
+
+} // namespace
+
 void seed_beacons::clear() {
   calls_.clear();
   written_off_.clear();
@@ -75,7 +83,10 @@ void seed_beacons::tick() {
     return is_known || last.is_in_flight;
   });
   std::ranges::stable_sort(seeds, {}, [this](const auto& seed) { return calls_[seed].sent_at; });
-  seeds.resize(std::min(seeds.size(), per_round_max));
+  const auto in_flight = static_cast<std::size_t>(
+      std::ranges::count_if(calls_, [](const auto& item) { return item.second.is_in_flight; }));
+  assert(in_flight <= in_flight_max);
+  seeds.resize(std::min({seeds.size(), per_round_max, in_flight_max - in_flight}));
   for (const auto& seed : seeds) {
     auto& next = calls_[seed];
     assert(!next.is_in_flight);

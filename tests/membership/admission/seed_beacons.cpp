@@ -143,6 +143,18 @@ BOOST_AUTO_TEST_CASE(many_absent_seeds_are_called_in_turn) {
   BOOST_TEST(called() == 20);
 }
 
+BOOST_AUTO_TEST_CASE(silent_seeds_leave_connections_for_probes) {
+  std::vector seeds{self.address};
+  for (int i = 0; i < 100; ++i)
+    seeds.push_back(named(std::to_string(i)).address);
+  start(seeds);
+  pass(10s);
+  const auto is_beacon = [](const auto& message) {
+    return std::holds_alternative<ping>(message.payload);
+  };
+  BOOST_TEST(std::ranges::count_if(outbounds, is_beacon) == 24);
+}
+
 BOOST_AUTO_TEST_CASE(a_node_asks_the_sender_of_a_beacon_at_once) {
   start({self.address, balancer.address});
   pass(30s);
