@@ -104,6 +104,9 @@ public:
   // -- queries --------------------------------------------------------------------------------
 
   [[nodiscard]] const std::vector<authority>& seeds() const { return seeds_.others(); }
+  [[nodiscard]] bool is_other_family(const authority& seed) const {
+    return seeds_.is_other_family(seed);
+  }
   [[nodiscard]] bool has_seeds() const { return !seeds_.empty(); }
   /// Returns the seeds without those that have led only to this node.
   [[nodiscard]] std::vector<authority> foreign_seeds() const;

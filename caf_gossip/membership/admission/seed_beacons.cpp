@@ -164,7 +164,7 @@ std::vector<authority> seed_beacons::silent_seeds() const {
   auto seeds = is_founding_ ? joins_.absent_seeds() : std::vector<authority>{};
   std::erase_if(seeds, [this](const authority& seed) {
     const auto last = calls_.find(seed);
-    return written_off_.contains(seed)
+    return written_off_.contains(seed) || joins_.is_other_family(seed)
            || (last != calls_.end()
                && (last->second.is_vacant || has_reached_member(last->second)));
   });

@@ -78,6 +78,11 @@ std::optional<authority> seed_list::first() const {
   return seeds.empty() ? std::nullopt : std::optional{seeds.front()};
 }
 
+bool seed_list::is_other_family(const authority& seed) const {
+  return is_in(answers_.found, seed) && is_ipv6(seed) != is_ipv6(self_)
+         && is_ipv6(first().value_or(seed)) == is_ipv6(self_);
+}
+
 bool seed_list::is_first() const {
   const auto seed = first();
   return !seed || is_own(*seed);

@@ -62,6 +62,9 @@ public:
   }
   /// Returns the seed that may form the cluster; nothing if there are no seeds.
   [[nodiscard]] std::optional<authority> first() const;
+  /// Was this address looked up beside others of this node's family, which it does not share? The
+  /// node's network may have no route to it.
+  [[nodiscard]] bool is_other_family(const authority& seed) const;
   /// Is this node's address that of its first seed, or has it none?
   [[nodiscard]] bool is_first() const;
 

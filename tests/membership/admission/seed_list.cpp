@@ -62,6 +62,17 @@ BOOST_AUTO_TEST_CASE(with_two_families_the_first_seed_is_of_that_of_this_node) {
   BOOST_TEST(!sut.is_first());
 }
 
+BOOST_AUTO_TEST_CASE(an_address_of_the_other_family_counts_unless_a_lookup_has_both) {
+  const authority six{"fd00::1", 1};
+  sut.start(self, {six});
+  sut.use({{a}, {}}, now);
+  BOOST_TEST(!sut.is_other_family(six));
+  sut.use({{six}, {}}, now);
+  BOOST_TEST(!sut.is_other_family(six));
+  sut.use({{six, a}, {}}, now);
+  BOOST_TEST((sut.is_other_family(six) && !sut.is_other_family(a)));
+}
+
 BOOST_AUTO_TEST_CASE(a_loopback_address_behind_a_name_is_this_host) {
   sut.start(self, {});
   sut.use({{{"127.0.1.1", 1}, {"127.0.1.1", 2}}, {}}, now);
