@@ -30,9 +30,9 @@ std::string_view take_until(std::string_view& text, char separator) {
 template <class Number>
 std::optional<Number> parse_column(std::string_view text, int base) {
   Number value{};
-  const auto* end = text.data() + text.size();
-  const auto [rest, failure] = std::from_chars(text.data(), end, value, base);
-  return failure == std::errc{} && rest == end ? std::optional{value} : std::nullopt;
+  const auto [rest, failure] = std::from_chars(text.data(), text.data() + text.size(), value, base);
+  const bool is_complete = failure == std::errc{} && rest == text.data() + text.size();
+  return is_complete ? std::optional{value} : std::nullopt;
 }
 
 /// The kernel prints each four bytes of an address as a hexadecimal number in host byte order.
