@@ -101,10 +101,7 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     next_poll_ = now + (awaits_states ? isolation_poll : join_poll);
     return;
   }
-  if (next.self || membership.mode == node_mode::stopped)
-    next.may_run = may_run(view, next.living.size(), now);
-  if (!next.may_run)
-    stop_reason_ = why_stopped(partition_rule_.policy(), membership);
+  decide_side(view, next, now);
   has_run_ = next.may_run && (has_run_ || placement_.runs_any());
   next_poll_ = never;
   if (membership.mode == node_mode::member && !next.self)
@@ -127,6 +124,28 @@ void entity_core::set_view(const entity_view& view, time_point now) {
   last_progress_ = now;
   router_.set_members(standing_.self, standing_.present, now);
   settle(now);
+}
+
+void entity_core::decide_side(const entity_view& view, standing& next, time_point now) {
+  const auto& membership = *view.membership;
+  const bool has_paused = !standing_.may_run || standing_.self != next.self;
+  if (!has_paused && placement_.runs_any())
+    history_ = run_history::running;
+  else if (has_paused && history_ == run_history::running)
+    history_ = run_history::returning;
+  if (next.self || membership.mode == node_mode::stopped)
+    next.may_run = may_run(view, next.living.size(), now);
+  if (!next.may_run) {
+    stop_reason_ = why_stopped(partition_rule_.policy(), membership);
+    return;
+  }
+  // Voters that lack this type can have made a majority with another host, and cannot tell of that.
+  const bool returns_alone = history_ == run_history::returning && next.living.size() == 1;
+  if (next.self && returns_alone && needs_majority() && config_.refuses_lost_shards())
+    if (auto reason = why_lone_host_waits(membership); !reason.empty()) {
+      next.may_run = false;
+      stop_reason_ = std::move(reason);
+    }
 }
 
 /// A side that has to stop does not wait for states.

@@ -313,6 +313,7 @@ private:
 
   [[nodiscard]] bool lacks_states(const entity_view& view,
                                   const std::vector<placement_member>& living, time_point now);
+  void decide_side(const entity_view& view, standing& next, time_point now);
   [[nodiscard]] bool may_run(const entity_view& view, std::size_t living, time_point now);
   [[nodiscard]] error stopped_error() const;
   /// Lets the parts react to each other until nothing changes any more.
@@ -333,6 +334,8 @@ private:
   std::string stop_reason_;
   /// `entity_census::has_run` at the last `set_view`.
   bool has_run_ = false;
+  /// `returning`: it has run shards, was stopped or declared dead, and has run none since.
+  enum class run_history : std::uint8_t { none, running, returning } history_ = run_history::none;
   /// A blocked member is still in the cluster, so this node is not the last one.
   bool has_blocked_peer_ = false;
   /// Since then the partition rule has let this side run.

@@ -36,6 +36,17 @@ bool is_majority_side(const membership_snapshot& membership, const std::vector<v
              || (active_members(membership) == 1 && is_majority_current(votes, 1)));
 }
 
+std::string lost_voter_advice(const std::vector<member_ref>& lost) {
+  std::string text;
+  for (const auto& voter : lost)
+    text.append(&voter == &lost.front() ? ", and has lost " : ", ")
+        .append(in_quotes(voter.id) + " at " + to_string(voter.address));
+  return text + "; restart or reconnect the lost voters, or run `gossipctl remove-voter "
+         + (lost.size() == 1 ? to_string(lost.front().address) : "HOST:PORT")
+         + "` for a voter that is gone for good (without gossip.admin-address on this side, "
+           "start a node at that voter's address instead)";
+}
+
 } // namespace
 
 partition_policy policy_of(const config& cfg, bool needs_majority, bool tolerates_split) {
@@ -54,18 +65,20 @@ std::string why_stopped(partition_policy policy, const membership_snapshot& memb
   if (membership.is_isolated && lost.empty())
     return "this node hears no other member; check its network, or wait for "
            "gossip.isolation-timeout, after which it counts the others as lost";
-  std::string text = "this node cannot reach a majority of the members";
-  for (const auto& voter : lost)
-    text.append(&voter == &lost.front() ? ", and has lost " : ", ")
-        .append(in_quotes(voter.id) + " at " + to_string(voter.address));
-  text += "; restart or reconnect the lost voters, or run `gossipctl remove-voter "
-          + (lost.size() == 1 ? to_string(lost.front().address) : "HOST:PORT")
-          + "` for a voter that is gone for good (without gossip.admin-address on this side, "
-            "start a node at that voter's address instead)";
+  auto text = "this node cannot reach a majority of the members" + lost_voter_advice(lost);
   if (std::ranges::any_of(active_votes(membership),
                           [](const vote& cast) { return cast.seats == 2; }))
     text += "; with a `gossipd` as third voter, either of two nodes can fail";
   return text;
+}
+
+std::string why_lone_host_waits(const membership_snapshot& membership) {
+  const auto votes = active_votes(membership);
+  const auto newest = std::ranges::max_element(votes, {}, &vote::generation);
+  if (newest == votes.end() || newest->seats <= active_members(membership))
+    return {};
+  return "this node was cut off while another host may have changed the states"
+         + lost_voter_advice(membership.lost_voters);
 }
 
 bootstrap_wait bootstrap_wait_of(const membership_snapshot& membership) {

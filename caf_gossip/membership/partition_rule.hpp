@@ -42,6 +42,10 @@ enum class partition_policy : std::uint8_t {
 [[nodiscard]] std::string why_stopped(partition_policy policy,
                                       const membership_snapshot& membership);
 
+/// Returns why a host that was cut off must not resume without another host; empty if no voter is
+/// lost.
+[[nodiscard]] std::string why_lone_host_waits(const membership_snapshot& membership);
+
 /// What a new cluster waits for before its first vote.
 enum class bootstrap_wait : std::uint8_t {
   none,

@@ -162,6 +162,24 @@ BOOST_AUTO_TEST_CASE(resolves_each_type_on_its_own) {
   BOOST_TEST(nodes[2]->ask<int>(guests, name(1), 1).value() == 1);
 }
 
+BOOST_AUTO_TEST_CASE(holds_a_returning_host_whose_majority_lacks_the_type) {
+  run_on(1);
+  run_on(2);
+  world.advance(5s);
+  BOOST_TEST(add(2, name(1)) == 1);
+  isolate_third();
+  BOOST_TEST(add(1, name(1)) == 2);
+  reconnect(2);
+  cut_off(1);
+  world.advance(60s);
+  const auto reason = failure(2, caf::make_message(name(1), 1));
+  BOOST_TEST(not_delivered(reason));
+  BOOST_TEST(has_part(from_caf(reason).text, "another host may have changed the states"));
+  reconnect(1);
+  world.advance(60s);
+  BOOST_TEST(add(2, name(1)) == 3);
+}
+
 BOOST_AUTO_TEST_CASE(neither_stops_a_sender_nor_makes_it_vote) {
   run_on(2, {.store = std::make_shared<table_store>()});
   users[0] = facade(0).entities<std::string>("user").value();
