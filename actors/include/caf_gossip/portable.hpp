@@ -111,7 +111,7 @@ struct extent_collector {
   }
   template <class T, class... Rest>
   void operator()(std::string_view /*name*/, T& value, Rest&... rest) const {
-    extents.push_back({std::addressof(value), sizeof(T)});
+    extents.push_back({static_cast<const void*>(std::addressof(value)), sizeof(T)});
     (*this)(rest...);
   }
 };
