@@ -140,7 +140,11 @@ void entity_core::decide_side(const entity_view& view, standing& next, time_poin
     return;
   }
   // Voters that lack this type can have made a majority with another host, and cannot tell of that.
-  const bool returns_alone = history_ == run_history::returning && next.living.size() == 1;
+  const bool returns_alone =
+      history_ == run_history::returning
+      && std::ranges::none_of(next.living, [&](const placement_member& entry) {
+           return entry.is_host && entry.member.id != membership.self.id;
+         });
   if (next.self && returns_alone && needs_majority() && config_.refuses_lost_shards())
     if (auto reason = why_lone_host_waits(membership); !reason.empty()) {
       next.may_run = false;

@@ -171,11 +171,13 @@ BOOST_AUTO_TEST_CASE(holds_a_returning_host_whose_majority_lacks_the_type) {
   BOOST_TEST(add(1, name(1)) == 2);
   reconnect(2);
   cut_off(1);
+  world.wires->silent.insert(nodes[1]->sys().node());
   world.advance(60s);
   const auto reason = failure(2, caf::make_message(name(1), 1));
   BOOST_TEST(not_delivered(reason));
   BOOST_TEST(has_part(from_caf(reason).text, "another host may have changed the states"));
   reconnect(1);
+  world.wires->silent.clear();
   world.advance(60s);
   BOOST_TEST(add(2, name(1)) == 3);
 }
