@@ -60,7 +60,7 @@ BOOST_AUTO_TEST_CASE(a_chosen_key_and_the_keys_derived_from_it_last_until_a_purg
   detail::key_facts key{std::chrono::days{1}, true, false, &message, nullptr, true, true};
   const detail::keyed_call outer{"ksalary", 0, receipt_expiry(key, now).value()};
   BOOST_TEST(outer.expires_at == detail::kept_until_purge + now + day);
-  BOOST_TEST(outer.expires_at + 100 * 366 * day < hold::first, "no release takes it for a hold");
+  BOOST_TEST(outer.expires_at + day * 366 * 100 < hold::first, "no release takes it for a hold");
   key = {std::chrono::days{1}, false, true, nullptr, &outer, true, true};
   BOOST_TEST(receipt_expiry(key, now).value() == outer.expires_at);
   key.is_derived = false;
