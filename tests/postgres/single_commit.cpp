@@ -220,8 +220,11 @@ BOOST_AUTO_TEST_CASE(a_concurrent_change_of_its_rows_gets_the_general_verdict) {
     std::future<std::string> result;
     const auto rival = begin(race);
     result = std::async(std::launch::async, [&] { return probe.commit({{change}}); });
-    server.await("SELECT count(*) > 0 FROM pg_locks WHERE NOT granted");
-    PQclear(PQexec(rival.get(), "COMMIT"));
+    // The store waits only 100 ms for a lock, so the rival polls within the server.
+    PQclear(PQexec(rival.get(), "DO $$ BEGIN FOR poll IN 1..60000 LOOP IF EXISTS (SELECT FROM "
+                                "pg_locks WHERE NOT granted) THEN RETURN; END IF; PERFORM "
+                                "pg_sleep(0.001); END LOOP; RAISE 'no wait'; END $$; COMMIT"));
+    BOOST_REQUIRE(PQtransactionStatus(rival.get()) == PQTRANS_IDLE);
     BOOST_TEST(result.get() == verdict, race);
     BOOST_TEST(probe.payloads("b") == (verdict == "d" ? "sent;" : ""), race);
     BOOST_TEST(probe.row("a").state == (verdict == "d" ? "new" : "old"), race);
