@@ -77,8 +77,8 @@ void declare_run_options(CLI::App& app, options& to) {
       ->check(CLI::Range(1U, std::uint32_t{shard_count}));
   app.add_flag("--write-through", to.write_through, "a store instead of one replica (placement)");
   app.add_option("--arrangement", to.arrangement, "how nodes find each other (discovery)")
-      ->check(CLI::IsMember(
-          std::vector<std::string>{seed_arrangements.begin(), seed_arrangements.end()}));
+      ->check(CLI::IsMember(std::vector<std::string>{test::seed_arrangements.begin(),
+                                                     test::seed_arrangements.end()}));
   app.add_flag("--without-state", to.without_state, "membership only, without shared state");
   app.add_option("--seed", to.seed, "random seed; the same seed reproduces a run")
       ->check(CLI::Range(0.0, 0x1p64).description(""));

@@ -1,12 +1,11 @@
 /// Nodes that can reach each other end as one cluster, however their seeds are arranged.
 #include <algorithm>
-#include <array>
-#include <numeric>
 #include <optional>
 #include <string>
-#include <utility>
+#include <string_view>
 #include <vector>
 
+#include "simulator/seeded_nodes.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 
 namespace caf_gossip::tools {
@@ -22,120 +21,11 @@ constexpr std::chrono::minutes merge_limit{2};
 /// The members are stable after this time, so that quarantines do not grow from round to round.
 constexpr std::chrono::seconds calm_between_rounds{70};
 
-/// As the seed lookup of a real node: while it is alone, and afterwards.
-constexpr std::chrono::seconds lookup_interval{2};
-constexpr unsigned lookup_intervals_with_others = 15;
-
-/// An MTU of 1 280, less the headers of IP and UDP and the encryption.
-constexpr std::size_t small_mtu_frame_bytes = 1184;
-
-enum class seed_kind : std::uint8_t { sole, list, balancer, dns };
-
-/// The nodes with their seeds, and the load balancer or name server that the seeds need.
-class seeded_nodes {
-public:
-  seeded_nodes(test::simulator& world, std::uint32_t count, seed_kind kind)
-      : world_(world), kind_(kind), lookups_(count) {
-    while (world_.size() < count)
-      world_.add();
-    if (kind_ == seed_kind::sole || kind_ == seed_kind::list)
-      seeds_ = shuffled(kind_ == seed_kind::sole ? 1 : 2 + world_.random().below(2));
-    if (kind_ == seed_kind::balancer)
-      world_.balancer = [this](std::uint32_t sender) { return choose_backend(sender); };
-  }
-
-  /// Returns the nodes whose addresses are configured as seeds.
-  [[nodiscard]] const std::vector<std::uint32_t>& seeds() const { return seeds_; }
-
-  /// Returns `count` different nodes in random order.
-  std::vector<std::uint32_t> shuffled(std::size_t count) {
-    std::vector<std::uint32_t> result(world_.size());
-    std::iota(result.begin(), result.end(), 0);
-    world_.random().sample(result, count);
-    return result;
-  }
-
-  void start(std::uint32_t number) {
-    if (kind_ == seed_kind::balancer)
-      return world_.start_with(number, {test::simulator::balancer_address()});
-    if (kind_ != seed_kind::dns)
-      return world_.start(number, seeds_);
-    lookups_[number] = {without_address(missing_seed::kind::awaited)};
-    world_.start_with(number, {}, lookups_[number].answers);
-    schedule_lookup(number, between(1ms, 50ms, world_));
-  }
-
-  void fail_dns_for(duration span) { dns_back_at_ = std::max(dns_back_at_, world_.now() + span); }
-  void end_dns_outage() { dns_back_at_ = {}; }
-
-private:
-  struct lookup {
-    seed_answers answers;
-    bool has_had_response = false;
-    unsigned turn = 0;
-  };
-
-  static seed_answers without_address(missing_seed::kind kind) {
-    return {{}, {{kind, {"nodes.example", 7000}, errc::network_error, "no address"}}};
-  }
-
-  /// Prefers running nodes that the sender reaches, whether they have joined or not.
-  std::uint32_t choose_backend(std::uint32_t sender) {
-    auto backends = world_.living();
-    std::erase_if(backends, [&](std::uint32_t number) {
-      return world_.network.is_cut(sender, number, world_.now());
-    });
-    return backends.empty() ? sender : backends[world_.random().below(backends.size())];
-  }
-
-  void schedule_lookup(std::uint32_t number, duration delay) {
-    world_.at(world_.now() + delay, [this, number, run = world_.node(number).run] {
-      const auto& node = world_.node(number);
-      if (node.run != run || !node.is_alive())
-        return;
-      const bool has_others = node.membership->is_joined() && node.membership->summary().peers > 0;
-      const bool is_due = lookups_[number].turn++ % lookup_intervals_with_others == 0;
-      if (node.process == test::process_state::running && (is_due || !has_others))
-        look_up(number);
-      schedule_lookup(number, lookup_interval);
-    });
-  }
-
-  /// The name lists the running nodes, but the first response may be an outdated negative one. A
-  /// failure does not replace addresses.
-  void look_up(std::uint32_t number) {
-    auto& known = lookups_[number];
-    if (!known.has_had_response && world_.node(number).membership->has_formed())
-      world_.report(world_.node(number), "has formed a cluster before DNS responded");
-    const bool is_outage = world_.now() < dns_back_at_;
-    if (is_outage && !known.answers.found.empty())
-      return;
-    seed_answers answers;
-    if (is_outage)
-      answers = without_address(missing_seed::kind::unknown);
-    else if (!std::exchange(known.has_had_response, true) && world_.random().below(4) == 0)
-      answers = without_address(missing_seed::kind::nobody);
-    else
-      for (const auto listed : world_.living())
-        answers.found.push_back(world_.node(listed).self.address);
-    if (std::exchange(known.answers, answers) != answers)
-      (void)world_.call(number, [&](test::sim_node& node, time_point now) {
-        return node.membership->looked_up(answers, now);
-      });
-  }
-
-  test::simulator& world_;
-  seed_kind kind_;
-  std::vector<std::uint32_t> seeds_;
-  std::vector<lookup> lookups_;
-  time_point dns_back_at_{};
-};
-
 /// Rounds of faults. After each round all faults end, and the nodes must form one cluster.
 class discovery_schedule {
 public:
-  discovery_schedule(test::simulator& world, std::uint32_t count, seed_kind kind)
-      : world_(world), nodes_(world, count, kind) {}
+  discovery_schedule(test::simulator& world, std::uint32_t count, std::string_view arrangement)
+      : world_(world), nodes_(world, count, arrangement) {}
 
   void cold_start() {
     disturb_network();
@@ -247,42 +137,19 @@ private:
   }
 
   test::simulator& world_;
-  seeded_nodes nodes_;
+  test::seeded_nodes nodes_;
 };
-
-/// Sets up the network of an arrangement, and returns its kind of seeds.
-seed_kind arrange(test::simulator& world, std::string_view arrangement) {
-  if (arrangement == "sole")
-    return seed_kind::sole;
-  if (arrangement == "list")
-    return seed_kind::list;
-  if (arrangement == "balancer")
-    return seed_kind::balancer;
-  if (arrangement == "dns")
-    return seed_kind::dns;
-  const bool is_small_mtu = arrangement == "small-mtu";
-  world.network.passing_datagram_bytes_max = is_small_mtu ? small_mtu_frame_bytes : 0;
-  if (is_small_mtu) { // One record exceeds the MTU, but not `datagram-bytes-max`.
-    world.cfg.labels.clear();
-    for (int label = 0; label < 10; ++label)
-      world.cfg.labels.push_back("k" + std::to_string(label) + "=" + std::string(95, 'x'));
-  }
-  constexpr std::array kinds{seed_kind::sole, seed_kind::list, seed_kind::dns};
-  return kinds.at(world.random().below(kinds.size()));
-}
 
 } // namespace
 
 void run_discovery(test::simulator& world, const options& how, outcome& result) {
-  const std::string arrangement{how.arrangement.empty()
-                                    ? seed_arrangements.at(result.seed % seed_arrangements.size())
-                                    : how.arrangement};
+  const std::string arrangement{arrangement_of(how, result.seed)};
   world.thorough = true;
   world.network.loss = how.loss;
   // Under `auto` the hosts of entities vote, which decides who joins whom.
   if (world.random().below(2) == 0 && world.cfg.in_partition == config{}.in_partition)
     world.cfg.in_partition = "majority";
-  discovery_schedule schedule{world, how.nodes, arrange(world, arrangement)};
+  discovery_schedule schedule{world, how.nodes, arrangement};
   duration slowest{};
   const auto recovers_from = [&](const std::string& fault) {
     const auto took = schedule.recover();

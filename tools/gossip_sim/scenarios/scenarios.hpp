@@ -1,7 +1,6 @@
 /// The scenarios: what is done to a cluster, and what is measured.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -10,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "simulator/random_time.hpp"
+#include "simulator/seeded_nodes.hpp"
 #include "simulator/simulator.hpp"
 #include "tools/gossip_sim/options.hpp"
 #include "tools/gossip_sim/output/outcome.hpp"
@@ -32,10 +33,6 @@ struct honored_options {
   bool without_state = true;
   bool arrangement = false;
 };
-
-/// The values of --arrangement.
-inline constexpr std::array<std::string_view, 6> seed_arrangements{"sole", "list",     "balancer",
-                                                                   "dns",  "tcp-only", "small-mtu"};
 
 struct scenario {
   std::string_view name;
@@ -111,9 +108,11 @@ void plot_deaths(const test::simulator& world, time_point begun, outcome& result
   return std::chrono::duration_cast<duration>(std::chrono::duration<double>(minutes * 60));
 }
 
-/// A random time from `min` up to `max`.
-[[nodiscard]] inline duration between(duration min, duration max, test::simulator& world) {
-  return min + duration{world.random().below(static_cast<std::uint64_t>((max - min).count()) + 1)};
+using test::between;
+
+/// Returns the value of --arrangement, or else the arrangement of this random seed.
+[[nodiscard]] inline std::string_view arrangement_of(const options& how, std::uint64_t seed) {
+  return how.arrangement.empty() ? test::arrangement_for(seed) : how.arrangement;
 }
 
 /// Returns `count` different numbers of nodes, none of them the first one.
