@@ -90,8 +90,9 @@ bootstrap_wait bootstrap_wait_of(const membership_snapshot& membership) {
     if (member.rec.attrs.contains(vote_attribute))
       return bootstrap_wait::none;
     if (const auto own = stage::of(member.rec); !own.empty() && own != stage::done)
-      result = std::max(result, own == stage::awaits_survivors ? bootstrap_wait::timed
-                                                               : bootstrap_wait::open_ended);
+      result = std::max(result, own == stage::awaits_survivors || own == stage::resumes
+                                    ? bootstrap_wait::timed
+                                    : bootstrap_wait::open_ended);
   }
   return result;
 }

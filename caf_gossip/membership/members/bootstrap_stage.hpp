@@ -13,6 +13,8 @@ inline constexpr const char* attribute = "bootstrap";
 inline constexpr std::string_view awaits_members = "members";
 /// The survivors of an earlier cluster still have time to reach this member.
 inline constexpr std::string_view awaits_survivors = "survivors";
+/// The same for a member with saved voters, which then votes whatever the others wait for.
+inline constexpr std::string_view resumes = "saved";
 /// That time is over, and a seed of this member is silent.
 inline constexpr std::string_view awaits_seeds = "seeds";
 /// The cluster has had `bootstrap-expect` members. A vote says the same.

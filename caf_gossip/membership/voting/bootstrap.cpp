@@ -48,6 +48,30 @@ duration bootstrap::survivor_wait() const {
              : std::max<duration>(two_beacons, cfg.reconnect_interval * 5 / 4);
 }
 
+time_point bootstrap::survivor_deadline(std::uint64_t oldest_incarnation) const {
+  // Survivors could reach the oldest member before this node came. Incarnations count microseconds.
+  const auto wait = std::chrono::duration_cast<std::chrono::microseconds>(survivor_wait());
+  const std::chrono::microseconds elapsed(std::min(node_.self.incarnation - oldest_incarnation,
+                                                   static_cast<std::uint64_t>(wait.count())));
+  return std::max<time_point>(up_since_ + wait - elapsed, held_until_);
+}
+
+bootstrap::progress bootstrap::resume() const {
+  assert(up_since_ != never);
+  bool is_vote_present = false;
+  auto oldest = node_.self.incarnation;
+  node_.members.table().visit([&](const member_entry& entry) {
+    if (!is_active(entry.rec->status))
+      return;
+    is_vote_present |= vote_of(*entry.rec).has_value();
+    oldest = std::min(oldest, entry.rec->incarnation);
+  });
+  const auto deadline = survivor_deadline(oldest);
+  if (is_vote_present || node_.now >= deadline)
+    return {bootstrap_stage::done};
+  return {bootstrap_stage::resumes, deadline};
+}
+
 bootstrap::progress bootstrap::advance(bool wants_to_vote) {
   const auto result = next_stage(wants_to_vote);
   if (result.stage == bootstrap_stage::awaits_members || result.stage == bootstrap_stage::done)
@@ -74,6 +98,7 @@ bootstrap::progress bootstrap::next_stage(bool wants_to_vote) {
     has_enough_members_ |= stage == done;
     does_older_wait |=
         member.incarnation < node_.self.incarnation && !stage.empty() && stage != done;
+    does_older_wait |= stage == resumes; // Its voter set is older than any member.
     oldest = std::min(oldest, member.incarnation);
   });
   has_enough_members_ |= is_vote_present || members >= node_.cfg.bootstrap_expect;
@@ -84,11 +109,7 @@ bootstrap::progress bootstrap::next_stage(bool wants_to_vote) {
   beacons_.set_founding(node_.cfg.bootstrap_expect == 0 && !does_older_wait);
   if (does_older_wait)
     return {awaits_survivors};
-  // Survivors could reach the oldest member before this node came. Incarnations count microseconds.
-  const auto wait = std::chrono::duration_cast<std::chrono::microseconds>(survivor_wait());
-  const std::chrono::microseconds elapsed(
-      std::min(node_.self.incarnation - oldest, static_cast<std::uint64_t>(wait.count())));
-  const auto deadline = std::max<time_point>(up_since_ + wait - elapsed, held_until_);
+  const auto deadline = survivor_deadline(oldest);
   if (node_.now < deadline)
     return {awaits_survivors, deadline};
   if (!beacons_.silent_seeds().empty())

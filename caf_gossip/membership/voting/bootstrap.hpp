@@ -8,6 +8,7 @@
 /// Invariant: a cluster that has had enough members never waits for members again.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 #include "caf_gossip/membership/admission/joining.hpp"
@@ -39,10 +40,14 @@ public:
   };
   /// Only a node that `wants_to_vote` waits for survivors. Precondition: this node is up.
   [[nodiscard]] progress advance(bool wants_to_vote);
+  /// The same for a node with saved voters, which waits for neither members nor seeds. A majority
+  /// of them can restart before the survivors, which have the states, notice it.
+  [[nodiscard]] progress resume() const;
 
 private:
   [[nodiscard]] progress next_stage(bool wants_to_vote);
   [[nodiscard]] duration survivor_wait() const;
+  [[nodiscard]] time_point survivor_deadline(std::uint64_t oldest_incarnation) const;
 
   node_context& node_;
   joining& joins_;

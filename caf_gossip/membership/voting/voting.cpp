@@ -147,8 +147,11 @@ void voting::tick() {
   if (!node_.has_roster)
     return schedule();
   namespace stage = detail::bootstrap_stage;
-  const auto progress = is_enabled_ && !voters_.empty() ? detail::bootstrap::progress{stage::done}
-                                                        : bootstrap_.advance(is_enabled_);
+  detail::bootstrap::progress progress{stage::done};
+  if (!is_enabled_ || voters_.empty())
+    progress = bootstrap_.advance(is_enabled_);
+  else if (!own->rec->attrs.contains(vote_attribute))
+    progress = bootstrap_.resume();
   auto next = *own->rec;
   if (is_enabled_ && progress.stage == stage::done) {
     next.attrs.erase(stage::attribute);

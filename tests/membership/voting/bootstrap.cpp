@@ -272,6 +272,35 @@ BOOST_AUTO_TEST_CASE(resumes_with_a_majority_of_the_saved_voters_at_new_addresse
   BOOST_TEST(hosting() == "014");
 }
 
+BOOST_AUTO_TEST_CASE(lets_a_majority_of_the_saved_voters_wait_for_survivors) {
+  for (std::uint64_t seed = 0; seed < 8; ++seed) {
+    seeded_cluster sut{seed};
+    sut.with_state_dir = true;
+    sut.cfg.bootstrap_expect = seed % 2 == 0 ? 0 : 3;
+    sut.boot("01234");
+    for (const auto number : {0U, 1U, 2U})
+      sut.lose_host(number);
+    sut.boot("012", 0s);
+    BOOST_REQUIRE(sut.first_seed_hosts_within(5s));
+    const auto& members = sut.node(0).membership->table();
+    BOOST_TEST((members.find(id_of(3)) != nullptr || members.find(id_of(4)) != nullptr),
+               "seed " << seed);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(lets_an_older_founder_wait_for_a_member_with_saved_voters) {
+  with_state_dir = true;
+  boot("01234");
+  network.set_group(0, 1);
+  network.set_group(1, 1);
+  kill(1);
+  with_state_dir = false;
+  boot("0", 100ms);
+  with_state_dir = true;
+  boot("1", 0s);
+  BOOST_TEST(!run_until([this] { return hosting().starts_with('0'); }, 5s, 1ms));
+}
+
 BOOST_AUTO_TEST_CASE(waits_for_the_member_that_left_last) {
   with_state_dir = true;
   boot("012");
