@@ -5,6 +5,8 @@
 #include <memory>
 #include <variant>
 
+#include "simulator/seeded_nodes.hpp"
+
 namespace caf_gossip::test {
 
 using namespace std::chrono_literals;
@@ -54,7 +56,7 @@ void entity_hosts::restart(host number) {
     run(50ms, 25ms);
   world_.kill(number);
   run(50ms, 25ms); // until all have what the last process has published
-  start_again(number, restart_seeds);
+  start_again(number, {0, 1});
 }
 
 void entity_hosts::start_again(host number, const std::vector<host>& seeds) {
@@ -63,7 +65,10 @@ void entity_hosts::start_again(host number, const std::vector<host>& seeds) {
     set_share(number, configured_share());
   for (auto& [other, node] : processes_)
     node->hosts.erase(simulator::id_of(number));
-  world_.start(number, seeds);
+  if (arranged_seeds != nullptr)
+    arranged_seeds->start(number);
+  else
+    world_.start(number, seeds);
   start(number);
 }
 

@@ -22,6 +22,8 @@
 
 namespace caf_gossip::test {
 
+class seeded_nodes;
+
 class entity_hosts {
 public:
   static constexpr std::chrono::years wall_offset{50};
@@ -33,6 +35,7 @@ public:
   void run(duration span, duration gap = std::chrono::milliseconds{1});
   void join();
   void restart(host number);
+  /// `arranged_seeds` takes precedence over `seeds`.
   void start_again(host number, const std::vector<host>& seeds);
   void leave(host number);
   /// The host cuts off the work that would exceed `limit`.
@@ -66,8 +69,8 @@ public:
   std::optional<std::set<std::string>> kept_deleted;
   /// While it is set, `run` drains hosts, and changes their weights and caps.
   bool changes_shares = false;
-  /// The seeds for `restart`.
-  std::vector<host> restart_seeds{0, 1};
+  /// If set, it starts each host that restarts. No new host may join then.
+  seeded_nodes* arranged_seeds = nullptr;
   control_traffic traffic;
 
 protected:

@@ -1,5 +1,6 @@
 #include "simulator/entities/entity_schedules.hpp"
 
+#include <cassert>
 #include <chrono>
 #include <cstddef>
 #include <numeric>
@@ -7,6 +8,8 @@
 #include <vector>
 
 #include "simulator/entities/entity_hosts.hpp"
+#include "simulator/random_time.hpp"
+#include "simulator/seeded_nodes.hpp"
 
 namespace caf_gossip::test {
 
@@ -155,8 +158,12 @@ void restart_without_one(simulator& nodes, entity_hosts& all) {
 
 /// Without a state directory or `bootstrap-expect`, a partition must not hide the survivors from
 /// all seeds.
+bool may_hide_survivors(const simulator& nodes) {
+  return nodes.with_state_dir || nodes.cfg.bootstrap_expect > 1;
+}
+
 void restart_minorities(simulator& nodes, entity_hosts& all) {
-  const bool is_protected = nodes.with_state_dir || nodes.cfg.bootstrap_expect > 0;
+  const bool is_protected = may_hide_survivors(nodes);
   for (int round = 0; round < 2; ++round) {
     all.run(1s, 20ms); // until all have a seat
     const std::set<host> seeds{0, 1};
@@ -186,12 +193,38 @@ std::vector<host> all_nodes(const simulator& nodes) {
   return numbers;
 }
 
-/// Returns at least two hosts, and leaves out at least one.
-std::set<host> several_hosts(simulator& nodes, entity_hosts& all) {
+/// Returns `count` hosts. In half of the calls, the configured seeds come first.
+std::set<host> choose_hosts(simulator& nodes, entity_hosts& all, std::size_t count) {
   std::set<host> chosen;
-  for (const auto count = 2 + nodes.random().below(all.staying() - 2); chosen.size() < count;)
+  if (nodes.random().below(2) == 0)
+    for (const auto seed : all.arranged_seeds->seeds())
+      if (chosen.size() < count)
+        chosen.insert(seed);
+  while (chosen.size() < count)
     chosen.insert(all.any());
   return chosen;
+}
+
+/// Restarts at least one host, and leaves out at least one.
+void restart_several(simulator& nodes, entity_hosts& all) {
+  const auto count = 1 + nodes.random().below(all.staying() - 1);
+  restart_together(nodes, all, choose_hosts(nodes, all, count));
+}
+
+/// Hosts of a minority restart while it is cut off. If they could not know of their cluster, the
+/// partition ends first.
+void restart_cut_off(simulator& nodes, entity_hosts& all) {
+  const auto minority = choose_hosts(nodes, all, 1 + nodes.random().below(2));
+  for (const auto number : minority)
+    nodes.network.set_group(number, 1);
+  all.run(all.up_to(10s), 50ms);
+  const auto victims = nodes.random().below(3) == 0 ? std::set{*minority.begin()} : minority;
+  if (victims == minority && all.arranged_seeds->has_all_seeds(minority)
+      && !may_hide_survivors(nodes))
+    nodes.network.heal();
+  restart_together(nodes, all, victims);
+  all.run(all.up_to(12s), 25ms);
+  nodes.network.heal();
 }
 
 /// The minority can have the owner and the replica of a shard. Its hosts may crash there.
@@ -238,17 +271,20 @@ void restart_in_turn(simulator& nodes, entity_hosts& all) {
 }
 
 void suffer_outages(simulator& nodes, entity_hosts& all) {
-  all.restart_seeds = all_nodes(nodes);
   for (int round = 0; round < 4; ++round) {
     all.run(1s, 20ms); // until all have a seat
-    if (const auto fault = nodes.random().below(6); fault < 2)
-      restart_together(nodes, all, several_hosts(nodes, all));
+    if (nodes.random().below(2) == 0)
+      all.arranged_seeds->fail_dns_for(between(1s, 30s, nodes));
+    if (const auto fault = nodes.random().below(8); fault < 2)
+      restart_several(nodes, all);
     else if (fault < 4)
       cut_off_two(nodes, all);
     else if (fault == 4)
       crash_without_one(nodes, all);
-    else
+    else if (fault == 5)
       restart_in_turn(nodes, all);
+    else
+      restart_cut_off(nodes, all);
     all.run(3s, 50ms);
     all.settle_down();
     if (nodes.random().below(3) == 0)
@@ -259,8 +295,9 @@ void suffer_outages(simulator& nodes, entity_hosts& all) {
 } // namespace
 
 bool start_cluster(simulator& nodes, entity_schedule which, partition_policy policy,
-                   std::uint32_t hosts) {
+                   std::uint32_t hosts, seeded_nodes* seeds) {
   using enum entity_schedule;
+  assert((which == outages) == (seeds != nullptr));
   nodes.cfg.in_partition = partition_names.at(static_cast<std::size_t>(policy));
   if (which == restarts || which == outages) {
     const auto protection = nodes.random().below(3);
@@ -269,7 +306,7 @@ bool start_cluster(simulator& nodes, entity_schedule which, partition_policy pol
     while (nodes.size() < hosts)
       nodes.add();
     for (host number = 0; number < nodes.size(); ++number)
-      nodes.start(number, which == outages ? all_nodes(nodes) : std::vector<host>{0, 1});
+      seeds != nullptr ? seeds->start(number) : nodes.start(number, {0, 1});
   } else if (!nodes.start_converged(which <= deaths ? hosts - 1 : hosts)) {
     return false;
   }

@@ -10,6 +10,7 @@
 namespace caf_gossip::test {
 
 class entity_hosts;
+class seeded_nodes;
 
 enum class entity_schedule : std::uint8_t {
   /// Three join at once and two leave at once, then others. No request may fail.
@@ -30,8 +31,8 @@ enum class entity_schedule : std::uint8_t {
   /// `bootstrap-expect` or with neither. With two replicas the majority loses nothing.
   restarts,
   /// The defaults: one replica, no store, and the majority goes on. Up to all hosts but one crash
-  /// at once, between partitions and rolling restarts. Only an operator's acceptance loses a
-  /// change.
+  /// at once, between partitions and rolling restarts. The hosts find each other through
+  /// `entity_hosts::arranged_seeds`. Only an operator's acceptance loses a change.
   outages,
 };
 
@@ -44,9 +45,9 @@ inline constexpr std::uint32_t schedule_hosts_min = 5;
                                           random_source& random);
 
 /// Returns whether the cluster has converged. The schedules up to `deaths` add hosts at once, and
-/// start with one host fewer.
+/// start with one host fewer. Only `outages` has `seeds`, which start its hosts.
 [[nodiscard]] bool start_cluster(simulator& nodes, entity_schedule which, partition_policy policy,
-                                 std::uint32_t hosts);
+                                 std::uint32_t hosts, seeded_nodes* seeds = nullptr);
 
 void run_schedule(simulator& nodes, entity_hosts& all, entity_schedule which);
 

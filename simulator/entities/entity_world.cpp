@@ -23,6 +23,7 @@
 #include "simulator/entities/scheduled_store.hpp"
 #include "simulator/entities/store_model.hpp"
 #include "simulator/entities/worker_pool.hpp"
+#include "simulator/seeded_nodes.hpp"
 
 namespace caf_gossip::test {
 
@@ -884,8 +885,16 @@ entity_totals run_entities(simulator& nodes, entity_schedule which, const entity
   if (scale.weaken != nullptr)
     scale.weaken(cfg);
   const auto policy = policy_for(which, cfg, nodes.random());
-  const bool has_started = start_cluster(nodes, which, policy, scale.hosts);
+  const auto seeds = which == outages
+                         ? std::make_unique<seeded_nodes>(nodes, scale.hosts, scale.arrangement)
+                         : nullptr;
+  const bool has_started = start_cluster(nodes, which, policy, scale.hosts, seeds.get());
+  if (scale.founds_at_once) {
+    nodes.cfg.bootstrap_expect = 1;
+    nodes.with_state_dir = false;
+  }
   entity_world all{nodes, cfg, policy, scale};
+  all.arranged_seeds = seeds.get();
   all.is_linearizable = cfg.is_write_through() || which == orderly || which == single_deaths
                         || which == shifting || which == restarts || which == outages;
   all.may_lose_shards = which == outages;

@@ -13,6 +13,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 #include "caf_gossip/entities/entity_config.hpp"
@@ -32,8 +33,12 @@ struct entity_scale {
   std::size_t shards = 16;
   /// During the schedule, hosts are also drained and change their weights.
   bool changes_shares = false;
+  /// One of `seed_arrangements`, for the schedule `outages`.
+  std::string_view arrangement = "list";
   /// Changes the options, but not the checks, which shows that these can fail.
   void (*weaken)(entity_config&) = nullptr;
+  /// For the same purpose: restarted hosts have `bootstrap-expect=1`, and no state directory.
+  bool founds_at_once = false;
 };
 
 struct entity_totals {

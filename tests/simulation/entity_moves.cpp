@@ -1,11 +1,14 @@
 /// Entities while members come, leave and die. simulator/entities/entity_world.hpp says what is
 /// checked.
+#include <algorithm>
 #include <cstdint>
+#include <string>
 
 #include <boost/test/unit_test.hpp>
 
 #include "simulator/entities/effects/effect_scenario.hpp"
 #include "simulator/entities/entity_world.hpp"
+#include "simulator/seeded_nodes.hpp"
 
 namespace caf_gossip::test {
 
@@ -15,7 +18,7 @@ entity_totals totals_of(entity_schedule which, std::uint64_t seeds = 20) {
   entity_totals sum;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     simulator nodes{seed};
-    const auto one = run_entities(nodes, which);
+    const auto one = run_entities(nodes, which, {.arrangement = arrangement_for(seed)});
     for (const auto& what : nodes.violations())
       BOOST_TEST(false, "seed " << seed << ": " << what);
     BOOST_TEST(one.answered > 100U, "seed " << seed);
@@ -90,6 +93,21 @@ BOOST_AUTO_TEST_CASE(that_check_fails_without_a_replica_and_if_lost_shards_start
       failed_seeds += totals.losses > 0 ? 1 : 0;
     }
     BOOST_TEST(failed_seeds > 0U);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(that_check_fails_if_a_restarted_seed_founds_a_cluster_at_once) {
+  for (const auto* arrangement : {"sole", "list"}) {
+    bool has_lost = false;
+    for (std::uint64_t seed = 1; seed <= 20 && !has_lost; ++seed) {
+      simulator nodes{seed};
+      (void)run_entities(nodes, entity_schedule::outages,
+                         {.arrangement = arrangement, .founds_at_once = true});
+      has_lost = std::ranges::any_of(nodes.violations(), [](const std::string& text) {
+        return text.find("has seen a stale state") != std::string::npos;
+      });
+    }
+    BOOST_TEST(has_lost, arrangement);
   }
 }
 

@@ -76,7 +76,7 @@ void declare_run_options(CLI::App& app, options& to) {
   app.add_option("--shards", to.shards, "shards of each type (entities, placement)")
       ->check(CLI::Range(1U, std::uint32_t{shard_count}));
   app.add_flag("--write-through", to.write_through, "a store instead of one replica (placement)");
-  app.add_option("--arrangement", to.arrangement, "how nodes find each other (discovery)")
+  app.add_option("--arrangement", to.arrangement, "how nodes find each other (discovery, outages)")
       ->check(CLI::IsMember(std::vector<std::string>{test::seed_arrangements.begin(),
                                                      test::seed_arrangements.end()}));
   app.add_flag("--without-state", to.without_state, "membership only, without shared state");

@@ -27,6 +27,7 @@ void measure_entities(test::simulator& world, test::entity_schedule which, const
   const auto shards = std::min(std::size_t{16} * (how.nodes / 5), shard_count);
   auto scale = scale_of(how, shards);
   scale.changes_shares = result.seed / 100 % 2 == 1;
+  scale.arrangement = arrangement_of(how, result.seed);
   const auto totals = test::run_entities(world, which, scale);
   result.add("answered requests", static_cast<double>(totals.answered), "", true);
   result.add("failed requests", static_cast<double>(totals.failed), "");

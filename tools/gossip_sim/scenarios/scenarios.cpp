@@ -30,6 +30,11 @@ constexpr honored_options of_entities{.loss = false,
                                       .partition_settings = false,
                                       .host_settings = true,
                                       .without_state = false};
+constexpr honored_options of_outages = [] {
+  auto honored = of_entities;
+  honored.arrangement = true;
+  return honored;
+}();
 constexpr honored_options of_effects{.loss = false,
                                      .nodes_min = test::schedule_hosts_min,
                                      .partition_settings = false,
@@ -81,7 +86,7 @@ constexpr std::array<scenario, 27> scenarios{{
     {"entities", "entities under load during joins, leaves, crashes and partitions", 5, 0, false,
      run_entity_schedule, of_entities},
     {"outages", "entities with default options while all hosts but one crash", 5, 0, false,
-     run_outages, of_entities},
+     run_outages, of_outages},
     {"effects", "keyed requests, durable messages and transactions under the same faults", 5, 0,
      false, run_effect_schedule, of_effects},
     {"backlog", "hosts start with many waiting durable messages: delivery time of new messages", 5,
