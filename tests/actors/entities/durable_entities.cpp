@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -110,6 +111,24 @@ struct narrow_store final : entity_store {
   std::map<std::string, std::string> rows;
 };
 
+/// A user's decorator, for example for logging. It hides that `inner` is conditional.
+struct forwarding_store final : entity_store {
+  explicit forwarding_store(std::shared_ptr<entity_store> wrapped) : inner(std::move(wrapped)) {}
+
+  expected<std::string> load(const std::string& type, const std::string& key) override {
+    return inner->load(type, key);
+  }
+  expected<void> save(const std::string& type, const std::string& key,
+                      const std::string& state) override {
+    return inner->save(type, key, state);
+  }
+  expected<void> remove(const std::string& type, const std::string& key) override {
+    return inner->remove(type, key);
+  }
+
+  std::shared_ptr<entity_store> inner;
+};
+
 struct ledger_nodes : started_nodes {
   ledger_nodes()
       : started_nodes(3, {{"actors-enabled", caf::config_value{true}},
@@ -119,6 +138,14 @@ struct ledger_nodes : started_nodes {
     ledgers[node] =
         facade(node).entities<std::string>(type, make_ledger<std::string>, options).value();
     world.advance(1s);
+  }
+
+  void check_needs_save_after(std::size_t node, const entity_options& options) {
+    const auto refused =
+        facade(node).entities<std::string>("ledger", make_ledger<std::string>, options);
+    BOOST_REQUIRE(!refused);
+    BOOST_TEST(refused.error().code == errc::invalid_argument);
+    BOOST_TEST(mentions(refused.error().text, "`save_after`"), refused.error().text);
   }
 
   template <class... Values>
@@ -325,12 +352,27 @@ BOOST_AUTO_TEST_CASE(keep_every_value_exactly_when_they_are_passivated) {
 
 BOOST_AUTO_TEST_CASE(use_an_unconditional_store_only_if_save_after_is_set) {
   const entity_options options{.store = std::make_shared<narrow_store>()};
-  const auto refused = facade(0).entities<std::string>("ledger", make_ledger<std::string>, options);
-  BOOST_REQUIRE(!refused);
-  BOOST_TEST(refused.error().code == errc::invalid_argument);
-  BOOST_TEST(mentions(refused.error().text, "`save_after`"), refused.error().text);
+  check_needs_save_after(0, options);
   host(0, {.store = options.store, .save_after = 0s});
   BOOST_TEST(ask(0, "anna", 5).value() == 5);
+}
+
+BOOST_AUTO_TEST_CASE(refuse_a_wrapper_that_hides_a_conditional_store) {
+  check_needs_save_after(0, {.store = std::make_shared<forwarding_store>(store)});
+  host(0, {.store = store});
+  BOOST_TEST(ask(0, "anna", 5).value() == 5);
+  BOOST_TEST(store->rows.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(refuse_an_unconditional_store_on_a_later_host_even_with_replicas) {
+  const auto narrow = std::make_shared<narrow_store>();
+  host(0, {.copies = 1, .store = narrow, .save_after = 1h});
+  ledgers[1] = facade(1).entities<std::string>("ledger").value();
+  check_needs_save_after(
+      1, {.copies = 1, .store = narrow, .save_after = entity_options::write_through});
+  world.advance(5s);
+  BOOST_TEST(add_to_all(1, 1, 1) == 30);
+  BOOST_TEST(stats_of(0).running == 30U, "the refused node only sends");
 }
 
 BOOST_AUTO_TEST_CASE(are_saved_although_a_custom_store_refuses_another_row) {

@@ -82,7 +82,9 @@ struct tally_program {
     return {[self](int items) { add_event(self, sold{items}); },
             [self](counted event) { add_event(self, event); },
             [self](caf::put_atom) { add_event(self, caf::put_atom{}, 1, 2); },
-            [self](caf::get_atom) { add_event(self, caf::get_atom{}); }, [](bool) { return true; }};
+            [self](caf::put_atom, counted event) { add_event(self, caf::put_atom{}, event); },
+            [self](caf::get_atom) { add_event(self, caf::get_atom{}); },
+            [](bool) { return true; }};
   }
 
   caf::behavior make_tally(tally_actor* self, const std::string& label) {
@@ -94,6 +96,7 @@ struct tally_program {
           return on_sale ? on_sale(self) : caf::unit;
         },
         [&text](int, caf::put_atom, int, int) { text += "put "; },
+        [&text](int, caf::put_atom, counted) { text += "put-counted "; },
         [&text](int, caf::get_atom) { text += "get "; },
         [self, &text](int, entity_deleted) {
           text += current_event(self).value().source_type + "-deleted ";
@@ -136,6 +139,15 @@ struct tally_fixture : tally_program {
         nodes->advance(1ms);
     nodes->crash(owner);
     return owner;
+  }
+  /// Makes the stored events look as if a release with another name for the type had added them.
+  /// Both names must have the same length.
+  void rename_stored(const std::string& from, const std::string& to) {
+    nodes->advance(2s);
+    const auto change =
+        " SET payload = CAST(replace(payload, '" + from + "', '" + to + "') AS BLOB)";
+    for (const std::string table : {"caf_gossip_events", "caf_gossip_inbox"})
+      BOOST_REQUIRE(database->run_script(("UPDATE " + table + change).c_str()));
   }
   caf::actor tallies() { return nodes->entities<std::string>("tally"); }
   std::string tally(const std::string& id = "all") {
@@ -311,9 +323,7 @@ BOOST_AUTO_TEST_CASE(a_named_event_waits_for_a_handler_and_a_renamed_one_for_ski
   tell_till(1, 5);
   nodes->advance(1min);
   BOOST_TEST((tally().empty() && parked().empty()));
-  BOOST_REQUIRE(database->run_script(
-      "UPDATE caf_gossip_inbox SET "
-      "payload = CAST(replace(payload, 'till_counted', 'till_unknown') AS BLOB)"));
+  rename_stored("till_counted", "till_unknown");
   nodes->advance(2min);
   BOOST_TEST((tally().empty() && parked().empty()));
   check_part(findings(), "the event type 'till_unknown' is not registered");
@@ -321,6 +331,53 @@ BOOST_AUTO_TEST_CASE(a_named_event_waits_for_a_handler_and_a_renamed_one_for_ski
       following("till", "all", event_types<sold, counted>, follow_options{.skip_unhandled = true}));
   nodes->advance(31s);
   BOOST_TEST(tally() == "5 ");
+}
+
+BOOST_AUTO_TEST_CASE(a_new_follower_waits_at_the_earlier_name_of_a_listed_type) {
+  start_on_file({});
+  tell_till(1, 100);
+  rename_stored("till_sold", "till_paid");
+  tell_till(1, 5);
+  tell_till(2, 6);
+  call_follow(following("till", "all", event_types<sold>));
+  nodes->advance(2min);
+  BOOST_TEST(tally() == "6 ");
+  check_part(findings(), "the event type 'till_paid' is not registered");
+  rename_stored("till_paid", "till_sold");
+  nodes->advance(1min);
+  BOOST_TEST(tally() == "6 100 5 ");
+}
+
+BOOST_AUTO_TEST_CASE(a_lagging_follower_waits_at_the_new_name_after_a_rollback) {
+  const auto follows = following("till", "all", event_types<sold>);
+  start_on_file(follows);
+  tell_till(1, 100);
+  BOOST_TEST(tally() == "100 ");
+  nodes->restart("host-1", release({}));
+  tell_till(1, 5);
+  rename_stored("till_sold", "till_sale");
+  nodes->restart("host-1", release(follows));
+  tell_till(1, 6);
+  nodes->advance(2min);
+  BOOST_TEST((tally() == "100 " && parked().empty()));
+  check_part(findings(), "the event type 'till_sale' is not registered");
+  rename_stored("till_sale", "till_sold");
+  nodes->advance(1min);
+  BOOST_TEST(tally() == "100 5 6 ");
+}
+
+BOOST_AUTO_TEST_CASE(a_listed_event_waits_if_the_type_of_a_later_value_was_renamed) {
+  start_on_file({});
+  tell_till(1, caf::put_atom{}, counted{1});
+  tell_till(1, 5);
+  rename_stored("till_counted", "till_unknown");
+  call_follow(following("till", "all", event_types<sold, caf::put_atom>));
+  nodes->advance(2min);
+  BOOST_TEST((tally().empty() && parked().empty()));
+  check_part(findings(), "'till_unknown'");
+  rename_stored("till_unknown", "till_counted");
+  nodes->advance(1min);
+  BOOST_TEST(tally() == "put-counted 5 ");
 }
 
 BOOST_AUTO_TEST_CASE(a_typed_follower_needs_a_deletion_handler_only_if_it_names_deletions) {
