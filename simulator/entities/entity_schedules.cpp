@@ -3,6 +3,7 @@
 #include <cassert>
 #include <chrono>
 #include <cstddef>
+#include <limits>
 #include <numeric>
 #include <set>
 #include <vector>
@@ -128,14 +129,18 @@ void shift_partitions(simulator& nodes, entity_hosts& all) {
   all.run(20s, 50ms);
 }
 
-void restart_together(simulator& nodes, entity_hosts& all, const std::set<host>& victims) {
-  for (const auto victim : victims)
-    if (const auto fault = nodes.random().below(4); fault == 0)
+void restart_together(simulator& nodes, entity_hosts& all, const std::set<host>& victims,
+                      std::size_t leaves_max = std::numeric_limits<std::size_t>::max()) {
+  for (const auto victim : victims) {
+    if (const auto fault = nodes.random().below(4); fault == 0 && leaves_max > 0) {
+      --leaves_max;
       all.leave(victim);
-    else if (fault == 1)
+    } else if (fault == 1) {
       all.lose_host(victim);
-    else
+    } else {
       all.kill(victim);
+    }
+  }
   for (const auto victim : victims) {
     all.run(all.up_to(nodes.random().below(2) == 0 ? 100ms : 4s), 25ms);
     all.restart(victim);
@@ -222,7 +227,8 @@ void restart_cut_off(simulator& nodes, entity_hosts& all) {
   if (victims == minority && all.arranged_seeds->has_all_seeds(minority)
       && !may_hide_survivors(nodes))
     nodes.network.heal();
-  restart_together(nodes, all, victims);
+  // A minority cannot hand its shards over, so two leaves would lose a shard without a crash.
+  restart_together(nodes, all, victims, 1);
   all.run(all.up_to(12s), 25ms);
   nodes.network.heal();
 }
