@@ -372,7 +372,8 @@ BOOST_AUTO_TEST_CASE(refuse_an_unconditional_store_on_a_later_host_even_with_rep
       1, {.copies = 1, .store = narrow, .save_after = entity_options::write_through});
   world.advance(5s);
   BOOST_TEST(add_to_all(1, 1, 1) == 30);
-  BOOST_TEST(stats_of(0).running == 30U, "the refused node only sends");
+  world.advance(5s);
+  BOOST_TEST(stats_of(0).running == 30U); // The refused node only sends.
 }
 
 BOOST_AUTO_TEST_CASE(are_saved_although_a_custom_store_refuses_another_row) {
