@@ -62,6 +62,8 @@ if(CAF_GOSSIP_TESTS)
   caf_gossip_scenario(outages --nodes 8 --seeds 2)
   # A majority restarts with its saved voters, and with all seeds, before the survivors notice.
   caf_gossip_scenario(outages.saved_voters --seed 55)
+  # An isolated host hears the restarted hosts first, while it still suspects the only survivor.
+  caf_gossip_scenario(outages.suspected_survivor --seed 526)
   # A host loses a shard while it writes the second crash mark of a harmless reminder.
   caf_gossip_scenario(entities.mark --seed 526344748)
   caf_gossip_scenario(entities.hosts --nodes 15 --seeds 2)

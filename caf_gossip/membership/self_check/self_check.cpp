@@ -21,6 +21,9 @@ constexpr int silent_intervals = 4;
 /// Probe intervals without any message that are no coincidence, with the detector swim.
 constexpr int silent_turns = 3;
 
+/// Members that have declared an isolated node dead call it once per `reconnect-interval`.
+constexpr int reconnect_intervals = 2;
+
 /// A late poll makes a node starved for a multiple of the lateness, unless it has few members.
 constexpr std::chrono::milliseconds starved_lateness{50};
 constexpr int starved_factor = 20;
@@ -46,6 +49,7 @@ void self_check::clear() {
   health_ = {};
   receiving_.clear();
   silent_since_ = unsound_since_ = next_check_ = next_poll_ = never;
+  reconnecting_until_ = {};
   pause_.reset();
   round_checks_ = false;
   contact_ = {};
@@ -152,6 +156,8 @@ void self_check::assess(bool watched_are_silent) {
     node_.become(life::isolated{});
   else if (!is_isolated && node_.is<life::isolated>())
     node_.become(life::member{});
+  if (is_isolated)
+    reconnecting_until_ = node_.now + reconnect_intervals * node_.cfg.reconnect_interval;
   const bool has_heard = std::exchange(contact_.has_heard, false);
   if (is_isolated)
     contact_.is_broken = !have_others_ended();

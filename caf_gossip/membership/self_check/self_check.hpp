@@ -110,6 +110,11 @@ public:
   /// Must this node not declare anybody dead? This ends as above.
   [[nodiscard]] bool holds_declarations() const;
 
+  /// Has an isolation just ended? The suspects have then had no time to reach this node.
+  [[nodiscard]] bool is_reconnecting() const {
+    return !hears_nobody() && node_.now < reconnecting_until_;
+  }
+
   /// Have the polls of this node been late in a large cluster? Its peers may then lack CPU time
   /// too, and each false death would add work.
   [[nodiscard]] bool is_starved() const { return node_.now < starved_until_; }
@@ -161,6 +166,7 @@ private:
   time_point next_poll_ = never;
   time_point last_poll_{};
   time_point starved_until_{};
+  time_point reconnecting_until_{};
   std::optional<duration> pause_;
   time_point next_check_ = never;
   /// A gossip round has begun the check that is under way.

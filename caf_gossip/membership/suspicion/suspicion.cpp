@@ -227,7 +227,9 @@ void suspicion::declare_dead(const node_id& who) {
       (health_.is_starved()
        || ((reports.host_alive || reports.reporters == 0) && health_.was_starved_recently()))
       && node_.now < entry.how->since + starved_timeouts_max * node_.cfg.suspicion_timeout;
-  if ((health_.holds_declarations() || waits_longer) && reports.refusals == 0) {
+  const bool awaits_reconnection = health_.is_reconnecting() && reports.reporters < 2;
+  const bool is_postponed = health_.holds_declarations() || waits_longer || awaits_reconnection;
+  if (is_postponed && reports.refusals == 0) {
     deadlines_.set(who, node_.now + node_.cfg.detector_poll_interval);
     return;
   }

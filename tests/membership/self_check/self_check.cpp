@@ -82,6 +82,19 @@ BOOST_AUTO_TEST_CASE(isolates_a_node_that_receives_nothing_and_ends_that) {
   BOOST_TEST(!sut.holds_declarations());
 }
 
+BOOST_AUTO_TEST_CASE(gives_the_suspects_time_to_reconnect_after_an_isolation) {
+  node.now += 4 * node.cfg.heartbeat_interval;
+  sut.assess(true);
+  BOOST_TEST(!sut.is_reconnecting());
+  node.now += 1ms;
+  sut.received_from("a");
+  sut.assess(false);
+  node.now += node.cfg.reconnect_interval;
+  BOOST_TEST(sut.is_reconnecting());
+  node.now += node.cfg.reconnect_interval;
+  BOOST_TEST(!sut.is_reconnecting());
+}
+
 BOOST_AUTO_TEST_CASE(declares_others_dead_again_after_the_isolation_timeout) {
   sut.assess(true);
   BOOST_TEST(sut.holds_declarations());
