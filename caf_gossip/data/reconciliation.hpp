@@ -1,0 +1,35 @@
+/// Computes what one replica lacks, and applies what another replica has sent, in one atomic step.
+///
+/// A pull joins two states, as in an observed-remove set without tombstones (Bieniusa et al. 2012):
+/// a map's row is removed if the other replica covers its dot and does not have it.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/data/message.hpp"
+#include "caf_gossip/data/table_state.hpp"
+
+namespace caf_gossip::data {
+
+[[nodiscard]] pull_request make_pull_request(const table_state& state, std::uint64_t pull);
+
+/// Returns at least one page. All pages describe the same moment, however late they are sent.
+[[nodiscard]] std::vector<delta> make_pages(const table_state& state, const pull_request& request);
+
+/// Tells whether the vector of the last page covers the rows of all pages.
+[[nodiscard]] bool covers_its_rows(const std::vector<delta>& pages);
+
+/// Applies all pages of a pull whose request had the vector `requested`. Returns how many of their
+/// rows were already covered. Errors: limit_reached, and then nothing has changed.
+[[nodiscard]] expected<std::size_t> apply_pages(table_state& state, const version_vector& requested,
+                                                const std::vector<delta>& pages);
+
+/// Tells whether the state has all writes that must precede the batch.
+[[nodiscard]] bool can_apply(const table_state& state, const push& batch);
+
+/// Requires `can_apply`. Returns as `apply_pages` does.
+[[nodiscard]] expected<std::size_t> apply_push(table_state& state, const push& batch);
+
+} // namespace caf_gossip::data
