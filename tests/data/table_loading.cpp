@@ -1,0 +1,164 @@
+/// When a table loads, and the catalog that answers for tables that are not open.
+#include <chrono>
+#include <optional>
+#include <set>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/data/table_catalog.hpp"
+#include "tests/support/data/tables.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+struct three_nodes {
+  three_nodes() {
+    for (auto& node : world.nodes)
+      node.options.members_min = data::default_members_min(0, 3);
+  }
+
+  /// Revokes a token, and crashes all nodes.
+  void revoke_and_crash() {
+    world.start_all();
+    BOOST_REQUIRE(world[0].insert(world.at(0), "token", world.at(0).wall + 1h).has_value());
+    world.run(1s);
+    for (std::size_t node = 0; node < 3; ++node)
+      world.crash(node);
+  }
+
+  void start(std::size_t node, bool opens_table = true) {
+    world.start(node, opens_table);
+    world.update_members();
+    world.run(3s);
+  }
+
+  expected<bool> is_revoked(std::size_t node) {
+    return world[node].contains(world.at(node), "token");
+  }
+
+  table_world world{1, 3, options_of(data::table_kind::expiring_set), real_formats()};
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(table_loading, three_nodes)
+
+BOOST_AUTO_TEST_CASE(a_single_node_loads_as_soon_as_it_has_joined) {
+  data::replica table{options_of(data::table_kind::map), 1};
+  BOOST_TEST(code_of(table.get({}, "k")) == errc::invalid_state);
+  BOOST_TEST(code_of(table.put({}, "k", "v")) == errc::invalid_state);
+  table.set_members({}, {});
+  BOOST_TEST(table.is_ready({}));
+  BOOST_TEST(data::default_members_min(0, 0) == 1U);
+  BOOST_TEST(data::default_members_min(0, 1) == 1U);
+  BOOST_TEST(data::default_members_min(5, 1) == 5U);
+}
+
+BOOST_AUTO_TEST_CASE(members_without_the_table_do_not_delay_its_creation) {
+  start(1, false);
+  start(2, false);
+  start(0);
+  BOOST_TEST(world[0].is_loaded());
+  BOOST_TEST(world[0].statistics().replicas == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(a_silent_member_delays_the_creation) {
+  world.drops = [](auto from, auto, const auto&) { return from == 2; };
+  world.start_all();
+  BOOST_TEST(has_finding(world, 0, data::problem::not_loaded));
+  const auto early = world[0].await_loaded(world.at(0), 1s).value();
+  const auto patient = world[0].await_loaded(world.at(0), 10s).value();
+  world.run(2s);
+  world.drops = nullptr;
+  world.run(3s);
+  BOOST_TEST(code_of(world.nodes[0].completions.at(early)) == errc::timeout);
+  BOOST_TEST(code_of(world.nodes[0].completions.at(patient)) == errc::none);
+}
+
+BOOST_AUTO_TEST_CASE(a_first_node_without_its_disk_waits_for_the_rows) {
+  revoke_and_crash();
+  world.nodes[0].disk.clear();
+  start(0);
+  BOOST_TEST(code_of(is_revoked(0)) == errc::invalid_state);
+  start(1, false);
+  BOOST_TEST(!world[0].is_loaded());
+  world.open_table(1);
+  world.run(3s);
+  BOOST_TEST(!world[0].is_loaded());
+  start(2);
+  BOOST_TEST(is_revoked(0).value());
+}
+
+BOOST_AUTO_TEST_CASE(a_restart_of_all_needs_a_majority_of_the_disks) {
+  revoke_and_crash();
+  world.nodes[0].options.members_min = 1;
+  start(0);
+  BOOST_TEST(is_revoked(0).error().text.find("only 1 of its 3 replicas") != std::string::npos);
+  start(1);
+  BOOST_TEST(is_revoked(0).value());
+  BOOST_TEST(is_revoked(1).value());
+}
+
+BOOST_AUTO_TEST_CASE(one_disk_suffices_once_all_replicas_are_back) {
+  revoke_and_crash();
+  world.nodes[0].disk.clear();
+  world.nodes[1].disk.clear();
+  world.start_all();
+  BOOST_TEST(is_revoked(0).value());
+}
+
+BOOST_AUTO_TEST_CASE(an_operator_can_force_the_load) {
+  revoke_and_crash();
+  start(0);
+  world[0].force_load(world.at(0));
+  BOOST_TEST(is_revoked(0).value());
+}
+
+BOOST_AUTO_TEST_CASE(a_table_of_another_kind_is_reported_and_left_alone) {
+  world.nodes[2].options.kind = data::table_kind::map;
+  start(0);
+  start(1);
+  start(2);
+  BOOST_TEST(!world[2].is_loaded());
+  BOOST_TEST(has_finding(world, 0, data::problem::other_kind));
+  BOOST_TEST(code_of(world[0].get(world.at(0), "k")) == errc::invalid_argument);
+  data::replica map{options_of(data::table_kind::map), 1};
+  BOOST_TEST(code_of(map.restore(world.nodes[0].disk.at(0))) == errc::invalid_argument);
+}
+
+BOOST_AUTO_TEST_CASE(the_catalog_refuses_conflicts_and_too_many_tables) {
+  auto options = options_of(data::table_kind::map);
+  BOOST_TEST(code_of(data::table_catalog{std::nullopt}.open(options)) == errc::invalid_config);
+  data::table_catalog catalog{std::set<std::string>{}, {.tables_max = 1}};
+  BOOST_TEST(catalog.open(options).value());
+  BOOST_TEST(!catalog.open(options).value());
+  options.type = 7;
+  BOOST_TEST(code_of(catalog.open(options)) == errc::invalid_argument);
+  BOOST_TEST(code_of(catalog.open(options_of(data::table_kind::counters)))
+             == errc::invalid_argument);
+  options.name = "../other";
+  BOOST_TEST(code_of(catalog.open(options)) == errc::invalid_argument);
+  options.name = "other";
+  BOOST_TEST(code_of(catalog.open(options)) == errc::limit_reached);
+}
+
+BOOST_AUTO_TEST_CASE(the_tables_share_the_memory_of_the_node) {
+  data::table_catalog catalog{std::set<std::string>{}, {.bytes_max = 1000}};
+  auto options = options_of(data::table_kind::map);
+  BOOST_TEST(catalog.open(options).value());
+  options.name = "other";
+  BOOST_TEST(catalog.open(options).value());
+  BOOST_TEST(catalog.allowance("sample", 950) == 1000U);
+  data::replica table{options, 1};
+  table.set_members({}, {});
+  table.set_bytes_max(catalog.allowance("other", 0));
+  BOOST_TEST(code_of(table.put({}, "k", "v")) == errc::limit_reached);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
