@@ -20,8 +20,9 @@ constexpr std::size_t merged_slots_max = 96;
 /// Returns the last chunk of `writer`, or the end.
 template <class Chunks>
 auto last_chunk(Chunks& chunks, writer_id writer) {
-  auto after = chunks.upper_bound({writer, std::numeric_limits<std::uint64_t>::max()});
-  return after != chunks.begin() && (--after)->first.writer == writer ? after : chunks.end();
+  const auto after = chunks.upper_bound({writer, std::numeric_limits<std::uint64_t>::max()});
+  const auto last = after == chunks.begin() ? chunks.end() : std::prev(after);
+  return last != chunks.end() && last->first.writer == writer ? last : chunks.end();
 }
 
 } // namespace

@@ -43,7 +43,7 @@ void inbound::expect(const peer& sender, dot id) {
     from.latest = id;
 }
 
-void inbound::on_push(const peer& sender, push batch) {
+void inbound::on_push(const peer& sender, push&& batch) {
   expect(sender, {batch.range.writer, batch.range.through});
   context_.counted.rows_received += batch.rows.size();
   const auto after = batch.range.after;

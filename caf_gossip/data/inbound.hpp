@@ -18,7 +18,7 @@ public:
   explicit inbound(replica_context& context) : context_(context) {}
 
   void on_status(const peer& sender, const status& msg);
-  void on_push(const peer& sender, push batch);
+  void on_push(const peer& sender, push&& batch);
   void on_page(const peer& sender, page msg);
   void on_refusal(const peer& sender, const pull_refusal& msg);
   /// The peer has written `id`, so this replica pulls unless that write arrives soon.
