@@ -2,8 +2,11 @@
 
 #include <array>
 #include <chrono>
+#include <limits>
 #include <map>
 #include <stdexcept>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "simulator/data/table_history.hpp"
@@ -19,12 +22,12 @@ constexpr int table_steps = 400;
 
 using table_contents = std::map<std::string, data::entry>;
 
-data::table_options scenario_options(data::table_kind kind) {
+data::table_options scenario_options(data::table_kind kind, std::uint64_t seed) {
   data::table_options options;
   options.name = "simulated";
   options.kind = kind;
-  // Three rows, so that pulls have several pages.
-  options.limits.batch_bytes = 3 * data::row_overhead_bytes;
+  // One to three rows, so that pulls have several pages.
+  options.limits.batch_bytes = (1 + seed % 3) * data::row_overhead_bytes;
   options.limits.subscription_bytes_max = 5 * data::row_overhead_bytes;
   return options;
 }
@@ -34,19 +37,30 @@ public:
   table_schedule(data::table_kind kind, std::uint64_t seed, const table_formats& formats)
       : kind_(kind),
         has_time_faults_(seed % 4 != 0),
-        world_(seed, table_node_count, scenario_options(kind), formats) {
+        world_(seed, table_node_count, scenario_options(kind, seed), formats) {
     history_.may_have_folded = has_time_faults_;
     world_.on_rows = [this](std::size_t node) { check(node); };
+    world_.drops = [this](std::size_t from, std::size_t to, const data::message& msg) {
+      const auto* part = std::get_if<data::page>(&msg.body);
+      return is_cut_[from][to] || (part != nullptr && part->index >= pages_max_[to]);
+    };
   }
 
   void run() {
+    repair_connections();
     world_.start_all();
     for (int step = 0; step < table_steps; ++step) {
       const auto node = below(table_node_count);
-      if (below(4) == 0)
+      if (const auto action = below(20); action < 4)
         disturb(node);
-      else if (world_.nodes[node].table)
-        write(node);
+      else if (action < 6)
+        disturb_connections(node);
+      else if (action == 6 && below(5) == 0)
+        collapse();
+      else if (action == 6)
+        write_burst();
+      else
+        write(node, below(8));
       // Some pauses are long enough for two sweeps.
       const auto pause = below(40);
       world_.run(pause == 0 ? 140s : pause < 5 ? 3s : 1ms * static_cast<int>(below(8)));
@@ -70,10 +84,37 @@ private:
 
   std::size_t below(std::size_t bound) { return world_.random.below(bound); }
 
-  void write(std::size_t node) {
+  /// All nodes write to two keys, faster than they push.
+  void write_burst() {
+    const auto first = below(7);
+    for (int count = 0; count < 10; ++count) {
+      const auto node = below(table_node_count);
+      write(node, first + below(2));
+      world_.run(1ms);
+    }
+  }
+
+  /// The network fails gradually during writes, and returns after the tombstones are pruned.
+  void collapse() {
+    const auto loss = std::exchange(world_.loss, 0.5);
+    pages_max_.fill(1);
+    write_burst();
+    const bool has_interrupted_pulls = below(2) == 0;
+    world_.run(has_interrupted_pulls ? 10s : 20ms);
+    world_.loss = 1;
+    for (std::size_t number = 0; number < 8; ++number)
+      write(below(table_node_count), number);
+    world_.run(140s);
+    world_.loss = loss;
+    repair_connections();
+    world_.run(10s);
+  }
+
+  void write(std::size_t node, std::size_t number) {
+    if (!world_.nodes[node].table)
+      return;
     auto& table = world_[node];
     const auto at = world_.at(node);
-    const auto number = below(8);
     const auto key = "k" + std::to_string(number);
     constexpr std::array<std::chrono::minutes, 4> lifetimes{1min, 20min, 48h, 2400h};
     const auto expiry = at.wall + lifetimes[below(lifetimes.size())];
@@ -106,6 +147,21 @@ private:
       world_.start(node, below(4) != 0);
     if (below(4) != 0)
       world_.update_members();
+  }
+
+  /// These faults last, and the membership does not notice them.
+  void disturb_connections(std::size_t node) {
+    if (const auto fault = below(8); fault < 4)
+      is_cut_[below(table_node_count)][node] = true;
+    else if (fault < 7)
+      pages_max_[node] = static_cast<std::uint32_t>(below(3));
+    else
+      repair_connections();
+  }
+
+  void repair_connections() {
+    is_cut_ = {};
+    pages_max_.fill(std::numeric_limits<std::uint32_t>::max());
   }
 
   void disturb(std::size_t node) {
@@ -197,6 +253,7 @@ private:
       host.is_disk_full = false;
     }
     world_.loss = 0;
+    repair_connections();
     world_.start_all();
     world_.run(200s);
     for (std::size_t node = 0; node < table_node_count; ++node) {
@@ -217,6 +274,10 @@ private:
   table_history history_;
   std::vector<table_journal> backups_;
   std::array<program, table_node_count> programs_;
+  /// By sender and receiver.
+  std::array<std::array<bool, table_node_count>, table_node_count> is_cut_{};
+  /// The pulls of a node lose all further pages.
+  std::array<std::uint32_t, table_node_count> pages_max_{};
 };
 
 } // namespace
