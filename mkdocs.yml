@@ -126,6 +126,7 @@ nav:
           - internals/protocol/state-exchange.md
           - internals/protocol/state-repair.md
           - internals/protocol/liveness-and-blocking.md
+          - internals/protocol/tables.md
           - internals/protocol/entities.md
           - internals/protocol/exactly-once.md
           - internals/protocol/durable-requests.md
