@@ -31,21 +31,27 @@ void saved_state(input data);
 void membership(input data);
 /// The same for the key/value plane.
 void state(input data);
+/// A message of a replicated table, for the decoder and then for a replica.
+void table_message(input bytes);
+/// The journal of such a table.
+void table_journal(input bytes);
 
 struct target {
   std::string_view name;
   void (*run)(input);
 };
 
-inline constexpr std::array<target, 9> targets{{{"frame", frame},
-                                                {"stream", stream},
-                                                {"sealed_frame", sealed_frame},
-                                                {"letters", letters},
-                                                {"content", content},
-                                                {"settings", settings},
-                                                {"saved_state", saved_state},
-                                                {"membership", membership},
-                                                {"state", state}}};
+inline constexpr std::array<target, 11> targets{{{"frame", frame},
+                                                 {"stream", stream},
+                                                 {"sealed_frame", sealed_frame},
+                                                 {"letters", letters},
+                                                 {"content", content},
+                                                 {"settings", settings},
+                                                 {"saved_state", saved_state},
+                                                 {"membership", membership},
+                                                 {"state", state},
+                                                 {"table_message", table_message},
+                                                 {"table_journal", table_journal}}};
 
 inline void require(bool holds, std::string_view what) {
   if (holds)
