@@ -64,6 +64,8 @@ if(CAF_GOSSIP_TESTS)
   caf_gossip_scenario(outages.saved_voters --seed 55)
   # An isolated host hears the restarted hosts first, while it still suspects the only survivor.
   caf_gossip_scenario(outages.suspected_survivor --seed 526)
+  # A shard with only a deleted entity loses both copies, and a host returns with the old state.
+  caf_gossip_scenario(outages.lost_deletion --seed 797)
   # A host loses a shard while it writes the second crash mark of a harmless reminder.
   caf_gossip_scenario(entities.mark --seed 526344748)
   caf_gossip_scenario(entities.hosts --nodes 15 --seeds 2)

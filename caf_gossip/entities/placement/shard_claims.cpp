@@ -274,10 +274,13 @@ void shard_placement::take_ownership(const shard_set& shards) {
     entry.replicated_changes = entry.open_grants = 0;
     entry.held_as = role::source;
     entry.won_by = entry.claim;
+    // Without its tombstones, an outdated copy would revive the deleted entities.
+    const bool has_content =
+        !own.states.empty() || (config_.refuses_lost_shards() && !own.tombstones.empty());
     phases_.used[shard] =
         config_.is_write_through() ? std::ranges::any_of(
             own.states, [](const auto& item) { return item.second.lineage.is_acknowledged; })
-                                   : !own.states.empty() || phases_.prioritized[shard];
+                                   : has_content || phases_.prioritized[shard];
     has_demand_ |= phases_.used[shard];
     entry.announced_use = phases_.used[shard] ? shard_use::used : shard_use::unused;
     entry.deputy = entry.refused_by = 0;

@@ -169,6 +169,17 @@ BOOST_AUTO_TEST_CASE(keep_an_outdated_copy_for_the_operator) {
   BOOST_TEST(ask('c') == "11");
 }
 
+BOOST_AUTO_TEST_CASE(concern_a_shard_that_has_migrated_with_only_a_deleted_entity) {
+  cfg.shards = 1;
+  use_shard();
+  send('c', "anna", "quit");
+  show("abcde", "abcde", "de");
+  pass(1s);
+  crash("de", "abc");
+  pass(1s);
+  BOOST_TEST(ask('c') == "refused");
+}
+
 BOOST_AUTO_TEST_CASE(need_a_new_acceptance_each_time) {
   use_shard();
   crash("ab", "c");
