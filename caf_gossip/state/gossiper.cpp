@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "caf_gossip/base/gossip/hashing.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -526,6 +528,13 @@ void gossiper::merge_member(const node_id& id, const gossip_member_state& remote
 }
 
 // -- queries --------------------------------------------------------------------------------------
+
+std::uint64_t gossiper::fingerprint(const std::vector<std::string>& keys) const {
+  std::uint64_t result = 0;
+  for (const auto& key : keys)
+    result = mix(result, node_.store.fingerprint(key));
+  return result;
+}
 
 state_metrics gossiper::metrics() const {
   auto result = node_.counted;

@@ -233,6 +233,8 @@ public:
   [[nodiscard]] std::uint64_t state_hash() const {
     return is_active() ? node_.store.wire_hash() : 0;
   }
+  /// Changes whenever the result of `values_of_active` for these keys does.
+  [[nodiscard]] std::uint64_t fingerprint(const std::vector<std::string>& keys) const;
   /// The hash that clients compare.
   [[nodiscard]] std::uint64_t mirror_hash() const { return node_.store.mirror_hash(); }
   [[nodiscard]] state_holders holders() const { return exchange_.holders(); }

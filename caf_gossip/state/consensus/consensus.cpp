@@ -91,10 +91,18 @@ bool consensus_checks::remove(std::uint64_t id) {
   return checks_.erase(id) != 0;
 }
 
-std::vector<consensus_checks::change> consensus_checks::evaluate(const reader& read) {
+std::vector<consensus_checks::change> consensus_checks::evaluate(const reader& read,
+                                                                 const fingerprinter& fingerprint) {
   std::vector<change> changes;
   for (auto& [id, item] : checks_) {
-    auto now = check_consensus(item.check, read(item.check.keys));
+    const auto& keys = item.check.keys;
+    const auto before = fingerprint ? std::optional{fingerprint(keys)} : std::nullopt;
+    if (before && before == item.fingerprint)
+      continue;
+    const auto members = read(keys);
+    // Another thread may have written between the calls, and may still undo its write.
+    item.fingerprint = before && before == fingerprint(keys) ? before : std::nullopt;
+    auto now = check_consensus(item.check, members);
     if (is_change(item.check, item.last, now))
       changes.push_back({id, now});
     item.last = std::move(now);

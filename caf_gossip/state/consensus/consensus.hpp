@@ -103,6 +103,8 @@ public:
 
   /// Returns the values of all active members under some keys.
   using reader = std::function<std::vector<member_values>(const std::vector<std::string>&)>;
+  /// Returns a number that changes whenever the result of the `reader` for these keys does.
+  using fingerprinter = std::function<std::uint64_t(const std::vector<std::string>&)>;
 
   /// Adds a check under an id that the caller chooses, or replaces the check with this id. Does not
   /// evaluate it yet. Errors: invalid_argument without keys, without functions or for an invalid
@@ -114,8 +116,8 @@ public:
 
   /// Evaluates all checks and returns those whose result has changed since the last time, in the
   /// order of their ids. A new check starts without agreement. An exception in one check does not
-  /// affect the others.
-  std::vector<change> evaluate(const reader& read);
+  /// affect the others. With `fingerprint`, it skips the checks whose keys are unchanged.
+  std::vector<change> evaluate(const reader& read, const fingerprinter& fingerprint = {});
 
   [[nodiscard]] std::size_t size() const { return checks_.size(); }
 
@@ -125,6 +127,8 @@ private:
   struct entry {
     consensus_check check;
     consensus_result last;
+    /// Of the values behind `last`; nothing = unknown.
+    std::optional<std::uint64_t> fingerprint = std::nullopt;
   };
 
   std::map<std::uint64_t, entry> checks_;

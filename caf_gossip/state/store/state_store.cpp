@@ -530,6 +530,15 @@ state_map state_store::get_map(const node_id& id, std::string_view key) const {
   return result;
 }
 
+std::uint64_t state_store::fingerprint(std::string_view key) const {
+  std::uint64_t result = 0;
+  for (const auto& [id, owner] : members_) {
+    result += owner.hash;
+    visit_live(owner, key, false, [&result](const item& entry) { result += hash_of(entry); });
+  }
+  return result;
+}
+
 std::vector<gossip_update> state_store::read_updates(std::string_view key, bool is_prefix) const {
   std::vector<gossip_update> result;
   for (const auto& [id, one] : members_)

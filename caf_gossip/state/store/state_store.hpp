@@ -276,6 +276,8 @@ public:
                                                            std::string_view key) const;
   /// Returns the live entries under a key, or under all keys that begin with it, as updates.
   [[nodiscard]] std::vector<gossip_update> read_updates(std::string_view key, bool is_prefix) const;
+  /// Returns a hash of the members and of their live entries under a key. It copies no value.
+  [[nodiscard]] std::uint64_t fingerprint(std::string_view key) const;
   /// Returns an entry as it is stored; nullptr when there is none.
   [[nodiscard]] const gossip_key_value* find(const node_id& id, std::string_view stored_key) const;
   /// The same, but nullptr also when the peer has it: as its owner or its source, or because it has

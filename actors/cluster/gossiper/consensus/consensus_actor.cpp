@@ -89,7 +89,11 @@ void consensus_actor::evaluate() {
       return core.is_whole() ? core.values_of_active(keys) : std::vector<member_values>{};
     });
   };
-  for (auto& change : checks_.evaluate(read))
+  const auto fingerprint = [this](const std::vector<std::string>& keys) {
+    return state_->read(
+        [&](const gossiper& core) { return core.is_whole() ? core.fingerprint(keys) : 0; });
+  };
+  for (auto& change : checks_.evaluate(read, fingerprint))
     enter(std::move(change));
 }
 

@@ -1,5 +1,5 @@
-/// Evaluates the consensus checks of a node whenever its state, its members or its blocks have
-/// changed, and at once after a registration.
+/// Evaluates a consensus check whenever the values of its keys, the members or the blocks have
+/// changed, and at once after its registration.
 ///
 /// It is an actor of its own, so that extractors run under no lock and hold up no gossip. The
 /// callback of each check runs on a thread of its own, so a slow one delays no other check.

@@ -2,6 +2,7 @@
 // end.
 #include <algorithm>
 #include <future>
+#include <memory>
 #include <optional>
 #include <set>
 #include <stdexcept>
@@ -556,6 +557,23 @@ BOOST_FIXTURE_TEST_CASE(keeps_nothing_alive_after_its_system, checking_nodes) {
   BOOST_TEST(!watched.expired());
   world.remove(first);
   BOOST_TEST(watched.expired());
+}
+
+BOOST_FIXTURE_TEST_CASE(is_not_evaluated_for_writes_of_other_keys, checking_nodes) {
+  set_both(7);
+  const auto calls = std::make_shared<int>(0);
+  const auto counting = sut.register_consensus_check("key", [calls](const byte_buffer& value) {
+    ++*calls;
+    return first_byte(value);
+  });
+  BOOST_REQUIRE(counting.has_value());
+  world.settle();
+  BOOST_TEST(*calls == 2);
+  set(first, 1, "other");
+  set(second, 1, "keys");
+  BOOST_TEST(*calls == 2);
+  set(second, 8);
+  BOOST_TEST(*calls == 4);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
