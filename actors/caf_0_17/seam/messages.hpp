@@ -36,6 +36,11 @@ inline constexpr std::string_view unserializable_advice =
   return values.cvals().get();
 }
 
+/// Does another message share the values? Not for an empty message.
+[[nodiscard]] inline bool is_shared(const caf::message& values) {
+  return !values.cvals()->unique();
+}
+
 /// The names under which the program has registered types. They live as long as the system.
 [[nodiscard]] std::vector<std::string_view> registered_names(const caf::actor_system& sys);
 

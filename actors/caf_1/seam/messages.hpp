@@ -40,6 +40,10 @@ inline constexpr std::string_view unserializable_advice =
   return values.cptr();
 }
 
+[[nodiscard]] inline bool is_shared(const caf::message& values) {
+  return !values.unique();
+}
+
 [[nodiscard]] std::vector<std::string_view> registered_names(const caf::actor_system& sys);
 
 [[nodiscard]] expected<std::string> wire_name_at(const caf::actor_system& sys,

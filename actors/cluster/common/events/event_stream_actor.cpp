@@ -1,6 +1,7 @@
 #include "actors/cluster/common/events/event_stream_actor.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <set>
 #include <type_traits>
 #include <utility>
@@ -27,6 +28,9 @@ template <class Event>
 constexpr bool is_progress =
     is_one_of<Event, disseminated, seen_changed, confirmed, gossip_send_failed,
               reconciling_requested, gossip_update, gossip_request_failed>;
+
+/// How often the actor checks what a subscriber with a backlog has read.
+constexpr std::chrono::milliseconds backlog_poll_interval{10};
 
 } // namespace
 
@@ -88,6 +92,7 @@ event_stream_actor::behavior_type event_stream_actor::make_behavior() {
       },
       [this](const subscribe_decoded_state& what) { (void)add(what.what, what.decode); },
       [this](const dismiss_subscribers& what) { dismiss_all(what.except); },
+      [this](const loop_tick&) { poll_backlogs(); },
       [](const directory_call& call) { call.what(); },
   };
 }
@@ -107,6 +112,11 @@ void event_stream_actor::publish(cluster_event event) {
       event);
   if (const auto* changed = std::get_if<topology_updated>(&event))
     last_topology_ = *changed;
+  // These two events promise that all earlier updates have been delivered.
+  if (std::holds_alternative<shutdown>(event) || std::holds_alternative<state_received>(event))
+    for (auto& [address, receiver] : subscribers_)
+      if (std::holds_alternative<shutdown>(event) || receiver.which.contains(event.index()))
+        send_held(receiver, true);
   if (const auto* ended = std::get_if<shutdown>(&event)) {
     last_topology_ = {};
     member_subscriptions_.clear_members(last_stamp());
@@ -250,37 +260,80 @@ expected<void> event_stream_actor::add_state(const subscribe_state& what, update
   const auto added = state_subscriptions_.add(who, what.key, what.is_prefix, since, decode);
   if (!added)
     return tl::unexpected<error>{added.error()};
+  auto& receiver = hold(what.subscriber);
   if (*added)
     for (auto& update : stored) {
       update.stamp = last_stamp();
-      send_update(update, who, decode);
+      deliver(receiver, update, decode);
     }
-  subscribed(hold(what.subscriber));
+  subscribed(receiver);
   return {};
 }
 
-void event_stream_actor::send_update(const gossip_update& what, const caf::actor_addr& to,
-                                     update_decoder decode) const {
-  caf::message message;
-  // `decode` constructs and moves a value of the user's type.
-  (void)thrown_by([&] { message = decode == nullptr ? caf::make_message(what) : decode(what); });
-  if (!message.empty())
-    compat::tell(caf::actor_cast<caf::actor>(to), message);
-  else if (state_)
-    state_->count_undecodable();
+void event_stream_actor::deliver(subscriber& to, const gossip_update& update, update_decoder decode,
+                                 const caf::message& shared) {
+  if (to.backlog.is_open())
+    send_update(to, update, decode, shared);
+  else if (to.backlog.hold(update, decode) && state_)
+    state_->with([&](gossiper& core, time_point now) {
+      core.report("state subscriber",
+                  "actor " + std::to_string(to.who->id())
+                      + " reads too slowly, and misses the removals of keys",
+                  now);
+    });
+  poll_later(to);
 }
 
-void event_stream_actor::pass_on(const gossip_update& what) const {
+void event_stream_actor::send_update(subscriber& to, const gossip_update& update,
+                                     update_decoder decode, const caf::message& shared) {
+  caf::message message;
+  if (decode != nullptr) // It constructs and moves a value of the user's type.
+    (void)thrown_by([&] { message = decode(update); });
+  else
+    message = shared.empty() || to.backlog.is_sample(update) ? caf::make_message(update) : shared;
+  if (!message.empty()) {
+    to.backlog.sent(update, message);
+    compat::tell(caf::actor_cast<caf::actor>(to.who), message);
+  } else if (state_) {
+    state_->count_undecodable();
+  }
+}
+
+void event_stream_actor::send_held(subscriber& to, bool is_forced) {
+  while (is_forced || to.backlog.has_capacity()) {
+    const auto next = to.backlog.take();
+    if (!next)
+      break;
+    // The subscription may have ended since.
+    const auto receivers = state_subscriptions_.concerned(next->update, true);
+    const state_subscriptions::receiver held_for{caf::actor_cast<caf::actor_addr>(to.who),
+                                                 next->decode};
+    if (std::ranges::find(receivers, held_for) != receivers.end())
+      send_update(to, next->update, next->decode);
+  }
+}
+
+void event_stream_actor::poll_backlogs() {
+  is_polling_ = false;
+  for (auto& [address, receiver] : subscribers_) {
+    receiver.backlog.release_read();
+    send_held(receiver, false);
+    poll_later(receiver);
+  }
+}
+
+void event_stream_actor::poll_later(const subscriber& of) {
+  if (!of.backlog.is_idle() && !std::exchange(is_polling_, true))
+    compat::send_after(this, this, backlog_poll_interval, loop_tick{});
+}
+
+void event_stream_actor::pass_on(const gossip_update& what) {
   const auto concerned = state_subscriptions_.concerned(what);
   if (concerned.empty())
     return;
   const auto message = caf::make_message(what);
-  for (const auto& [who, decode] : concerned) {
-    if (decode != nullptr)
-      send_update(what, who, decode);
-    else
-      compat::tell(caf::actor_cast<caf::actor>(who), message);
-  }
+  for (const auto& [who, decode] : concerned)
+    deliver(subscribers_.at(who), what, decode, message);
 }
 
 /// Whoever follows keys only learns that no more updates come.

@@ -20,6 +20,7 @@
 #include "actors/cluster/common/actor_thread.hpp"
 #include "actors/cluster/common/events/member_subscriptions.hpp"
 #include "actors/cluster/common/events/state_subscriptions.hpp"
+#include "actors/cluster/common/events/update_backlog.hpp"
 #include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/cluster/common/type_ids.hpp"
 #include "seam/event_group.hpp"
@@ -33,7 +34,7 @@ inline constexpr std::size_t events_kept_max = 256;
 using event_stream_actor_handle = event_stream_handle::extend<
     compat::signature<publish_events>, compat::signature<subscribe_decoded_state>,
     compat::signature<directory_call>, compat::signature<dismiss_subscribers>,
-    compat::signature<unsubscribe_key>>;
+    compat::signature<unsubscribe_key>, compat::signature<loop_tick>>;
 
 class event_stream_actor : public apart<event_stream_actor_handle::base> {
 public:
@@ -56,9 +57,7 @@ private:
   std::uint64_t add(const subscribe_events& what);
   caf::result<void> add(const subscribe_state& what, update_decoder decode);
   expected<void> add_state(const subscribe_state& what, update_decoder decode);
-  void send_update(const gossip_update& what, const caf::actor_addr& to,
-                   update_decoder decode) const;
-  void pass_on(const gossip_update& what) const;
+  void pass_on(const gossip_update& what);
   void pass_on(const shutdown& what) const;
   void remove_events(const caf::actor_addr& who);
   void remove_state(const caf::actor_addr& who);
@@ -72,7 +71,19 @@ private:
     event_selection which{0};
     /// It has had a shutdown since it subscribed.
     bool is_told = false;
+    update_backlog backlog;
   };
+
+  /// Sends an update, or holds it back. `shared` is the undecoded message for all receivers, or
+  /// empty.
+  void deliver(subscriber& to, const gossip_update& update, update_decoder decode,
+               const caf::message& shared = {});
+  void send_update(subscriber& to, const gossip_update& update, update_decoder decode,
+                   const caf::message& shared = {});
+  /// Sends the held updates for which the subscriber has capacity, or all of them.
+  void send_held(subscriber& to, bool is_forced);
+  void poll_backlogs();
+  void poll_later(const subscriber& of);
 
   /// Returns what is known of a subscriber, who may be new.
   subscriber& hold(const caf::strong_actor_ptr& who);
@@ -101,6 +112,8 @@ private:
   member_subscriptions member_subscriptions_;
   std::uint64_t subscriptions_refused_ = 0;
   bool is_dismissed_ = false;
+  /// A `loop_tick` is scheduled.
+  bool is_polling_ = false;
 };
 
 /// Tells whether an event is kept for replay. Updates of state and reports on the progress of the

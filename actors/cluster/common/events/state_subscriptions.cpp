@@ -61,10 +61,10 @@ std::set<caf::actor_addr> state_subscriptions::subscribers() const {
 }
 
 std::vector<state_subscriptions::receiver>
-state_subscriptions::concerned(const gossip_update& what) const {
+state_subscriptions::concerned(const gossip_update& what, bool at_any_revision) const {
   std::vector<receiver> result;
   const auto note = [&](const subscription& whose) {
-    if (what.revision > whose.since)
+    if (at_any_revision || what.revision > whose.since)
       result.push_back(whose.whom);
   };
   const auto [first, last] = by_key_.equal_range(what.key);

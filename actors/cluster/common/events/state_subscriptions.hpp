@@ -43,8 +43,10 @@ public:
     friend bool operator==(const receiver&, const receiver&) = default;
   };
 
-  /// Whom an update concerns, sorted, each once for each form.
-  [[nodiscard]] std::vector<receiver> concerned(const gossip_update& what) const;
+  /// Whom an update concerns, sorted, each once for each form. `at_any_revision` includes the
+  /// subscribers whose snapshot has the update.
+  [[nodiscard]] std::vector<receiver> concerned(const gossip_update& what,
+                                                bool at_any_revision = false) const;
 
 private:
   struct subscription {

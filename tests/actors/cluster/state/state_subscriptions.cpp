@@ -1,6 +1,11 @@
 // Subscriptions to keys: who gets which updates, how often, and in which order.
 #include "actors/cluster/common/events/state_subscriptions.hpp"
 
+#include <algorithm>
+
+#include <caf/scoped_actor.hpp>
+
+#include "actors/cluster/common/events/update_backlog.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
@@ -50,6 +55,34 @@ gossip_update update_of(const std::string& key, std::uint64_t revision) {
   result.revision = revision;
   return result;
 }
+
+/// The subscriber takes no message from its mailbox until `read`.
+struct with_slow_subscriber : with_subscriber {
+  static constexpr std::size_t value_bytes = 60'000;
+  static constexpr std::size_t unread_max = update_backlog::unread_bytes_max / value_bytes + 2;
+  static constexpr std::uint8_t versions = 200;
+
+  with_slow_subscriber() {
+    BOOST_REQUIRE(subscribe("k", true).code() == errc::none);
+    BOOST_REQUIRE(facade(1).subscribe_prefix(slow, "k").has_value());
+    for (std::uint8_t version = 1; version <= versions; ++version) {
+      const auto key = "k" + std::to_string(version % 4);
+      BOOST_REQUIRE(facade(0).set_state(key, byte_buffer(value_bytes, version)).has_value());
+      world.advance(250ms);
+    }
+  }
+
+  /// Returns the versions in the mailbox.
+  std::vector<int> read() {
+    std::vector<int> result;
+    const auto note = [&](const gossip_update& update) { result.push_back(update.value.at(0)); };
+    for (world.advance(1s); slow->has_next_message(); world.advance(20ms))
+      slow->receive(note);
+    return result;
+  }
+
+  caf::scoped_actor slow{nodes[1]->sys()};
+};
 
 } // namespace
 
@@ -268,6 +301,36 @@ BOOST_FIXTURE_TEST_CASE(bring_decoded_values_to_those_who_name_a_type, with_subs
   BOOST_TEST(got_values == (texts{id + ".key=first", id + ".key=second", id + ".key=none"}));
   BOOST_TEST(facade(1).undecodable() == 1U);
   compat::send_exit(reader, caf::exit_reason::kill);
+}
+
+BOOST_FIXTURE_TEST_CASE(give_a_slow_subscriber_the_newest_version_of_each_key,
+                        with_slow_subscriber) {
+  const auto seen = read();
+  BOOST_REQUIRE(seen.size() > 4U);
+  BOOST_TEST(seen.size() <= unread_max + 4);
+  BOOST_TEST(std::ranges::is_sorted(seen));
+  BOOST_TEST((std::vector<int>{seen.end() - 4, seen.end()}) == (std::vector{197, 198, 199, 200}));
+}
+
+BOOST_FIXTURE_TEST_CASE(drop_the_held_updates_of_an_ended_subscription, with_slow_subscriber) {
+  BOOST_REQUIRE(facade(1).subscribe_state(slow, "other").has_value());
+  facade(1).unsubscribe_prefix(slow, "k");
+  BOOST_TEST(read().back() <= static_cast<int>(unread_max));
+}
+
+BOOST_AUTO_TEST_CASE(hold_a_limited_number_of_removals_and_report_the_first_loss) {
+  update_backlog backlog{2};
+  const auto is_reported = [&](const std::string& key) {
+    auto removal = update_of(key, 1);
+    removal.removed = true;
+    return backlog.hold(removal, nullptr);
+  };
+  BOOST_TEST((!is_reported("a") && !is_reported("b") && !is_reported("a")));
+  BOOST_TEST(is_reported("c"));
+  BOOST_TEST(!is_reported("d"));
+  BOOST_TEST(backlog.take().value().update.key == "b");
+  BOOST_TEST(backlog.take().value().update.key == "a");
+  BOOST_TEST(backlog.is_idle());
 }
 
 BOOST_AUTO_TEST_SUITE_END()

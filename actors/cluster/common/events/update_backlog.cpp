@@ -1,0 +1,73 @@
+#include "actors/cluster/common/events/update_backlog.hpp"
+
+#include <cassert>
+#include <utility>
+
+#include "seam/messages.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+std::size_t mailbox_bytes(const gossip_update& update) {
+  constexpr std::size_t element_bytes = 300; // The update itself, its message and its envelope.
+  return element_bytes + update.key.size() + (update.map_key ? update.map_key->size() : 0)
+         + update.value.size();
+}
+
+} // namespace
+
+bool update_backlog::is_sample(const gossip_update& update) const {
+  return bytes_since_sample_ + mailbox_bytes(update) >= sample_bytes;
+}
+
+void update_backlog::sent(const gossip_update& update, const caf::message& message) {
+  bytes_since_sample_ += mailbox_bytes(update);
+  if (bytes_since_sample_ < sample_bytes)
+    return;
+  release_read();
+  unread_bytes_ += bytes_since_sample_;
+  samples_.push_back({message, std::exchange(bytes_since_sample_, 0)});
+}
+
+void update_backlog::release_read() {
+  std::erase_if(samples_, [](const sample& kept) { return !compat::is_shared(kept.message); });
+  unread_bytes_ = 0;
+  for (const auto& kept : samples_)
+    unread_bytes_ += kept.bytes;
+}
+
+update_backlog::update_key update_backlog::key_of(const gossip_update& update,
+                                                  update_decoder decode) {
+  return {update.member_id, update.key, update.map_key, reinterpret_cast<std::uintptr_t>(decode)};
+}
+
+void update_backlog::erase(const update_key& key) {
+  if (const auto found = positions_.extract(key)) {
+    removals_ -= found.mapped()->update.removed ? 1 : 0;
+    held_.erase(found.mapped());
+  }
+  assert(held_.size() == positions_.size());
+}
+
+bool update_backlog::hold(const gossip_update& update, update_decoder decode) {
+  auto key = key_of(update, decode);
+  erase(key);
+  if (update.removed && removals_ >= removals_max_)
+    return !std::exchange(has_lost_, true);
+  removals_ += update.removed ? 1 : 0;
+  positions_.emplace(std::move(key), held_.insert(held_.end(), {update, decode}));
+  return false;
+}
+
+std::optional<update_backlog::held_update> update_backlog::take() {
+  if (held_.empty())
+    return std::nullopt;
+  const auto key = key_of(held_.front().update, held_.front().decode);
+  auto oldest = held_.front();
+  erase(key);
+  has_lost_ = has_lost_ && !held_.empty();
+  return oldest;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,90 @@
+/// Bounds the memory that the state updates of one slow subscriber take.
+///
+/// Updates go to the subscriber's mailbox until `unread_bytes_max` are unread there. Later updates
+/// are held back, and a newer version of a key replaces the held one.
+///
+/// CAF does not report that a message has been read. So the backlog keeps a reference to one
+/// message in each `sample_bytes`. This *sample* stands for the messages before it, until no other
+/// reference is left.
+///
+/// Invariants: held updates are in the order of their arrival, and at most one is held for each
+/// member, key and decoder. So the held values take no more memory than the shared state.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <map>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include <caf/message.hpp>
+
+#include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/state/event.hpp"
+#include "caf_gossip/typed_state.hpp"
+
+namespace caf_gossip {
+
+class update_backlog {
+public:
+  /// Some 13 000 small updates, which a subscriber does not read between two polls.
+  static constexpr std::size_t unread_bytes_max = 4U << 20U;
+  static constexpr std::size_t sample_bytes = 64U << 10U;
+  /// Removed keys are not in the shared state, so its limits do not bound them. This many take
+  /// about 100 MB.
+  static constexpr std::size_t default_removals_max = 1U << 18U;
+
+  explicit update_backlog(std::size_t removals_max = default_removals_max)
+      : removals_max_(removals_max) {}
+
+  struct held_update {
+    gossip_update update;
+    update_decoder decode = nullptr;
+  };
+
+  /// May the next update go to the mailbox?
+  [[nodiscard]] bool is_open() const { return held_.empty() && has_capacity(); }
+  [[nodiscard]] bool has_capacity() const { return unread_bytes_ < unread_bytes_max; }
+  /// Is there nothing to poll for?
+  [[nodiscard]] bool is_idle() const { return held_.empty() && samples_.empty(); }
+
+  /// Will the message of this update be a sample? No other receiver may share that message.
+  [[nodiscard]] bool is_sample(const gossip_update& update) const;
+  /// Counts a message as unread.
+  void sent(const gossip_update& update, const caf::message& message);
+  /// Stops counting the messages that the subscriber has read.
+  void release_read();
+
+  /// Holds an update back. Beyond the limit it drops a removal, and returns true for the first
+  /// such loss since the backlog was empty.
+  [[nodiscard]] bool hold(const gossip_update& update, update_decoder decode);
+  /// Removes and returns the oldest held update.
+  [[nodiscard]] std::optional<held_update> take();
+
+private:
+  struct sample {
+    caf::message message;
+    std::size_t bytes = 0;
+  };
+
+  /// Member, key, map key, and the address of the decoder.
+  using update_key = std::tuple<node_id, std::string, std::optional<std::string>, std::uintptr_t>;
+
+  [[nodiscard]] static update_key key_of(const gossip_update& update, update_decoder decode);
+  void erase(const update_key& key);
+
+  std::size_t removals_max_;
+  std::vector<sample> samples_;
+  /// Of all samples.
+  std::size_t unread_bytes_ = 0;
+  std::size_t bytes_since_sample_ = 0;
+  std::list<held_update> held_;
+  std::map<update_key, std::list<held_update>::iterator> positions_;
+  std::size_t removals_ = 0;
+  bool has_lost_ = false;
+};
+
+} // namespace caf_gossip
