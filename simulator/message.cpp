@@ -41,6 +41,15 @@ std::size_t bytes_of(const std::optional<state_position>& what) {
   return what ? 32 + what->owner.size() + what->key.size() : 0;
 }
 
+std::size_t bytes_of(const std::optional<state_summary>& summary) {
+  if (!summary)
+    return 0;
+  std::size_t result = 32;
+  for (const auto& held : summary->held)
+    result += 32 + 16 * held.ranges.size();
+  return result;
+}
+
 template <class Payload>
 std::size_t body_bytes(const Payload& what) {
   if constexpr (requires { what.updates; })
@@ -78,10 +87,11 @@ std::size_t estimated_frame_bytes(const sim_message& what) {
   const auto& state = std::get<state_payload>(what.body);
   if (const auto* request = std::get_if<gossip_request>(&state))
     return result + 32 + bytes_of_state(request->state) + bytes_of(request->question)
-           + bytes_of(request->page_after);
+           + bytes_of(request->page_after) + bytes_of(request->summary);
   const auto& response = std::get<gossip_response>(state);
   return result + 24 + (response.state ? bytes_of_state(*response.state) : 0)
-         + bytes_of(response.findings) + (response.page ? 24 + bytes_of(response.page->next) : 0);
+         + bytes_of(response.findings) + bytes_of(response.summary)
+         + (response.page ? 24 + bytes_of(response.page->next) : 0);
 }
 
 } // namespace caf_gossip::test

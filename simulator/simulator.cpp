@@ -590,6 +590,7 @@ void simulator::swallow(sim_node& from, const sim_message& what) {
                                       {errc::timeout, "not sent"}, now, planes::state);
   gossip_response last;
   last.page = state_page{{}, true, 0};
+  last.summary.emplace();
   from.core->receive({cfg.cluster_name, at_address(what.target)->self, 0, what.head.correlation},
                      last, now, planes::state);
 }
@@ -686,6 +687,8 @@ void simulator::send(sim_node& from, sim_message&& what) {
                                             what.via == channel::new_stream};
   if (is_mute_)
     return swallow(from, what);
+  if (on_send)
+    on_send(what);
   what.bytes = static_cast<std::uint32_t>(sizer(what));
   check_message(from, what);
   if (what.expects_reply)

@@ -53,6 +53,8 @@ public:
   /// Called with every event of every node.
   std::function<void(const sim_node&, const membership_event&)> on_event;
   std::function<void(const sim_node&, const gossip_update&)> on_update;
+  /// Called with every message before it is measured and sent. It may change the payload.
+  std::function<void(sim_message&)> on_send;
   /// Called after each turn of a plane, and when a process has ended.
   std::function<void(const sim_node&)> on_turn;
   std::function<void(const sim_node&)> on_end;

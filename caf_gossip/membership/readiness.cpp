@@ -76,6 +76,9 @@ std::optional<not_ready_reason> why_not_ready(const readiness_facts& what) {
         "this node cannot reach any other member",
         "check this host's network, and its firewall for UDP and TCP; if the other "
         "members are permanently down, set gossip.ready-when-cut-off"};
+  if (!what.has_state && what.has_refused_state)
+    return not_ready_reason{"this node has joined, but the shared state exceeds its limits",
+                            "run `gossipctl doctor` to see the setting, and raise it on all nodes"};
   if (!what.has_state)
     return not_ready_reason{"this node has joined, " + missing_state(what),
                             "wait; if this persists, check the load on the other members"};

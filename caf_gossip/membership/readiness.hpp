@@ -26,6 +26,8 @@ struct readiness_facts {
   /// 0 = unknown.
   std::uint64_t entries = 0;
   std::uint64_t entries_expected = 0;
+  /// Entries of other members exceed the limits of this node.
+  bool has_refused_state = false;
 };
 
 /// Why a node should get no work.

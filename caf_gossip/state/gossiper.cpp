@@ -22,6 +22,8 @@ gossiper::gossiper(const config& cfg, std::uint64_t seed, unix_clock clock,
       exchange_(node_, seed),
       broadcasts_(node_, exchange_),
       transfer_(node_, exchange_, seed + 1),
+      resume_(node_, exchange_),
+      retry_(node_, exchange_),
       repair_(node_, exchange_),
       host_repair_(node_, exchange_),
       zones_(node_, exchange_, seed + 2),
@@ -32,8 +34,8 @@ gossiper::gossiper(const config& cfg, std::uint64_t seed, unix_clock clock,
 template <class Self, class Call>
 void gossiper::each_protocol(Self& of, const Call& call) {
   const auto each = [&call](auto&... all) { (call(all), ...); };
-  each(of.liveness_, of.exchange_, of.broadcasts_, of.transfer_, of.repair_, of.host_repair_,
-       of.zones_, of.mirror_, of.pending_);
+  each(of.liveness_, of.exchange_, of.broadcasts_, of.transfer_, of.resume_, of.retry_, of.repair_,
+       of.host_repair_, of.zones_, of.mirror_, of.pending_);
 }
 
 // -- lifecycle ------------------------------------------------------------------------------------
@@ -59,6 +61,7 @@ void gossiper::set_self(const member_ref& self, time_point now) {
     return;
   // What the old incarnation has received may have been removed meanwhile: it is received again.
   for (const auto& who : peers()) {
+    resume_.retain(who.id);
     transfer_.await_again(node_.store.forget(who.id));
     node_.store.admit(who.id, who.incarnation);
   }
@@ -124,7 +127,11 @@ void gossiper::tick(time_point now) {
   if (is_round_due(node_.now)) {
     run_round();
     transfer_.round_sent();
+    if (is_running() && !is_client())
+      retry_.round_sent();
   }
+  resume_.tick();
+  retry_.tick();
   transfer_.tick();
 }
 
@@ -167,8 +174,10 @@ void gossiper::set_topology(const std::vector<member_ref>& members, time_point n
     return;
   transfer_.members_known();
   broadcasts_.members_known();
-  if (was_alone)
-    zones_.send_round(broadcasts_.run_round());
+  if (!was_alone)
+    return;
+  zones_.send_round(broadcasts_.run_round());
+  broadcasts_.first_peers_known();
 }
 
 void gossiper::formed_cluster(bool is_founder, time_point now) {
@@ -185,7 +194,7 @@ void gossiper::changed(const peer_change& what) {
   } else if (what.how == peer_change::added) {
     node_.store.admit(id, incarnation);
     if (const auto early = pending_.take(id, incarnation))
-      merge_member(id, early->entries, exchange_.source_of(id).source, true);
+      merge_member(id, early->entries, exchange_.source_of(id).source, forwarding::all);
   }
 }
 
@@ -358,7 +367,7 @@ errc gossiper::refusal_of(const envelope& head, const gossip_request& what) cons
   if (!head.is_for(self()))
     return errc::stale_incarnation;
   if (what.from_member_id != from.id || from.id == self().id
-      || (what.question && !is_valid(*what.question)))
+      || (what.question && !is_valid(*what.question)) || (what.summary && !is_valid(*what.summary)))
     return errc::invalid_argument;
   return liveness_.refusal_of(from.id, from.incarnation);
 }
@@ -384,6 +393,8 @@ gossip_response gossiper::receive(const envelope& head, const gossip_request& wh
                                   time_point now) {
   node_.advance(now);
   ++node_.counted.requests_received;
+  if (what.summary && head.is_proven)
+    exchange_.summary_seen(); // A newcomer's first request may come before the news of its join.
   auto refusal = refusal_of(head, what);
   if (refusal == errc::none && !requests_.allow(head.sender.id, node_.now))
     refusal = errc::limit_reached;
@@ -394,13 +405,17 @@ gossip_response gossiper::receive(const envelope& head, const gossip_request& wh
   const bool has_brought_news = merge_request(head, what);
   auto result = answer(head, what);
   result.wants_more = has_brought_news;
+  if (what.summary)
+    exchange_.summarize(head.sender.id, result);
   return result;
 }
 
 /// Returns whether it has brought something new.
 bool gossiper::merge_request(const envelope& head, const gossip_request& what) {
   const auto source = exchange_.request_received(head.sender.id);
-  const auto accepted = merge(what.state, source);
+  const auto accepted = merge(what.state, source, forwarding_for(what.summary));
+  if (what.summary)
+    exchange_.request_merged(head.sender.id, *what.summary);
   if (what.question && !is_offer(*what.question)) {
     node_.counted.entries_repaired += accepted;
     repair_.comparison_received(head.sender.id);
@@ -413,9 +428,11 @@ gossip_response gossiper::answer(const envelope& head, const gossip_request& wha
   const auto& from = head.sender.id;
   if (what.question)
     return repair_.answer(exchange_.source_of(from), what);
+  if (what.page_after && what.summary && what.summary->retained_incarnation != 0)
+    return resume_.answer(from, what);
   if (what.page_after)
-    return transfer_.answer(exchange_.source_of(from), *what.page_after, head.state_hash);
-  return exchange_.answer(from);
+    return transfer_.answer(exchange_.source_of(from), what, head.state_hash);
+  return exchange_.answer(from, what.summary);
 }
 
 void gossiper::heard(const member_ref& who, std::uint64_t state_hash, time_point now) {
@@ -424,6 +441,8 @@ void gossiper::heard(const member_ref& who, std::uint64_t state_hash, time_point
     return;
   zones_.hash_received(who.id, state_hash);
   const bool has_acknowledged_all = exchange_.hash_received(who.id, state_hash);
+  if (!refusals().empty()) // A comparison would fetch the refused entries. The peers start theirs.
+    return;
   if (is_running())
     repair_.hash_received(who, state_hash, has_acknowledged_all);
   if (is_running() && transfer_.is_whole())
@@ -440,13 +459,28 @@ void gossiper::answered(std::uint64_t token, const gossip_response& what, time_p
   (void)liveness_.heard(request->to.peer);
   if (request->has_failed)
     return request_failed(*request);
-  const bool is_news = request->asked != question::page;
-  const auto accepted = what.state ? merge(*what.state, request->to.source, is_news) : 0;
-  if (request->asked == question::comparison)
-    node_.counted.entries_repaired += accepted;
+  merge_response(*request, what);
   if (is_running())
     go_on(*request, what);
   continue_leave();
+}
+
+void gossiper::merge_response(const delta_exchange::ended_request& ended,
+                              const gossip_response& response) {
+  const auto& [peer, source, watermark] = ended.to;
+  if (ended.asked == question::resume) {
+    if (const auto resumed = resume_.answered(peer.id, response)) {
+      merge_member(peer.id, resumed->entries, source, forwarding::none);
+      node_.store.add_held(node_.store.owner_hash(peer.id), {0, resumed->prefix});
+    }
+  } else if (response.state) {
+    const bool is_page = ended.asked == question::page || ended.asked == question::retry;
+    const auto accepted = merge(*response.state, source,
+                                is_page ? forwarding::none : forwarding_for(response.summary));
+    if (ended.asked == question::comparison)
+      node_.counted.entries_repaired += accepted;
+  }
+  exchange_.response_merged(peer.id, response.summary);
 }
 
 /// Whoever has more to ask or to send does so at once.
@@ -457,12 +491,17 @@ void gossiper::go_on(const delta_exchange::ended_request& after, const gossip_re
     transfer_.answered(after.to, what);
   else if (after.asked == question::host_repair)
     host_repair_.answered(after.to, what);
+  else if (after.asked == question::retry)
+    retry_.answered(after.to.peer.id, what);
+  else if (after.asked == question::held)
+    exchange_.send_next_step(after, what);
   else if (!after.digest.empty())
     exchange_.send_unconfirmed(after, what.findings);
   else if (after.asked == question::offer)
     zones_.answered(after.to.peer.id, what);
-  if (after.has_rest && what.wants_more)
+  if (after.has_rest && what.wants_more && after.asked != question::held)
     exchange_.send_more(after.to.peer.id);
+  exchange_.send_waiting(after);
 }
 
 void gossiper::failed(std::uint64_t token, const error& why, time_point now) {
@@ -479,6 +518,10 @@ void gossiper::request_failed(const delta_exchange::ended_request& which) {
     transfer_.failed(whom);
   else if (which.asked == question::host_repair)
     host_repair_.finish();
+  else if (which.asked == question::retry)
+    retry_.failed(whom);
+  else if (which.asked == question::resume)
+    resume_.failed(whom);
   unreached_.erase(whom);
   continue_leave();
 }
@@ -487,9 +530,9 @@ void gossiper::request_failed(const delta_exchange::ended_request& which) {
 
 /// Merges the states of members that a peer has sent. `source` is the peer's mark. Returns how many
 /// entries were accepted. States of blocked and replaced incarnations are refused and counted;
-/// those that the membership has not announced yet are kept for up to 30 s. `is_news`: other
-/// members may lack them too, so they are sent on.
-std::uint64_t gossiper::merge(const gossip_state& remote, std::uint32_t source, bool is_news) {
+/// those that the membership has not announced yet are kept for up to 30 s.
+std::uint64_t gossiper::merge(const gossip_state& remote, std::uint32_t source,
+                              forwarding forwarded) {
   const auto before = node_.store.counts().accepted;
   for (const auto& [id, state] : remote.members) {
     if (id == self().id && state.incarnation == self().incarnation) {
@@ -499,7 +542,7 @@ std::uint64_t gossiper::merge(const gossip_state& remote, std::uint32_t source, 
     const auto refusal =
         id == self().id ? errc::stale_incarnation : liveness_.refusal_of(id, state.incarnation);
     if (refusal == errc::none)
-      merge_member(id, state.entries, source, is_news);
+      merge_member(id, state.entries, source, forwarded);
     else if (refusal == errc::unknown_authority)
       pending_.add(id, state);
     else
@@ -509,7 +552,7 @@ std::uint64_t gossiper::merge(const gossip_state& remote, std::uint32_t source, 
 }
 
 void gossiper::merge_member(const node_id& id, const gossip_member_state& remote,
-                            std::uint32_t source, bool is_news) {
+                            std::uint32_t source, forwarding forwarded) {
   broadcasts_.entries_received(id, remote);
   std::vector<gossip_update> updates;
   const auto* last = node_.store.find(id, heartbeat_key);
@@ -521,7 +564,9 @@ void gossiper::merge_member(const node_id& id, const gossip_member_state& remote
       continue; // it only says that its member lives
     const auto stored = stored_key_of(update);
     host_repair_.entry_changed(stored);
-    if (is_news)
+    if (forwarded == forwarding::of_library && is_user_entry(stored))
+      broadcasts_.direct_entry_received();
+    else if (forwarded != forwarding::none)
       broadcasts_.entry_changed(id, stored);
     node_.emit(std::move(update));
   }

@@ -3,9 +3,11 @@
 /// It decides who may say what, puts it into the store, and tells its protocols what has changed:
 ///
 /// - liveness: which members state is exchanged with (heartbeats, blocks, members that left)
-/// - broadcasts: changed entries to a few random peers, at once
+/// - broadcasts: changed entries to a few random peers at once, or those of a steady writer to all
 /// - exchange: deltas to peers in rounds, until they have acknowledged everything
 /// - transfer: the state of all members to a node that has just come
+/// - resume: only the difference to the entries that a node had before a rejoin
+/// - retry: the entries that this node has refused, when it may have room for them
 /// - repair: comparison with peers whose stores stay different
 /// - zones: digests instead of deltas to peers in other zones
 /// - mirror: the store of a member to a client, which has no peers
@@ -37,11 +39,13 @@
 #include "caf_gossip/state/exchange/first_transfer.hpp"
 #include "caf_gossip/state/exchange/pending_states.hpp"
 #include "caf_gossip/state/exchange/state_broadcaster.hpp"
+#include "caf_gossip/state/exchange/state_resume.hpp"
 #include "caf_gossip/state/gossiper_state.hpp"
 #include "caf_gossip/state/liveness/member_liveness.hpp"
 #include "caf_gossip/state/message.hpp"
 #include "caf_gossip/state/mirror/state_mirror.hpp"
 #include "caf_gossip/state/repair/host_entry_repair.hpp"
+#include "caf_gossip/state/repair/refusal_retry.hpp"
 #include "caf_gossip/state/repair/state_repair.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/state_context.hpp"
@@ -238,6 +242,12 @@ public:
   /// The hash that clients compare.
   [[nodiscard]] std::uint64_t mirror_hash() const { return node_.store.mirror_hash(); }
   [[nodiscard]] state_holders holders() const { return exchange_.holders(); }
+  /// The peers that are no holders because entries of this node exceed their limits.
+  [[nodiscard]] std::vector<node_id> refusing_peers() const { return exchange_.refusing_peers(); }
+  /// The members of which this node lacks entries because of its limits.
+  [[nodiscard]] const std::map<node_id, state_refusal>& refusals() const {
+    return node_.store.refusals();
+  }
   /// Makes `holders` cover the host entries of this node in a large cluster, which costs traffic.
   void confirm_host_entries() { broadcasts_.confirm_host_entries(); }
   [[nodiscard]] bool confirms_host_entries() const { return exchange_.confirms_host_entries(); }
@@ -276,15 +286,24 @@ private:
   void request_failed(const delta_exchange::ended_request& which);
   void continue_leave();
 
-  std::uint64_t merge(const gossip_state& remote, std::uint32_t source, bool is_news = true);
+  /// Which of the merged entries other members may lack too, so that this node forwards them.
+  enum class forwarding : std::uint8_t { none, of_library, all };
+
+  [[nodiscard]] static forwarding forwarding_for(const std::optional<state_summary>& summary) {
+    return summary && summary->is_direct ? forwarding::of_library : forwarding::all;
+  }
+  std::uint64_t merge(const gossip_state& remote, std::uint32_t source, forwarding forwarded);
   void merge_member(const node_id& id, const gossip_member_state& remote, std::uint32_t source,
-                    bool is_news);
+                    forwarding forwarded);
+  void merge_response(const delta_exchange::ended_request& ended, const gossip_response& response);
 
   state_context node_;
   member_liveness liveness_;
   delta_exchange exchange_;
   state_broadcaster broadcasts_;
   first_transfer transfer_;
+  state_resume resume_;
+  refusal_retry retry_;
   state_repair repair_;
   detail::host_entry_repair host_repair_;
   zone_exchange zones_;

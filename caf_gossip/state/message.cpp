@@ -1,5 +1,7 @@
 #include "caf_gossip/state/message.hpp"
 
+#include <functional>
+
 namespace caf_gossip {
 
 bool is_valid(const state_question& what) {
@@ -13,6 +15,23 @@ bool is_valid(const state_question& what) {
 bool is_valid(const state_findings& what) {
   return what.different.size() <= 2 * state_question::ranges_max
          && what.wanted.size() <= state_question::entries_max && are_in_order(what.different);
+}
+
+bool is_valid(const state_summary& summary) {
+  const auto has_valid_ranges = [](const held_writes& held) {
+    const auto is_empty = [](const sequence_range& range) { return range.after >= range.last; };
+    const auto touch = [](const sequence_range& left, const sequence_range& right) {
+      return left.last >= right.after;
+    };
+    return held.ranges.size() <= held_writes::ranges_max
+           && std::ranges::none_of(held.ranges, is_empty)
+           && std::ranges::adjacent_find(held.ranges, touch) == held.ranges.end();
+  };
+  return summary.held.size() <= state_summary::owners_max
+         && std::ranges::adjacent_find(summary.held, std::greater_equal{}, &held_writes::owner)
+                == summary.held.end()
+         && std::ranges::all_of(summary.held, has_valid_ranges)
+         && summary.completed.after <= summary.completed.last;
 }
 
 bool is_valid(const state_position& what) {

@@ -165,6 +165,52 @@ struct state_page {
   friend bool operator==(const state_page&, const state_page&) = default;
 };
 
+/// The sequence numbers of one owner above `after`, up to and including `last`.
+struct sequence_range {
+  std::uint64_t after = 0;
+  std::uint64_t last = 0;
+
+  friend bool operator==(const sequence_range&, const sequence_range&) = default;
+};
+
+/// The writes of one owner that a node needs no more: it has them, or the owner has replaced them,
+/// or the node has refused them.
+struct held_writes {
+  static constexpr std::size_t ranges_max = 32;
+
+  /// The hash of the owner's id and incarnation.
+  std::uint64_t owner = 0;
+  /// The hash sum of the owner's live entries without its heartbeat; 0 = not said.
+  std::uint64_t sum = 0;
+  /// Sorted, not empty, and with gaps between them.
+  std::vector<sequence_range> ranges{};
+
+  friend bool operator==(const held_writes&, const held_writes&) = default;
+};
+
+/// What the sender of a request or response has. Protocol versions before 1.6 send none.
+struct state_summary {
+  static constexpr std::size_t owners_max = 256;
+
+  /// Sorted by owner. A response lists the owners of its request, and the requester.
+  std::vector<held_writes> held{};
+  /// With this message, the receiver holds these writes of the sender.
+  sequence_range completed{};
+  /// In a request for a page: the incarnation of the receiver whose entries the sender has
+  /// retained. The response repeats it if its pages bring these entries up to date.
+  std::uint64_t retained_incarnation = 0;
+  /// The receiver need not forward the entries of users, because all peers get them directly.
+  bool is_direct = false;
+  /// The sender is fetching entries in bulk, so `held` says too little.
+  bool is_loading = false;
+  /// The sender lacks entries of the receiver, because they exceed its limits.
+  bool has_refused = false;
+
+  friend bool operator==(const state_summary&, const state_summary&) = default;
+};
+
+[[nodiscard]] bool is_valid(const state_summary& summary);
+
 /// Carries the entries that the receiver lacks. The sender is named twice: the envelope names its
 /// incarnation, and `from_member_id` must be the same member.
 struct gossip_request {
@@ -174,6 +220,8 @@ struct gossip_request {
   std::optional<state_question> question = std::nullopt;
   /// A node that has just come asks for everything that follows there.
   std::optional<state_position> page_after = std::nullopt;
+  /// A broadcast has none.
+  std::optional<state_summary> summary = std::nullopt;
 
   friend bool operator==(const gossip_request&, const gossip_request&) = default;
 };
@@ -189,6 +237,8 @@ struct gossip_response {
   std::optional<state_page> page = std::nullopt;
   /// The request has brought something new. Its sender may send at once what had no room in it.
   bool wants_more = false;
+  /// Only if the request had one and was merged.
+  std::optional<state_summary> summary = std::nullopt;
 
   friend bool operator==(const gossip_response&, const gossip_response&) = default;
 };

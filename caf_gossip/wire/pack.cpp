@@ -219,19 +219,41 @@ offset<schema::state_page> pack(builder& out, const state_page& what) {
                                   what.entries);
 }
 
+offset<schema::held_writes> pack(builder& out, const held_writes& held) {
+  const auto write = [&held](std::size_t i, schema::sequence_range* range) {
+    *range = schema::sequence_range{held.ranges[i].after, held.ranges[i].last};
+  };
+  const auto ranges =
+      held.ranges.empty()
+          ? 0
+          : out.CreateVectorOfStructs<schema::sequence_range>(held.ranges.size(), write);
+  return schema::Createheld_writes(out, held.owner, held.sum, ranges);
+}
+
+offset<schema::state_summary> pack(builder& out, const state_summary& summary) {
+  const auto held =
+      pack_each(summary.held, out, [&out](const held_writes& item) { return pack(out, item); });
+  const schema::sequence_range completed{summary.completed.after, summary.completed.last};
+  return schema::Createstate_summary(
+      out, held, summary.completed == sequence_range{} ? nullptr : &completed,
+      summary.retained_incarnation, summary.is_direct, summary.is_loading, summary.has_refused);
+}
+
 offset<schema::gossip_request> pack(builder& out, const gossip_request& what) {
   const auto from = pack(out, what.from_member_id);
   const auto question = what.question ? pack(out, *what.question) : 0;
   const auto after = what.page_after ? pack(out, *what.page_after) : 0;
-  return schema::Creategossip_request(out, from, pack(out, what.state), question, after);
+  const auto summary = what.summary ? pack(out, *what.summary) : 0;
+  return schema::Creategossip_request(out, from, pack(out, what.state), question, after, summary);
 }
 
 offset<schema::gossip_response> pack(builder& out, const gossip_response& what) {
   const auto state = what.state ? pack(out, *what.state) : 0;
   const auto findings = what.findings ? pack(out, *what.findings) : 0;
   const auto page = what.page ? pack(out, *what.page) : 0;
+  const auto summary = what.summary ? pack(out, *what.summary) : 0;
   return schema::Creategossip_response(out, static_cast<std::uint8_t>(what.rejected), state,
-                                       findings, page, what.wants_more);
+                                       findings, page, what.wants_more, summary);
 }
 
 offset<schema::reject> pack(builder& out, const reject& what) {

@@ -63,6 +63,15 @@ room room_of(const gossip_state& what) {
   return result;
 }
 
+room room_of(const state_summary& summary) {
+  room result;
+  for (const auto& held : summary.held) {
+    const auto bytes = held.ranges.size() * sizeof(sequence_range);
+    result += {table_bytes + bytes, sizeof(held) + bytes};
+  }
+  return result;
+}
+
 template <class T>
 room room_of(const std::optional<T>& what) {
   return what ? room_of(*what) : room{};
@@ -86,6 +95,8 @@ room room_of_parts(const Message& what) {
     result += room_of(what.page.records);
   if constexpr (requires { what.state; })
     result += room_of(what.state);
+  if constexpr (requires { what.summary; })
+    result += room_of(what.summary);
   if constexpr (requires { what.ranges; })
     result += room_of(what.ranges);
   if constexpr (requires { what.digest; })

@@ -287,11 +287,40 @@ private:
     return from.next() == nullptr || read(*from.next(), to.next.emplace());
   }
 
+  bool read(const vector<const schema::sequence_range*>* from, std::vector<sequence_range>& to) {
+    if (from == nullptr)
+      return true;
+    if (!is_aligned(from, alignof(schema::sequence_range))
+        || !spend(from->size() * sizeof(schema::sequence_range)))
+      return false;
+    to.reserve(from->size());
+    for (const auto* range : *from)
+      to.push_back({range->after(), range->last()});
+    return true;
+  }
+
+  bool read(const schema::state_summary& from, state_summary& to) {
+    if (const auto* completed = from.completed(); completed != nullptr)
+      to.completed = {completed->after(), completed->last()};
+    to.retained_incarnation = from.retained_incarnation();
+    to.is_direct = from.is_direct();
+    to.is_loading = from.is_loading();
+    to.has_refused = from.has_refused();
+    if (from.held() != nullptr)
+      for (const auto* item : *from.held()) {
+        to.held.push_back({item->owner(), item->sum()});
+        if (!read(item->ranges(), to.held.back().ranges))
+          return false;
+      }
+    return is_valid(to);
+  }
+
   bool read(const schema::gossip_request& from, gossip_request& to) {
     return read(from.from_member_id(), node_id_bytes_max, to.from_member_id)
            && is_valid_node_id(to.from_member_id) && read(from.state(), to.state)
            && (from.question() == nullptr || read(*from.question(), to.question.emplace()))
-           && (from.page_after() == nullptr || read(*from.page_after(), to.page_after.emplace()));
+           && (from.page_after() == nullptr || read(*from.page_after(), to.page_after.emplace()))
+           && (from.summary() == nullptr || read(*from.summary(), to.summary.emplace()));
   }
 
   bool read(const schema::gossip_response& from, gossip_response& to) {
@@ -299,7 +328,8 @@ private:
     return read(from.rejected(), to.rejected)
            && (from.state() == nullptr || read(from.state(), to.state.emplace()))
            && (from.findings() == nullptr || read(*from.findings(), to.findings.emplace()))
-           && (from.page() == nullptr || read(*from.page(), to.page.emplace()));
+           && (from.page() == nullptr || read(*from.page(), to.page.emplace()))
+           && (from.summary() == nullptr || read(*from.summary(), to.summary.emplace()));
   }
 
   bool read(const schema::reject& from, reject& to) {

@@ -59,6 +59,9 @@ run_of_many run_many(std::uint64_t seed) {
   for (int number = 1; number <= 60; ++number) // More than one message holds.
     nodes.set(number, "news");
   nodes.run_for(1500ms);
+  nodes.start(301); // It lacks all of them.
+  nodes.announce();
+  nodes.run_for(100ms);
   return {nodes.trace(), nodes.largest_message(), nodes.violations()};
 }
 
@@ -121,6 +124,7 @@ BOOST_AUTO_TEST_CASE(a_full_message_has_max_send_members_and_its_sender_among_th
   for (const std::uint32_t max_send : {1U, 7U, 20U}) {
     state_cluster nodes{3};
     nodes.cfg.gossip_max_send = max_send;
+    nodes.cfg.dissemination_bursts = 0; // a request has only what its peer lacks
     nodes.frames = 3;
     nodes.start_all(60);
     std::size_t without_sender = 0;

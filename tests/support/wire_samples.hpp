@@ -188,8 +188,15 @@ inline std::vector<wire_sample> state_samples() {
   auto head = sample_head();
   head.correlation = 43;
   using s = state_payload;
+  const state_summary summary{
+      {{1}, {2, greatest_u64, {{0, 7}, {8, greatest_u64}}}}, {7, 9}, 3, true, true, true};
   return {
       {"gossip_request", {head, s{gossip_request{"node-1", sample_state()}}}},
+      {"gossip_request_summary", {head, s{gossip_request{"node-1", {}, {}, {}, summary}}}},
+      {"gossip_request_summary_empty",
+       {head, s{gossip_request{"node-1", {}, {}, {}, state_summary{}}}}},
+      {"gossip_response_summary",
+       {head, s{gossip_response{errc::none, std::nullopt, {}, {}, false, summary}}}},
       {"gossip_request_empty", {head, s{gossip_request{"node-1", {}}}}},
       {"gossip_request_removed", {head, s{gossip_request{"node-1", removing_state()}}}},
       {"gossip_request_signed", {head, s{gossip_request{"node-1", signed_state()}}}},

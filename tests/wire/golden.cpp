@@ -117,6 +117,11 @@ BOOST_AUTO_TEST_CASE(bytes_of_version_1_4_still_mean_the_same,
   BOOST_TEST(check_version(4) == 55U);
 }
 
+BOOST_AUTO_TEST_CASE(bytes_of_version_1_5_still_mean_the_same,
+                     *boost::unit_test::description("S4.7")) {
+  BOOST_TEST(check_version(5) == 66U);
+}
+
 // Only the minor version and the checksum differ, so what is new costs nothing when it is absent.
 BOOST_AUTO_TEST_CASE(bodies_of_earlier_versions_are_written_as_ever,
                      *boost::unit_test::description("S4.7")) {
@@ -124,12 +129,12 @@ BOOST_AUTO_TEST_CASE(bodies_of_earlier_versions_are_written_as_ever,
   // These had a value in a field that is deprecated.
   const std::set<std::string> shorter{"delta_all_statuses", "delta_unusual", "ping", "ping_updates",
                                       "probe_report"};
-  for (const auto* version : {"/1.3", "/1.4"})
+  for (const auto* version : {"/1.3", "/1.4", "/1.5"})
     for (const auto& file : std::filesystem::directory_iterator{golden_folder + version}) {
       const auto old = from_hex(read_file(file.path()));
       const auto name = file.path().stem().string();
       const auto data = wire::encode(known.at(name), frame_bytes_max).value();
-      if (shorter.contains(name)) {
+      if (old[5] < 5 && shorter.contains(name)) {
         BOOST_TEST(data.size() < old.size(), name);
         continue;
       }

@@ -133,4 +133,20 @@ BOOST_AUTO_TEST_CASE(writes_the_greatest_message_into_a_frame_of_a_stream) {
     }
 }
 
+BOOST_AUTO_TEST_CASE(refuses_summaries_out_of_order_or_bounds) {
+  state_summary many_ranges{{{1}}};
+  for (std::uint64_t i = 0; i <= held_writes::ranges_max; ++i)
+    many_ranges.held.front().ranges.push_back({2 * i, 2 * i + 1});
+  state_summary many_owners;
+  for (std::uint64_t i = 0; i <= state_summary::owners_max; ++i)
+    many_owners.held.push_back({i});
+  const std::vector<state_summary> wrong{many_ranges,          many_owners,
+                                         {{{2}, {1}}},         {{{1}, {1}}},
+                                         {{{1, 0, {{3, 3}}}}}, {{{1, 0, {{0, 3}, {3, 4}}}}},
+                                         {{}, {2, 1}}};
+  for (const auto& summary : wrong)
+    BOOST_TEST(refusal_of(encoded(carrying(gossip_request{"a", {}, {}, {}, summary})))
+               == decode_error::invalid);
+}
+
 BOOST_AUTO_TEST_SUITE_END()

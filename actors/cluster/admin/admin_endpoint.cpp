@@ -203,6 +203,8 @@ http_response doctor(admin_context& at, const admin_request& request) {
   const auto keys = at.state->read([](const gossiper& core) { return core.own_keys(); });
   if (auto shortage = state_keys_finding(keys, at.cfg.state_keys_max))
     findings.push_back(std::move(*shortage));
+  for (auto& refusal : at.state->read(refusal_findings))
+    findings.push_back(std::move(refusal));
   if (const std::uint64_t exposures = *at.token_exposures;
       exposures > at.exposure_window.baseline_for(exposures, is_poll))
     findings.push_back({"a client has sent the admin token over the network without TLS",

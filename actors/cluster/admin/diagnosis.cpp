@@ -14,6 +14,7 @@
 #include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/membership/readiness.hpp"
+#include "caf_gossip/state/gossiper.hpp"
 
 namespace caf_gossip {
 
@@ -212,6 +213,22 @@ std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit) {
                      + " state keys",
                  "raise gossip.state-keys-max on all nodes; at the limit, new actor names, topics, "
                  "singletons and entity types cannot be published"};
+}
+
+std::vector<finding> refusal_findings(const gossiper& core) {
+  const auto and_more = [](std::size_t count) {
+    return count > 1 ? " (and " + std::to_string(count - 1) + " more)" : "";
+  };
+  findings result;
+  if (const auto& refusals = core.refusals(); !refusals.empty())
+    result.push_back({"this node lacks shared state of " + printable(refusals.begin()->first)
+                          + and_more(refusals.size()) + ": " + refusals.begin()->second.reason,
+                      "raise that limit on all nodes, or publish less"});
+  if (const auto peers = core.refusing_peers(); !peers.empty())
+    result.push_back({"this node's shared state exceeds the limits of " + printable(peers.front())
+                          + and_more(peers.size()),
+                      "run `gossipctl doctor` on that member to see the setting, or publish less"});
+  return result;
 }
 
 std::optional<finding> datagram_finding(const std::vector<node_id>& members) {

@@ -15,6 +15,8 @@
 
 namespace caf_gossip {
 
+class gossiper;
+
 /// Returns nothing when all is well.
 [[nodiscard]] std::vector<finding> diagnose(const member_access& node, const config& cfg,
                                             const event_log& events,
@@ -32,6 +34,9 @@ namespace caf_gossip {
 
 /// Reports a node that uses more than 90 % of its state keys.
 [[nodiscard]] std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit);
+
+/// Reports the entries that this node has refused, and the peers that refuse its own.
+[[nodiscard]] std::vector<finding> refusal_findings(const gossiper& core);
 
 /// Reports the members that respond to probes only over TCP.
 [[nodiscard]] std::optional<finding> datagram_finding(const std::vector<node_id>& members);

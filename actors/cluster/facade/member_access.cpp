@@ -174,7 +174,11 @@ error member_access::why_not_converged(std::chrono::milliseconds limit) const {
   if (!is_confirmed(*now))
     return tell(now->confirmed_peers, now->peers, "have confirmed this node's view");
   const auto state = state_holders();
-  return tell(state.holders, state.peers, "have received this node's state");
+  auto result = tell(state.holders, state.peers, "have received this node's state");
+  if (const auto refusing = shared()->read([](const auto& core) { return core.refusing_peers(); });
+      !refusing.empty())
+    result.text += "; it exceeds the state limits of " + refusing.front();
+  return result;
 }
 
 expected<void> member_access::await_state(const std::function<bool(const member_access&)>& holds,
@@ -234,7 +238,7 @@ std::optional<not_ready_reason> member_access::why_not_ready() const {
       std::ranges::any_of(owner()->extensions(), &extension::is_leaving) || state.is_stopping();
   auto reason = caf_gossip::why_not_ready({*now, is_stopping, state.is_whole(),
                                            owner()->view()->last_refusal(), state.entries(),
-                                           state.entries_expected()});
+                                           state.entries_expected(), state.has_refusals()});
   if (!reason) {
     for (const auto& layer : owner()->extensions())
       if (auto obstacle = layer->why_not_ready())

@@ -1,6 +1,7 @@
 #include "caf_gossip/state/exchange/delta_exchange.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <string_view>
 #include <utility>
 
@@ -14,7 +15,8 @@ namespace {
 constexpr duration try_pause_max = std::chrono::seconds{10};
 
 bool carries_delta(delta_exchange::question asked) {
-  return asked == delta_exchange::question::nothing || asked == delta_exchange::question::page;
+  return asked == delta_exchange::question::nothing || asked == delta_exchange::question::page
+         || asked == delta_exchange::question::held;
 }
 
 } // namespace
@@ -31,6 +33,7 @@ void delta_exchange::changed(const peer_change& what) {
       ++remote_count_;
   } else if (what.how == peer_change::removed) {
     pending_.erase(one.token);
+    set_older(one, false);
     remote_count_ -= one.remote_zone ? 1 : 0;
     peers_.erase(what.who.id);
   }
@@ -38,14 +41,59 @@ void delta_exchange::changed(const peer_change& what) {
 
 void delta_exchange::restart() {
   pending_.clear();
-  for (auto& [id, one] : peers_)
+  for (auto& [id, one] : peers_) {
     one.watermark = one.own_watermark = one.equal_at = one.token = 0;
+    one.own_held.clear();
+    one.refusal_poll = never;
+    one.has_reported = one.is_push_due = one.is_round_due = false;
+  }
 }
 
 void delta_exchange::clear() {
   pending_.clear();
   peers_.clear();
-  remote_count_ = 0;
+  remote_count_ = older_count_ = 0;
+  has_unpushed_ = false;
+}
+
+void delta_exchange::set_older(peer& of, bool is_older) {
+  older_count_ -= of.is_older ? 1 : 0;
+  of.is_older = is_older && !of.remote_zone;
+  older_count_ += of.is_older ? 1 : 0;
+  assert(older_count_ <= peers_.size());
+}
+
+/// A request may overtake a response, so it cannot end a refusal.
+void delta_exchange::request_merged(const node_id& id, const state_summary& summary) {
+  auto* from = find(id);
+  if (from == nullptr)
+    return;
+  set_older(*from, false);
+  node_.store.add_held(node_.store.owner_hash(id), summary.completed);
+  node_.store.adopt_held(summary.held);
+  if (summary.has_refused)
+    from->refusal_poll = std::min(from->refusal_poll, node_.now + try_pause_max);
+  else if (from->refusal_poll != never)
+    from->refusal_poll = node_.now;
+}
+
+void delta_exchange::response_merged(const node_id& id,
+                                     const std::optional<state_summary>& summary) {
+  auto* from = find(id);
+  if (from == nullptr)
+    return;
+  set_older(*from, !summary);
+  if (!summary)
+    return;
+  has_seen_summary_ = true;
+  node_.store.adopt_held(summary->held);
+  const auto* own = find_owner(summary->held, node_.store.owner_hash(node_.self.id));
+  const auto before = prefix_of(from->own_held);
+  from->own_held = own == nullptr ? sequence_ranges{} : own->ranges;
+  if (prefix_of(from->own_held) < before) // It has deleted the entries of this node.
+    from->watermark = from->own_watermark = 0;
+  from->has_reported = !summary->is_loading;
+  from->refusal_poll = summary->has_refused ? node_.now + try_pause_max : never;
 }
 
 delta_exchange::peer* delta_exchange::find(const node_id& id) {
@@ -57,7 +105,8 @@ bool delta_exchange::hash_received(const node_id& id, std::uint64_t state_hash) 
   auto* from = find(id);
   if (from == nullptr)
     return false;
-  if (state_hash == node_.store.wire_hash())
+  // A refusing peer needs the tombstones of refused entries, to see that it should try again.
+  if (state_hash == node_.store.wire_hash() && from->refusal_poll == never)
     from->watermark = from->equal_at = node_.store.revision();
   return from->watermark >= node_.store.revision();
 }
@@ -144,8 +193,180 @@ void delta_exchange::send_unconfirmed(const ended_request& ended,
   }
 }
 
+// -- with peers that report what they hold --------------------------------------------------------
+
+/// Adds to `held` what the peer has reported of this node. Until it has, the peer gets only as many
+/// of this node's entries as a request for its report would cost.
+delta_target delta_exchange::target_with_own(const peer& target,
+                                             std::vector<held_writes>& held) const {
+  set_owner(held, {node_.store.owner_hash(node_.self.id), 0, target.own_held});
+  auto result = target_of(target);
+  result.held = &held;
+  // Only `own_watermark` is backed by the peer's ranges, so `completed` has to start there.
+  const bool has_all = target.has_own_up_to() >= node_.store.last_own_arrival();
+  result.own_watermark = has_all ? node_.store.revision() : target.own_watermark;
+  if (!target.has_reported)
+    result.own_bytes_max = broadcast_limits(node_.cfg).bytes;
+  return result;
+}
+
+delta_exchange::request& delta_exchange::send_own(peer& target, state_delta delta,
+                                                  state_summary summary, question asked) {
+  if (const auto prefix = prefix_of(target.own_held); prefix < delta.own_last)
+    summary.completed = {prefix, delta.own_last};
+  for (auto& [id, member] : delta.state.members)
+    for (auto& [key, entry] : member.entries)
+      entry.local_timestamp_unix_milliseconds = 0; // The receiver would ignore it.
+  send(target, {{}, std::move(delta.state), {}, {}, std::move(summary)},
+       asked == question::push ? 0 : delta.up_to, asked);
+  auto& sent = pending_.at(target.token);
+  sent.own_up_to = delta.own_last == 0 && asked != question::push ? 0 : delta.own_up_to;
+  sent.was_full = delta.is_full;
+  return sent;
+}
+
+/// Where no node pushes, a peer often lacks an entry. A small delta then goes without a question.
+bool delta_exchange::start_round(peer& target) {
+  if (!reports_held(target))
+    return send_delta(target, true);
+  std::vector<held_writes> known;
+  if (!can_push()) {
+    node_id no_heartbeats;
+    const delta_limits limits{state_summary::owners_max, broadcast_limits(node_.cfg).bytes, 0};
+    if (const auto delta = node_.store.delta_for(target_of(target), limits, no_heartbeats);
+        !delta.is_full)
+      for (const auto& [id, state] : delta.state.members)
+        set_owner(known, {node_.store.owner_hash(id)});
+  }
+  return send_step(target, std::move(known), node_.store.revision(), true);
+}
+
+/// Sends what the peer lacks according to `known`, and asks about the owners of later entries.
+/// Returns false when the peer lacks nothing.
+bool delta_exchange::send_step(peer& target, std::vector<held_writes> known, std::uint64_t began_at,
+                               bool is_first) {
+  const auto self = node_.store.owner_hash(node_.self.id);
+  auto lacking = target_with_own(target, known);
+  lacking.held_at = began_at;
+  if (leaves_own_to_push(target))
+    std::erase_if(known, [self](const held_writes& held) { return held.owner == self; });
+  has_omitted_host_entries_ |= omits_host_entries();
+  auto delta = node_.store.delta_for(lacking, message_limits(node_.cfg), heartbeat_cursor_);
+  lacking.watermark = std::max(target.watermark, delta.up_to);
+  state_summary summary{node_.store.held_of_lacking(lacking, state_summary::owners_max - 2)};
+  if (delta.entries == 0 && !delta.is_full && summary.held.empty()) {
+    target.watermark = lacking.watermark;
+    return false;
+  }
+  std::vector<std::uint64_t> owners;
+  owners.reserve(summary.held.size());
+  for (const auto& held : summary.held)
+    owners.push_back(held.owner);
+  if (is_first) {
+    set_owner(summary.held, node_.store.held_of(self));
+    set_owner(summary.held, node_.store.held_of(node_.store.owner_hash(target.ref.id)));
+  }
+  // A first request may bring what this node wrote before it had peers.
+  summary.is_direct = can_push() && target.has_reported;
+  const bool is_progress = !leaves_own_to_push(target)
+                           && (delta.up_to > target.watermark
+                               || (delta.own_last > 0 && delta.own_up_to > target.own_watermark));
+  auto& sent = send_own(target, std::move(delta), std::move(summary), question::held);
+  sent.owners = std::move(owners);
+  sent.began_at = is_first || is_progress ? began_at : 0;
+  sent.was_full = sent.was_full && target.has_reported;
+  return true;
+}
+
+void delta_exchange::send_next_step(const ended_request& ended, const gossip_response& response) {
+  auto* to = find(ended.to.peer.id);
+  if (to == nullptr || to->token != 0 || to->watermark >= ended.began_at)
+    return;
+  if (!response.summary)
+    return void(send_delta(*to, true));
+  if (response.summary->is_loading || (ended.was_full && !response.wants_more))
+    return;
+  std::vector<held_writes> known;
+  known.reserve(ended.owners.size());
+  for (const auto owner : ended.owners) {
+    const auto* held = find_owner(response.summary->held, owner);
+    known.push_back(held == nullptr ? held_writes{owner} : *held);
+  }
+  (void)send_step(*to, std::move(known), ended.began_at, false);
+}
+
+bool delta_exchange::push() {
+  has_unpushed_ = false;
+  bool is_any_behind = false;
+  for (auto& [id, target] : peers_) {
+    if (target.remote_zone || target.has_own_up_to() >= node_.store.last_own_arrival())
+      continue;
+    is_any_behind = true;
+    target.is_push_due = target.token != 0;
+    if (target.token == 0 && target.next_try <= node_.now)
+      send_push(target);
+  }
+  return is_any_behind;
+}
+
+void delta_exchange::send_push(peer& target) {
+  std::vector<held_writes> held;
+  auto lacking = target_with_own(target, held);
+  lacking.is_own_only = true;
+  has_omitted_host_entries_ |= omits_host_entries();
+  auto delta = node_.store.delta_for(lacking, message_limits(node_.cfg), heartbeat_cursor_);
+  if (delta.entries > 0 || delta.is_full)
+    (void)send_own(target, std::move(delta), {.is_direct = true}, question::push);
+  else if (target.has_own_up_to() < node_.store.last_own_arrival())
+    target.own_watermark = delta.own_up_to;
+}
+
+void delta_exchange::send_waiting(const ended_request& ended) {
+  auto* to = find(ended.to.peer.id);
+  if (to == nullptr)
+    return;
+  if (ended.asked == question::push && ended.was_full && to->has_reported)
+    to->is_push_due = true;
+  if (to->token == 0 && std::exchange(to->is_round_due, false))
+    (void)start_round(*to);
+  if (to->token == 0 && std::exchange(to->is_push_due, false))
+    send_push(*to);
+}
+
+void delta_exchange::send_summary(const node_id& id) {
+  if (auto* to = find(id); to != nullptr)
+    send(*to, {}, 0, question::push);
+}
+
+void delta_exchange::send_fetch(const node_id& id, state_position after, state_summary summary,
+                                question asked) {
+  if (auto* to = find(id); to != nullptr)
+    send(*to, {{}, {}, {}, std::move(after), std::move(summary)}, 0, asked);
+}
+
+void delta_exchange::stamp(const peer& target, state_summary& summary) const {
+  summary.is_loading = node_.is_paging || node_.is_resuming;
+  summary.has_refused = node_.store.refusals().contains(target.ref.id);
+}
+
+void delta_exchange::summarize(const node_id& id, gossip_response& response) const {
+  auto& summary = response.summary ? *response.summary : response.summary.emplace();
+  const auto& requester = peers_.at(id);
+  stamp(requester, summary);
+  // A remote peer sends offers instead of asking.
+  if (auto held = node_.store.held_of(node_.store.owner_hash(id));
+      !requester.remote_zone && !held.ranges.empty())
+    set_owner(summary.held, std::move(held));
+  assert(is_valid(summary));
+}
+
+// -- sending --------------------------------------------------------------------------------------
+
 void delta_exchange::send(peer& target, gossip_request what, std::uint64_t up_to, question asked) {
+  assert(target.token == 0);
   what.from_member_id = node_.self.id;
+  stamp(target, what.summary ? *what.summary : what.summary.emplace());
+  assert(is_valid(*what.summary));
   const bool has_rest = carries_delta(asked) && up_to < node_.store.revision();
   target.token = ++last_token_;
   pending_.emplace(target.token,
@@ -175,13 +396,23 @@ void delta_exchange::send_round(std::uint32_t count) {
   if (count > 1 && std::ranges::any_of(pending_, is_repair))
     --count;
   std::vector<peer*> candidates;
-  for (auto& [id, one] : peers_)
-    if (!one.remote_zone && one.token == 0 && one.watermark < node_.store.revision()
-        && one.next_try <= node_.now)
-      candidates.push_back(&one);
+  for (auto& [id, one] : peers_) {
+    if (one.next_try > node_.now)
+      continue;
+    if (one.refusal_poll <= node_.now && one.token == 0 && count > 0) {
+      one.refusal_poll = node_.now + try_pause_max;
+      send_summary(id);
+      --count;
+    } else if (!one.remote_zone && one.watermark < node_.store.revision()
+               && (one.token == 0 || pending_.at(one.token).asked == question::push)) {
+      candidates.push_back(&one); // Pushes can follow each other without a pause.
+    }
+  }
   while (count > 0 && !candidates.empty()) {
     std::swap(candidates[random_.below(candidates.size())], candidates.back());
-    if (send_delta(*candidates.back(), true))
+    auto& target = *candidates.back();
+    target.is_round_due = target.token != 0;
+    if (target.is_round_due || start_round(target))
       --count;
     candidates.pop_back();
   }
@@ -198,7 +429,7 @@ bool delta_exchange::send_rest(const node_id& id) {
 void delta_exchange::send_more(const node_id& id) {
   if (auto* to = find(id);
       to != nullptr && to->token == 0 && (has_heartbeat() || to->gets_own_only()))
-    (void)send_delta(*to, !to->remote_zone);
+    (void)(to->remote_zone ? send_delta(*to, false) : start_round(*to));
 }
 
 void delta_exchange::send_comparison(const node_id& id, gossip_request what) {
@@ -226,9 +457,10 @@ void delta_exchange::confirm_host_entries() {
     return;
   for (auto& [id, target] : peers_)
     if (target.equal_at < last_host_revision_) {
-      target.watermark = target.own_watermark = std::min(target.watermark, target.equal_at);
+      target.watermark = std::min(target.watermark, target.equal_at);
+      target.own_watermark = std::min(target.own_watermark, target.watermark);
       if (target.token != 0)
-        pending_.at(target.token).up_to = 0;
+        pending_.at(target.token).up_to = pending_.at(target.token).own_up_to = 0;
     }
 }
 
@@ -236,8 +468,23 @@ void delta_exchange::ask_for_page(const node_id& id, state_position after) {
   auto* to = find(id);
   if (to == nullptr)
     return;
-  auto delta = has_heartbeat() ? delta_for(*to) : state_delta{{}, to->watermark};
-  send(*to, {{}, std::move(delta.state), {}, std::move(after)}, delta.up_to, question::page);
+  state_summary summary;
+  for (const auto& [owner, member] : peers_)
+    if (owner >= after.owner && summary.held.size() < state_summary::owners_max) {
+      const auto hash = node_.store.owner_hash(owner);
+      if (const auto prefix = prefix_of(node_.store.held_of(hash).ranges); prefix > 0)
+        set_owner(summary.held, {hash, 0, ranges_up_to(prefix)});
+    }
+  std::vector<held_writes> held;
+  has_omitted_host_entries_ |= omits_host_entries();
+  auto target = reports_held(*to) ? target_with_own(*to, held) : target_of(*to);
+  target.own_bytes_max =
+      reports_held(*to) ? broadcast_limits(node_.cfg).bytes : target.own_bytes_max;
+  auto delta = has_heartbeat()
+                   ? node_.store.delta_for(target, message_limits(node_.cfg), heartbeat_cursor_)
+                   : state_delta{{}, to->watermark};
+  send(*to, {{}, std::move(delta.state), {}, std::move(after), std::move(summary)}, delta.up_to,
+       question::page);
 }
 
 /// Before its first round a node could pass on entries of others without any of its own.
@@ -245,15 +492,38 @@ bool delta_exchange::has_heartbeat() const {
   return node_.store.find(node_.store.self(), heartbeat_key) != nullptr;
 }
 
-gossip_response delta_exchange::answer(const node_id& id) {
+gossip_response delta_exchange::answer(const node_id& id,
+                                       const std::optional<state_summary>& summary) {
   auto* to = find(id);
-  if (to == nullptr || to->remote_zone)
-    return {};
-  auto delta = delta_for(*to);
+  gossip_response result;
+  if (to == nullptr || to->remote_zone || (summary && summary->held.empty()))
+    return result;
+  auto target = target_of(*to);
+  std::vector<held_writes> known;
+  if (summary) {
+    auto& own_summary = result.summary.emplace();
+    for (const auto& asked : summary->held) // One place stays free for the requester.
+      if (asked.owner != node_.store.owner_hash(id)
+          && own_summary.held.size() + 1 < state_summary::owners_max)
+        own_summary.held.push_back(node_.store.held_of(asked.owner));
+    own_summary.is_direct = can_push();
+    if (summary->is_loading)
+      return result;
+    known = summary->held;
+    if (leaves_own_to_push(*to) || (to->token != 0 && !to->has_failed))
+      std::erase_if(known, [self = node_.store.owner_hash(node_.self.id)](const auto& held) {
+        return held.owner == self;
+      });
+    target.held = &known;
+    target.own_watermark = to->has_own_up_to();
+  }
+  has_omitted_host_entries_ |= omits_host_entries();
+  auto delta = node_.store.delta_for(target, message_limits(node_.cfg), heartbeat_cursor_);
   if (delta.entries > 0)
-    return {errc::none, std::move(delta.state)};
-  to->watermark = delta.up_to;
-  return {};
+    result.state = std::move(delta.state);
+  else
+    to->watermark = std::max(to->watermark, delta.up_to);
+  return result;
 }
 
 // -- answers --------------------------------------------------------------------------------------
@@ -277,18 +547,22 @@ std::optional<delta_exchange::ended_request> delta_exchange::answered(std::uint6
   if (rejected != errc::none) {
     ++node_.counted.requests_rejected;
     // A newcomer asks members that may not know it yet, and has its own pauses.
-    if (sent->asked == question::page)
+    if (sent->asked == question::page || sent->asked == question::resume)
       return ended_request{{from.ref, from.source}, sent->asked, true};
     postpone(from);
     return fail(*sent, {rejected, "rejected by the receiver"});
   }
   ++node_.counted.requests_answered;
   accepted(from);
+  from.has_failed = false;
   if (carries_delta(sent->asked))
     from.others_turn = !from.others_turn;
   auto& watermark = sent->is_own_only ? from.own_watermark : from.watermark;
   watermark = std::max(watermark, sent->up_to);
-  return ended_request{{from.ref, from.source}, sent->asked, false, sent->has_rest, sent->digest};
+  from.own_watermark = std::max(from.own_watermark, sent->own_up_to);
+  return ended_request{{from.ref, from.source}, sent->asked,   false,
+                       sent->has_rest,          sent->digest,  sent->owners,
+                       sent->began_at,          sent->was_full};
 }
 
 std::optional<delta_exchange::ended_request> delta_exchange::failed(std::uint64_t token,
@@ -301,7 +575,9 @@ std::optional<delta_exchange::ended_request> delta_exchange::failed(std::uint64_
 }
 
 delta_exchange::ended_request delta_exchange::fail(const request& what, const error& why) {
-  const auto& to = *find(what.to);
+  auto& to = *find(what.to);
+  to.has_failed = true;
+  to.is_push_due = to.is_round_due = false;
   node_.emit(gossip_request_failed{{}, to.ref, why.code, why.text});
   return {{to.ref, to.source}, what.asked, true};
 }
@@ -389,10 +665,19 @@ std::uint64_t delta_exchange::acknowledged_by_all() const {
 
 state_holders delta_exchange::holders() const {
   const auto holds = [this](const auto& item) {
-    return item.second.has_own_up_to() >= node_.store.last_own_arrival();
+    return item.second.has_own_up_to() >= node_.store.last_own_arrival()
+           && item.second.refusal_poll == never;
   };
   return {static_cast<std::uint64_t>(std::count_if(peers_.begin(), peers_.end(), holds)),
           peers_.size()};
+}
+
+std::vector<node_id> delta_exchange::refusing_peers() const {
+  std::vector<node_id> result;
+  for (const auto& [id, member] : peers_)
+    if (member.refusal_poll != never)
+      result.push_back(id);
+  return result;
 }
 
 } // namespace caf_gossip

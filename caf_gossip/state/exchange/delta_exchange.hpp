@@ -4,6 +4,12 @@
 /// answer or an equal hash moves the watermark. So the entries of a lost request are sent again. A
 /// peer has one pending request at a time. The other protocols send through this one.
 ///
+/// A peer has usually got most of a delta from others. So a round first asks which writes of their
+/// owners the peer holds, and then sends the rest. A peer of 0.7.0 cannot say that, and gets the
+/// whole delta. A peer of unknown release counts as new once any peer has sent a summary.
+///
+/// Invariant: a peer whose last response had a refusal is no holder, whatever its watermark.
+///
 /// Rounds, answers and `sample_behind` leave out remote peers, which are those in other zones.
 /// `zone_exchange` decides what these get.
 #pragma once
@@ -39,7 +45,22 @@ struct peer_source {
 class delta_exchange final : public state_protocol {
 public:
   /// What a request asks for besides what the peer has to say anyway.
-  enum class question : std::uint8_t { nothing, comparison, page, offer, host_repair };
+  enum class question : std::uint8_t {
+    nothing,
+    comparison,
+    page,
+    offer,
+    host_repair,
+    /// A step of a round, with a peer that reports what it holds.
+    held,
+    push,
+    retry,
+    resume,
+  };
+
+  /// Up to so many peers in its zone, a steady writer pushes to each. Each costs five requests a
+  /// second and a connection.
+  static constexpr std::size_t push_peers_max = 64;
 
   /// A request that is not pending any more.
   struct ended_request {
@@ -51,6 +72,12 @@ public:
     bool has_rest = false;
     /// The sums that it had in place of a large delta (owner_digest.hpp).
     std::vector<hash_range> digest{};
+    /// The owners that a step has asked about, and the revision at which its round began; 0 = it
+    /// was the last step.
+    std::vector<std::uint64_t> owners{};
+    std::uint64_t began_at = 0;
+    /// It had as many entries as fit.
+    bool was_full = false;
   };
 
   delta_exchange(state_context& node, std::uint64_t seed) : node_(node), random_(seed) {}
@@ -68,6 +95,11 @@ public:
   /// This node has accepted a request of a peer, which will accept requests too. Returns the mark
   /// for the entries of the peer.
   std::uint32_t request_received(const node_id& id);
+  /// Some node has sent a summary.
+  void summary_seen() { has_seen_summary_ = true; }
+  /// Takes the summary of a request or response, after its entries were merged.
+  void request_merged(const node_id& id, const state_summary& summary);
+  void response_merged(const node_id& id, const std::optional<state_summary>& summary);
 
   // -- what is sent -----------------------------------------------------------------------------
 
@@ -80,6 +112,18 @@ public:
   void send_more(const node_id& id);
   /// After the response to a digest: sends the part of the delta that the peer has not confirmed.
   void send_unconfirmed(const ended_request& ended, const std::optional<state_findings>& findings);
+  /// After the response to a step: sends what the peer has reported to lack.
+  void send_next_step(const ended_request& ended, const gossip_response& response);
+  /// This node has written an entry that the next `push` will carry.
+  void expect_push() { has_unpushed_ = true; }
+  /// Sends each peer in this zone the entries of this node that it lacks. Returns whether any does.
+  bool push();
+  /// After a response: sends what has waited for it.
+  void send_waiting(const ended_request& ended);
+  /// Sends a request without entries, for its summary. Only for a peer that `is_free`.
+  void send_summary(const node_id& id);
+  /// Sends a request for the peer's own entries. Only for a peer that `is_free`.
+  void send_fetch(const node_id& id, state_position after, state_summary summary, question asked);
   /// Sends a request that does not move the watermark. Only for a peer of `find_ready`.
   void send_comparison(const node_id& id, gossip_request what);
   /// The same for the request of a `state_offer`.
@@ -97,7 +141,9 @@ public:
   /// Sends entries in a datagram, which nobody answers.
   void send_broadcast(const member_ref& target, gossip_state entries);
   /// Returns what a peer lacks, as the answer to its request.
-  gossip_response answer(const node_id& id);
+  gossip_response answer(const node_id& id, const std::optional<state_summary>& summary);
+  /// Completes the summary of a response.
+  void summarize(const node_id& id, gossip_response& response) const;
   /// A peer has everything up to this revision, unless an answer gets lost.
   void acknowledged(const node_id& id, std::uint64_t revision);
   /// The same for the entries of this node only.
@@ -140,6 +186,12 @@ public:
   [[nodiscard]] bool has_omitted_host_entries() const {
     return has_omitted_host_entries_ || omits_host_entries();
   }
+  /// Is this zone small enough for pushes, and free of peers that are known to run 0.7.0?
+  [[nodiscard]] bool can_push() const {
+    return has_seen_summary_ && older_count_ == 0 && local_size() <= push_peers_max
+           && node_.cfg.dissemination_bursts > 0;
+  }
+  [[nodiscard]] bool has_unpushed() const { return has_unpushed_; }
   /// Returns the number of peers in the zone of this node.
   [[nodiscard]] std::size_t local_size() const { return peers_.size() - remote_count_; }
   /// Returns what the next delta for a peer starts from. Only for a peer.
@@ -160,6 +212,8 @@ public:
   /// Returns the revision up to which all peers have everything.
   [[nodiscard]] std::uint64_t acknowledged_by_all() const;
   [[nodiscard]] state_holders holders() const;
+  /// Returns the peers that lack entries of this node because of their limits.
+  [[nodiscard]] std::vector<node_id> refusing_peers() const;
 
 private:
   struct peer {
@@ -177,13 +231,26 @@ private:
     bool others_turn = false;
     /// Its zone, if that is not the zone of this node.
     std::optional<std::string> remote_zone;
-    /// Only for a remote peer: it has the entries of this node up to this revision, at least.
+    /// It has the entries of this node up to this revision, at least.
     std::uint64_t own_watermark = 0;
     /// See `require_all`.
     std::uint64_t required = 0;
     bool needs_host_entries = false;
     /// The revision at which the peer last showed an equal hash.
     std::uint64_t equal_at = 0;
+    /// The writes of this node that its last response has listed.
+    sequence_ranges own_held{};
+    /// When to ask whether it still refuses entries of this node; `never` = it refuses none.
+    time_point refusal_poll = never;
+    /// `own_held` is from a response without `is_loading`.
+    bool has_reported = false;
+    /// It is in this zone, and has responded without a summary.
+    bool is_older = false;
+    /// The last request to it has failed.
+    bool has_failed = false;
+    /// These wait for the response to the pending request.
+    bool is_push_due = false;
+    bool is_round_due = false;
 
     [[nodiscard]] std::uint64_t has_own_up_to() const { return std::max(watermark, own_watermark); }
     [[nodiscard]] bool gets_own_only() const { return remote_zone && watermark >= required; }
@@ -198,6 +265,11 @@ private:
     /// `up_to` is about the entries of this node only.
     bool is_own_only = false;
     std::vector<hash_range> digest{};
+    /// The same as `up_to` for `own_watermark`.
+    std::uint64_t own_up_to = 0;
+    std::vector<std::uint64_t> owners{};
+    std::uint64_t began_at = 0;
+    bool was_full = false;
   };
 
   [[nodiscard]] peer* find(const node_id& id);
@@ -205,6 +277,21 @@ private:
   [[nodiscard]] state_delta delta_for(const peer& target);
   [[nodiscard]] envelope head_for(const member_ref& target, std::uint64_t correlation) const;
   bool send_delta(peer& target, bool may_ask_first);
+  [[nodiscard]] bool reports_held(const peer& target) const {
+    return has_seen_summary_ && !target.is_older && !target.remote_zone;
+  }
+  [[nodiscard]] bool leaves_own_to_push(const peer& target) const {
+    return has_unpushed_ && !target.has_failed;
+  }
+  [[nodiscard]] delta_target target_with_own(const peer& target,
+                                             std::vector<held_writes>& held) const;
+  bool start_round(peer& target);
+  bool send_step(peer& target, std::vector<held_writes> known, std::uint64_t began_at,
+                 bool is_first);
+  void send_push(peer& target);
+  request& send_own(peer& target, state_delta delta, state_summary summary, question asked);
+  void set_older(peer& of, bool is_older);
+  void stamp(const peer& target, state_summary& summary) const;
   [[nodiscard]] bool has_heartbeat() const;
   void send(peer& target, gossip_request what, std::uint64_t up_to, question asked);
   void postpone(peer& from) const;
@@ -216,6 +303,11 @@ private:
   random_source random_;
   std::map<node_id, peer> peers_;
   std::size_t remote_count_ = 0;
+  /// Peers with `is_older`.
+  std::size_t older_count_ = 0;
+  bool has_seen_summary_ = false;
+  /// See `expect_push`.
+  bool has_unpushed_ = false;
   bool has_omitted_host_entries_ = false;
   bool confirms_host_entries_ = false;
   /// Of the last change of a host entry of this node.

@@ -38,7 +38,7 @@ void first_transfer::formed_cluster(bool is_founder) {
 }
 
 void first_transfer::members_known() {
-  if (!is_whole_ && !is_running())
+  if (!is_whole_ && !is_running() && !awaits_room_)
     begin();
 }
 
@@ -46,6 +46,8 @@ void first_transfer::changed(const peer_change& what) {
   if (what.how != peer_change::removed)
     return;
   asked_.erase(what.who.id);
+  if (partial_end_.owner == what.who.id)
+    partial_ = {};
   if (source_ != what.who.id)
     return;
   source_.clear();
@@ -79,6 +81,7 @@ void first_transfer::round_sent() {
 void first_transfer::begin() {
   stop();
   begun_ = next_ = node_.now;
+  node_.is_paging = true;
   tick();
 }
 
@@ -86,6 +89,8 @@ void first_transfer::stop() {
   asked_.clear();
   source_.clear();
   position_ = {};
+  partial_ = {};
+  node_.is_paging = awaits_room_ = false;
   expected_ = 0;
   pause_ = pause_min;
   begun_ = next_ = never;
@@ -95,7 +100,8 @@ void first_transfer::finish(const node_id& source) {
   const auto took =
       std::chrono::floor<milliseconds>(is_running() ? node_.now - begun_ : duration{});
   stop();
-  if (!std::exchange(is_whole_, true))
+  awaits_room_ = !is_whole_ && !node_.store.refusals().empty();
+  if (!awaits_room_ && !std::exchange(is_whole_, true))
     node_.emit(state_received{{}, source, node_.store.entries(), took, node_.self.incarnation});
 }
 
@@ -109,10 +115,14 @@ bool first_transfer::is_over(const asked_member& who) const {
 void first_transfer::tick() {
   if (node_.now >= missing_at_)
     report_missing();
+  if (awaits_room_)
+    finish({});
   if (node_.now < next_)
     return;
   is_postponed_ = false;
   next_ = node_.now + pause_; // if all are busy
+  if (node_.is_resuming)      // The pages will leave out what that brings.
+    return;
   bool is_everybody_over = true;
   std::vector<node_id> candidates;
   for (const auto& id : exchange_.peers()) {
@@ -147,6 +157,7 @@ void first_transfer::all_were_asked() {
 void first_transfer::ask(const node_id& whom, state_position after) {
   source_ = whom;
   next_ = never;
+  asked_after_ = after;
   exchange_.ask_for_page(whom, std::move(after));
 }
 
@@ -158,11 +169,13 @@ void first_transfer::answered(const peer_source& from, const gossip_response& wh
   who.has_answered = true;
   pause_ = pause_min;
   next_ = node_.now + pause_;
+  node_.is_paging = expected_ > 0 || (what.page && what.page->is_whole);
   if (!what.page) { // a node before 1.5: nothing is all that it can say
     who.next = node_.now + node_.cfg.gossip_interval;
     return what.state ? void() : finish(from.peer.id);
   }
   who.silent_since = node_.now;
+  note_held(what);
   const auto& [next, is_whole, entries] = *what.page;
   if (is_whole)
     expected_ = entries;
@@ -177,6 +190,30 @@ void first_transfer::answered(const peer_source& from, const gossip_response& wh
   if (!next->is_own)
     position_ = *next;
   ask(from.peer.id, *next);
+}
+
+void first_transfer::note_held(const gossip_response& response) {
+  const auto earlier = std::exchange(partial_, {});
+  const bool is_continued =
+      partial_end_.owner == asked_after_.owner && partial_end_.key == asked_after_.key;
+  if (!response.summary || !response.state)
+    return;
+  const auto& next = response.page->next;
+  for (const auto& [id, state] : response.state->members) {
+    if (node_.store.incarnation_of(id) != state.incarnation || !node_.store.has_member(id))
+      continue;
+    const auto owner = node_.store.owner_hash(id);
+    auto prefix = prefix_of(response.summary->held, owner);
+    if (id == asked_after_.owner && !asked_after_.key.empty())
+      prefix =
+          is_continued && earlier.owner == owner ? std::min(prefix, prefix_of(earlier.ranges)) : 0;
+    if (next && next->owner == id) {
+      partial_ = {owner, 0, ranges_up_to(prefix)};
+      partial_end_ = *next;
+    } else {
+      node_.store.add_held(owner, {0, prefix});
+    }
+  }
 }
 
 void first_transfer::failed(const node_id& whom) {
@@ -210,9 +247,10 @@ bool first_transfer::is_there_again(const gossip_update& what) const {
 
 // -- questions of others --------------------------------------------------------------------------
 
-gossip_response first_transfer::answer(const peer_source& from, state_position after,
+gossip_response first_transfer::answer(const peer_source& from, const gossip_request& request,
                                        std::uint64_t state_hash) {
-  const bool is_whole = is_whole_ && !is_running();
+  auto after = *request.page_after;
+  const bool is_whole = is_whole_ && !is_running() && node_.store.refusals().empty();
   gossip_response result;
   auto& page = result.page.emplace(state_page{{}, is_whole, node_.store.entries()});
   if (state_hash == node_.store.wire_hash())
@@ -222,12 +260,21 @@ gossip_response first_transfer::answer(const peer_source& from, state_position a
   page.is_whole = !after.is_own;
   if (after.owner.empty())
     after.revision = node_.store.revision();
-  const delta_target target{from.peer.id, from.source};
+  delta_target target{from.peer.id, from.source};
+  target.held = request.summary ? &request.summary->held : nullptr;
   delta_builder state{target, message_limits(node_.cfg), node_.store.revision()};
   page.next = node_.store.add_page(after, state);
-  // If this answer gets lost, the peer asks for it again.
-  if (!page.next && !after.is_own)
+  // If this answer gets lost, the peer asks for it again. A peer with summaries may still refuse
+  // entries, and tells the next round what it holds.
+  if (!page.next && !after.is_own && !request.summary)
     exchange_.acknowledged(from.peer.id, after.revision);
+  if (request.summary) {
+    auto& held = result.summary.emplace().held;
+    for (const auto& [id, entries] : state.delta().state.members)
+      if (const auto owner = node_.store.owner_hash(id);
+          held.size() + 1 < state_summary::owners_max)
+        set_owner(held, {owner, 0, ranges_up_to(prefix_of(node_.store.held_of(owner).ranges))});
+  }
   if (!state.delta().state.members.empty())
     result.state = std::move(state.delta().state);
   return result;

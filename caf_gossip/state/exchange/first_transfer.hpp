@@ -5,6 +5,12 @@
 /// published itself. So the node has everything when one of the first kind has sent its last page,
 /// or when all members have sent their own entries.
 ///
+/// A page also says up to which sequence number its sender holds each owner in it. After the last
+/// page of an owner, this node holds the least of these numbers, so no peer sends those writes
+/// again.
+///
+/// A node that has refused entries is not whole until the refusal ends, and passes on only its own.
+///
 /// A node that comes back as a new incarnation receives everything again. What does not come was
 /// removed meanwhile. Nobody will say so, because the others may have forgotten the tombstones.
 #pragma once
@@ -61,7 +67,8 @@ public:
   void failed(const node_id& whom);
 
   /// Answers the question of a peer, whose store has this hash.
-  gossip_response answer(const peer_source& from, state_position after, std::uint64_t state_hash);
+  gossip_response answer(const peer_source& from, const gossip_request& request,
+                         std::uint64_t state_hash);
 
   // -- queries ----------------------------------------------------------------------------------
 
@@ -83,6 +90,7 @@ private:
   };
 
   [[nodiscard]] bool is_running() const { return begun_ != never; }
+  void note_held(const gossip_response& response);
   void report_missing();
   [[nodiscard]] bool is_there_again(const gossip_update& what) const;
   void begin();
@@ -98,10 +106,17 @@ private:
   std::map<node_id, asked_member> asked_;
   /// Where the state of all members goes on, whoever sends it.
   state_position position_;
+  /// Where the pending question starts.
+  state_position asked_after_;
+  /// The owner whose entries end at `partial_end_` so far, with the least prefix of their pages.
+  held_writes partial_;
+  state_position partial_end_;
   /// The member that is asked now; empty = nobody.
   node_id source_;
   bool is_founder_ = false;
   bool is_whole_ = false;
+  /// The transfer has ended, but this node has refused entries.
+  bool awaits_room_ = false;
   bool is_postponed_ = false;
   duration pause_{};
   time_point next_ = never;

@@ -130,12 +130,19 @@ void state_broadcaster::entry_changed(const node_id& owner, const std::string& s
       schedule_.catch_up(); // Deltas carry these.
     return;
   }
+  const bool is_crossing = is_own && exchange_.local_size() < exchange_.size();
+  const bool is_pushed = is_own && pusher_.take(stored_key);
+  if (is_pushed && !is_crossing) {
+    queue_.remove(owner, stored_key);
+    return schedule_.catch_up();
+  }
   schedule_.update_added(node_.now, !is_own);
   own_changes_ += is_own ? 1 : 0;
   if (node_.cfg.dissemination_bursts == 0)
     return;
-  queue_.add(owner, stored_key);
-  if (is_own && exchange_.local_size() < exchange_.size())
+  if (!is_pushed)
+    queue_.add(owner, stored_key);
+  if (is_crossing)
     crossing_.add(owner, stored_key);
 }
 
@@ -156,6 +163,7 @@ void state_broadcaster::confirm_host_entries() {
 
 void state_broadcaster::restart() {
   schedule_.catch_up();
+  pusher_.start_over();
   was_direct_ = false;
   members_known();
 }
@@ -174,6 +182,7 @@ void state_broadcaster::entries_received(const node_id& owner, const gossip_memb
 
 std::uint32_t state_broadcaster::tick() {
   direct_.tick();
+  pusher_.tick();
   if (!schedule_.is_burst_due(node_.now))
     return 0;
   const auto limit = transmissions();
@@ -187,7 +196,8 @@ std::uint32_t state_broadcaster::tick() {
     exchange_.send_broadcast(peer, std::move(updates));
   }
   schedule_.burst_sent(both_queues{queue_, crossing_}, has_sent, exchange_.size(), node_.now);
-  if (std::min(own_changes_, queue_.size()) > own_changes_max) // one key may change often
+  // One key may change often.
+  if (std::min(own_changes_, std::max(queue_.size(), crossing_.size())) > own_changes_max)
     return send_deltas(node_.cfg.gossip_fan_out);
   return 0;
 }
@@ -224,6 +234,7 @@ void state_broadcaster::clear() {
   crossing_.clear();
   schedule_.clear();
   direct_.clear();
+  pusher_.clear();
   host_keys_.clear();
   was_direct_ = false;
 }

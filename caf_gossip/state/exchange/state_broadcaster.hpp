@@ -3,6 +3,8 @@
 /// Each peer sends them on in the same way, so that all members have them after a few network
 /// latencies. What is lost on the way comes with the rounds.
 ///
+/// A steady writer in a small zone pushes its entries instead (write_pusher.hpp).
+///
 /// Only the owner of an entry broadcasts it to other zones, and only once. Its receivers there pass
 /// it on within their zones.
 #pragma once
@@ -21,6 +23,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/exchange/delta_exchange.hpp"
 #include "caf_gossip/state/exchange/direct_broadcast.hpp"
+#include "caf_gossip/state/exchange/write_pusher.hpp"
 #include "caf_gossip/state/message.hpp"
 #include "caf_gossip/state/store/state_context.hpp"
 #include "caf_gossip/state/store/state_store.hpp"
@@ -76,7 +79,11 @@ private:
 class state_broadcaster final : public state_protocol {
 public:
   state_broadcaster(state_context& node, delta_exchange& exchange)
-      : node_(node), exchange_(exchange), schedule_(node.cfg), direct_(node, exchange) {}
+      : node_(node),
+        exchange_(exchange),
+        schedule_(node.cfg),
+        direct_(node, exchange),
+        pusher_(node, exchange) {}
 
   /// The peers in each other zone that get an entry from its owner. With two, one lost datagram or
   /// one dead peer does not make the zone wait for a round.
@@ -86,6 +93,10 @@ public:
 
   /// An entry has changed in the store. Heartbeats are not broadcast.
   void entry_changed(const node_id& owner, const std::string& stored_key);
+  /// An entry has arrived that the other peers get directly too. The rounds confirm that.
+  void direct_entry_received() { schedule_.catch_up(); }
+  /// This node has got its first peers.
+  void first_peers_known() { pusher_.start_over(); }
   /// Sends the host entries of this node to all peers if the cluster has just become large.
   void members_known();
   /// See `delta_exchange::confirm_host_entries`.
@@ -106,7 +117,7 @@ public:
   /// Returns that number.
   std::uint32_t run_round();
   [[nodiscard]] time_point next_deadline() const override {
-    return std::min(schedule_.next_deadline(), direct_.next_deadline());
+    return std::min({schedule_.next_deadline(), direct_.next_deadline(), pusher_.next_deadline()});
   }
 
   void clear() override;
@@ -131,6 +142,7 @@ private:
   entry_broadcasts crossing_;
   broadcast_schedule schedule_;
   detail::direct_broadcast direct_;
+  write_pusher pusher_;
   /// The host entries that this node has written.
   std::set<std::string> host_keys_;
   bool was_direct_ = false;

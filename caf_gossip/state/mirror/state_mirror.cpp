@@ -76,6 +76,7 @@ void state_mirror::take(const mirror_page& page) {
 
 void state_mirror::compare() {
   if (position_.hash == node_.store.mirror_hash()) {
+    node_.store.end_refusals();
     unconfirmed_.clear();
     compare_at_ = never;
     patience_ = guide_lag_max;

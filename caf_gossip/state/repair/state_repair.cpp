@@ -226,6 +226,12 @@ gossip_response state_repair::answer(const peer_source& from, const gossip_reque
   const state_ranges mine{node_.store};
   (void)mine.add(mine.newer_than(what.state), state);
   gossip_response result{errc::none, std::nullopt, mine.compare(*what.question, state)};
+  // This node would only refuse these entries again.
+  std::erase_if(result.findings->different,
+                [this](const hash_range& range) { return node_.store.is_refused(range); });
+  std::erase_if(result.findings->wanted, [this](std::uint64_t place) {
+    return node_.store.is_refused({place, place, 0});
+  });
   if (!state.delta().state.members.empty())
     result.state = std::move(state.delta().state);
   if (!is_offer(*what.question))

@@ -34,6 +34,11 @@ inline constexpr char map_separator = '\x1f';
 /// Tells whether only the gossiper itself writes a key: its heartbeat or its leave.
 [[nodiscard]] bool is_reserved_key(std::string_view key);
 
+/// Tells whether a stored key is neither reserved nor of the library.
+[[nodiscard]] inline bool is_user_entry(std::string_view stored) {
+  return !is_reserved_key(stored) && !stored.starts_with(library_key_prefix);
+}
+
 /// Errors: invalid_argument unless `key` has 1 to `key_bytes_max` bytes, no control characters,
 /// and is neither reserved nor `actors_key`.
 [[nodiscard]] expected<void> check_key(std::string_view key);

@@ -58,6 +58,11 @@ struct state_context : plane_context<gossiper_outcome, state_metrics> {
   /// The *remote* members, which are those in another zone than this node, with their zones.
   std::map<node_id, std::string> remote_zones;
 
+  /// The initial transfer expects all members' entries in pages.
+  bool is_paging = false;
+  /// Retained entries are being brought up to date (state_resume.hpp).
+  bool is_resuming = false;
+
   /// Deletes what a member has published, and reports it as removed.
   void forget(const node_id& id) {
     for (auto& gone : store.forget(id))

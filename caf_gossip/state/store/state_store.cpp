@@ -1,6 +1,7 @@
 #include "caf_gossip/state/store/state_store.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <iterator>
 #include <utility>
 
@@ -23,7 +24,14 @@ void state_store::set_incarnation(std::uint64_t incarnation) {
     account(what, false);
   drop_hash(*self_);
   set_hash(*self_, incarnation);
-  for (auto& what : self_->entries) {
+  std::vector<item*> written;
+  written.reserve(self_->entries.size());
+  for (auto& what : self_->entries)
+    written.push_back(&what);
+  std::ranges::stable_sort(written, {},
+                           [](auto* entry) { return entry->second.kv.sequence_number; });
+  for (auto* entry : written) {
+    auto& what = *entry;
     sign_own(what.first, what.second.kv);
     account(what, true);
     const auto since = tombstones_.find(what.second.arrival);
@@ -45,6 +53,7 @@ void state_store::clear() {
   ++revision_;
   last_own_ = {};
   all_ = {};
+  refusals_.clear();
   implies_heartbeats_ = false;
 }
 
@@ -67,6 +76,7 @@ std::vector<gossip_update> state_store::forget(const node_id& id) {
   for (auto i = entries.begin(); i != entries.end();)
     i = erase(i);
   drop_hash(found->second);
+  refusals_.erase(id);
   members_.erase(found);
   ++revision_;
   for (auto& what : gone) {
@@ -222,8 +232,7 @@ state_store::merge_result state_store::accept(member& owner, const std::string& 
       && at->second.kv.sequence_number >= what.sequence_number)
     return merge_result::stale;
   if (what.sequence_number == 0 || what.sequence_number > highest_version(clock_.at(now))
-      || !is_wire_key(key) || what.value.size() > limits_.value_bytes
-      || (what.removed && !what.value.empty()))
+      || !is_wire_key(key) || (what.removed && !what.value.empty()))
     return merge_result::refused;
   if (is_shadowed(owner, key, what.sequence_number))
     return merge_result::stale;
@@ -231,11 +240,92 @@ state_store::merge_result state_store::accept(member& owner, const std::string& 
   const bool is_known = at != owner.entries.end() && at->first == key;
   if (!is_known && what.removed && what.sequence_number <= owner.collected)
     return merge_result::stale;
-  if (!fits(owner, replaced_by(owner, at, key, what.sequence_number), key, what.value, what.removed)
-      || !is_signed(owner, key, what))
+  if (!is_signed(owner, key, what))
     return merge_result::refused;
+  auto room =
+      fits(owner, replaced_by(owner, at, key, what.sequence_number), key, what.value, what.removed);
+  if (what.value.size() > limits_.value_bytes)
+    room = fail(errc::limit_reached, "a value exceeds gossip.state-value-bytes-max = "
+                                         + std::to_string(limits_.value_bytes));
+  if (!room) {
+    // Anybody can make up a heartbeat, and a tombstone has no room only if it removes nothing.
+    if (key != heartbeat_key && !what.removed)
+      refuse(owner, what.sequence_number, std::move(room.error().text));
+    return merge_result::refused;
+  }
   kept = &apply(owner, at, key, what, source, now);
   return merge_result::accepted;
+}
+
+/// The write counts as held, so that no peer sends it again.
+void state_store::refuse(member& owner, std::uint64_t sequence, std::string reason) {
+  note_write(owner, sequence);
+  auto& refusal = refusals_[owner.id];
+  ++refusal.count;
+  refusal.reason = std::move(reason);
+}
+
+bool state_store::is_refused(const hash_range& places) const {
+  return std::ranges::any_of(refusals_, [&](const auto& refusal) {
+    const auto hash = owner_hash(refusal.first);
+    return (hash & ~detail::key_mask) <= places.first && places.last <= (hash | detail::key_mask);
+  });
+}
+
+// -- held writes ----------------------------------------------------------------------------------
+
+void state_store::note_write(member& owner, std::uint64_t sequence) {
+  owner.highest = std::max(owner.highest, sequence);
+  if (&owner != self_)
+    add_range(owner.held, {sequence - 1, sequence});
+}
+
+const state_store::member* state_store::member_with(std::uint64_t hash) const {
+  const auto found = by_hash_.find(hash);
+  return found == by_hash_.end() ? nullptr : found->second;
+}
+
+/// A node with a refusal says no sum, because its ranges are wrong for a peer with higher limits.
+held_writes state_store::held_of(std::uint64_t owner) const {
+  const auto* found = member_with(owner);
+  if (found == nullptr)
+    return {owner};
+  return {owner, refusals_.contains(found->id) ? 0 : found->value_sum,
+          found == self_ ? ranges_up_to(found->highest) : found->held};
+}
+
+void state_store::add_held(std::uint64_t owner, sequence_range range) {
+  const auto* found = member_with(owner);
+  if (found != nullptr && found != self_)
+    add_range(members_.at(found->id).held, {range.after, std::min(range.last, found->highest)});
+}
+
+void state_store::adopt_held(const std::vector<held_writes>& theirs) {
+  for (const auto& [owner, sum, ranges] : theirs)
+    if (const auto* found = member_with(owner);
+        found != nullptr && sum != 0 && sum == found->value_sum)
+      for (const auto& range : ranges)
+        add_held(owner, range);
+}
+
+std::vector<held_writes> state_store::held_of_lacking(const delta_target& target,
+                                                      std::size_t count) const {
+  const delta_builder builder{target, {}, revision_};
+  std::vector<held_writes> result;
+  for (auto i = log_.after(target.watermark);
+       i != log_.end() && i->number <= target.held_at && result.size() < count; ++i)
+    if (i->what != nullptr && find_owner(result, i->what->second.owner->hash) == nullptr
+        && builder.is_lacking(i->what) && delta_builder::is_numbered(*i->what))
+      set_owner(result, held_of(i->what->second.owner->hash));
+  return result;
+}
+
+gossip_member_state state_store::entries_of(const node_id& id) const {
+  gossip_member_state result;
+  for (const auto& [key, place] : members_.at(id).entries)
+    if (!place.is_heartbeat)
+      result.emplace_hint(result.end(), key, place.kv);
+  return result;
 }
 
 std::optional<gossip_update> state_store::drop(const node_id& id, const std::string& stored_key) {
@@ -341,6 +431,8 @@ const state_store::item& state_store::apply(member& owner, entry_map::iterator a
   place.kv = std::move(what);
   place.kv.local_timestamp_unix_milliseconds = clock_.at(now).time_since_epoch().count();
   place.source = source;
+  if (!place.is_heartbeat)
+    note_write(owner, place.kv.sequence_number);
   account(*at, true);
   ++revision_;
   if (!is_refresh)
@@ -374,6 +466,8 @@ void state_store::account(const item& what, bool added) {
   step(owner.live, std::size_t{what.second.kv.removed ? 0U : 1U});
   if (what.second.is_heartbeat)
     step(all_.implied_hash, 0 - implied_hash_of(owner));
+  else
+    step(owner.value_sum, term);
   if (is_free(what.first, what.second.kv.value))
     return;
   step(owner.keys, std::size_t{what.second.kv.removed ? 0U : 1U});
@@ -629,25 +723,70 @@ void state_store::add_to(state_metrics& result) const {
 
 // -- what a peer may lack -------------------------------------------------------------------------
 
+/// An equal sum says nothing about tombstones.
+bool delta_builder::is_held(const item& entry) const {
+  if (target_.held == nullptr)
+    return false;
+  const auto& owner = *entry.second.owner;
+  const auto& kv = entry.second.kv;
+  const auto* held = find_owner(*target_.held, owner.hash);
+  return held != nullptr && is_numbered(entry)
+         && (has_sequence(held->ranges, kv.sequence_number)
+             || (!kv.removed && held->sum == owner.value_sum));
+}
+
+bool delta_builder::add_next(const item& entry, std::size_t bytes_max, bool is_in_time) {
+  const bool is_known_to_lack =
+      target_.held == nullptr || !is_numbered(entry)
+      || (is_in_time && find_owner(*target_.held, entry.second.owner->hash) != nullptr);
+  if (is_known_to_lack && add(entry, bytes_max)) {
+    ++delta_.entries;
+    return true;
+  }
+  delta_.is_full = delta_.is_full || is_known_to_lack;
+  delta_.up_to = std::min(delta_.up_to, entry.second.arrival - 1);
+  return false;
+}
+
+void delta_builder::add_own(const arrival_log<item>& log, std::size_t bytes_max) {
+  bytes_max = std::min(bytes_max, target_.own_bytes_max);
+  for (auto i = log.after(target_.own_watermark.value_or(target_.watermark)); i != log.end(); ++i) {
+    if (is_lacking(i->what) && !add_next(*i->what, bytes_max, true)) {
+      delta_.own_up_to = i->number - 1;
+      return;
+    }
+    if (i->what != nullptr && !i->what->second.is_heartbeat) {
+      assert(delta_.own_last < i->what->second.kv.sequence_number);
+      delta_.own_last = i->what->second.kv.sequence_number;
+    }
+  }
+}
+
+void delta_builder::add_others(const arrival_log<item>& log, std::size_t bytes_max) {
+  for (auto i = log.after(target_.watermark); i != log.end(); ++i)
+    if (is_lacking(i->what) && !add_next(*i->what, bytes_max, i->number <= target_.held_at))
+      return;
+}
+
 state_delta state_store::delta_for(const delta_target& target, const delta_limits& limits,
                                    node_id& heartbeat_cursor) const {
   delta_builder builder{target, limits, revision_};
   if (target.is_own_only) {
-    builder.add_all(own_log_, limits.bytes);
+    builder.add_own(own_log_, limits.bytes);
     return std::move(builder.delta());
   }
   const bool others = builder.has_any(log_);
   if (limits.members == 1 && target.others_turn && others) {
-    builder.add_all(log_, limits.bytes);
-    builder.add_all(own_log_, limits.bytes);
+    builder.add_others(log_, limits.bytes);
+    builder.add_own(own_log_, limits.bytes);
   } else {
     // Half of the message is for the entries of others, however fast this node writes.
     const auto own_bytes = others ? limits.bytes / 2 : limits.bytes;
-    builder.add_all(own_log_, own_bytes);
+    builder.add_own(own_log_, own_bytes);
     const auto heartbeat = self_->entries.find(heartbeat_key);
     if (others && limits.members > 1 && heartbeat != self_->entries.end())
       builder.add(*heartbeat, own_bytes);
-    builder.add_all(log_, limits.bytes);
+    builder.add_others(log_, limits.bytes);
   }
   if (builder.delta().entries > 0)
     add_heartbeats(builder, limits, heartbeat_cursor);
@@ -679,7 +818,7 @@ std::optional<state_position> state_store::add_page(state_position from, delta_b
       from.key.clear();
     from.owner = id;
     for (auto at = owner.entries.upper_bound(from.key); at != owner.entries.end(); ++at) {
-      if (!to.add(*at))
+      if (!to.is_held(*at) && !to.add(*at))
         return from;
       from.key = at->first;
     }

@@ -3,6 +3,12 @@
 /// Every accepted entry gets an arrival number: the revision that it makes of the store. For each
 /// peer one number is enough, the watermark. The peer may lack what arrived after it.
 ///
+/// Watermarks are local, so they cannot tell what a peer has received from others. For that, the
+/// store knows which sequence numbers of each owner it holds (`held_writes`). These ranges say
+/// nothing about heartbeats, whose numbers anybody can make up, or about live host entries, which
+/// deltas may omit. Invariant: but for the heartbeat, this node's entries arrive in the order of
+/// their sequence numbers.
+///
 /// In a large cluster, a member without a heartbeat counts as having an empty one, for readers and
 /// in the hash. So members that publish nothing have equal hashes without any exchange. The hash is
 /// that of a store which has these heartbeats, as in earlier releases.
@@ -12,6 +18,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -30,6 +37,7 @@
 #include "caf_gossip/state/message.hpp"
 #include "caf_gossip/state/metrics.hpp"
 #include "caf_gossip/state/store/key.hpp"
+#include "caf_gossip/state/store/sequence_ranges.hpp"
 
 namespace caf_gossip {
 
@@ -154,6 +162,12 @@ struct state_delta {
   std::uint64_t up_to = 0;
   /// Number of entries that the peer lacks. Refreshed heartbeats do not count.
   std::size_t entries = 0;
+  /// The same as `up_to` for the entries of this node, and the last sequence number among these;
+  /// 0 = there are none above the watermark.
+  std::uint64_t own_up_to = 0;
+  std::uint64_t own_last = 0;
+  /// An entry had no room.
+  bool is_full = false;
 };
 
 namespace detail {
@@ -181,6 +195,24 @@ struct delta_target {
   /// Heartbeats that were implied do not count. A peer of an earlier release gets them from their
   /// owners, or by a comparison.
   bool omits_implied_heartbeats = false;
+
+  // -- only for a peer that reports what it holds -----------------------------------------------
+
+  /// Sorted by owner. A delta ends before the first entry of an owner that is not listed.
+  const std::vector<held_writes>* held = nullptr;
+  /// Replaces `watermark` for the entries of this node.
+  std::optional<std::uint64_t> own_watermark = std::nullopt;
+  std::size_t own_bytes_max = std::numeric_limits<std::size_t>::max();
+  /// `held` is too old for the entries of others that have arrived after this revision.
+  std::uint64_t held_at = std::numeric_limits<std::uint64_t>::max();
+};
+
+/// This node lacks entries of an owner, because they exceed a limit.
+struct state_refusal {
+  /// Grows with each refused entry.
+  std::uint64_t count = 0;
+  /// Of the last one. It names the setting.
+  std::string reason;
 };
 
 /// How many received entries were accepted or not, since construction.
@@ -235,6 +267,38 @@ public:
 
   /// Removes an entry without a tombstone. Returns it as removed if it was live.
   std::optional<gossip_update> drop(const node_id& id, const std::string& stored_key);
+
+  // -- held writes ------------------------------------------------------------------------------
+
+  /// Returns the hash of a known member's id and incarnation.
+  [[nodiscard]] std::uint64_t owner_hash(const node_id& id) const { return members_.at(id).hash; }
+  /// Returns what this node holds of an owner; no ranges for an unknown owner.
+  [[nodiscard]] held_writes held_of(std::uint64_t owner) const;
+  /// This node holds these writes of another member. No range reaches beyond the last write that
+  /// this node has seen, so no peer can make it miss later writes.
+  void add_held(std::uint64_t owner, sequence_range range);
+  /// Adds the ranges of a peer for each owner of which it has the same live entries.
+  void adopt_held(const std::vector<held_writes>& theirs);
+  /// Returns what this node holds of the owners whose entries the peer may lack, the oldest entry
+  /// first, up to `count` owners.
+  [[nodiscard]] std::vector<held_writes> held_of_lacking(const delta_target& target,
+                                                         std::size_t count) const;
+  /// Returns the entries of a known member, with tombstones and without its heartbeat.
+  [[nodiscard]] gossip_member_state entries_of(const node_id& id) const;
+  [[nodiscard]] std::size_t bytes_of(const node_id& id) const { return members_.at(id).bytes; }
+  /// Returns the highest sequence number of this node's tombstones that it has forgotten.
+  [[nodiscard]] std::uint64_t own_collected() const { return self_->collected; }
+  [[nodiscard]] bool signs() const { return signatures_ != nullptr; }
+
+  // -- refused entries --------------------------------------------------------------------------
+
+  /// By owner. An item stays until `end_refusal`, or until its owner is forgotten.
+  [[nodiscard]] const std::map<node_id, state_refusal>& refusals() const { return refusals_; }
+  /// This node has all entries of the owner again.
+  void end_refusal(const node_id& id) { refusals_.erase(id); }
+  void end_refusals() { refusals_.clear(); }
+  /// Do all these places belong to an owner with a refusal?
+  [[nodiscard]] bool is_refused(const hash_range& places) const;
 
   // -- what to send -----------------------------------------------------------------------------
 
@@ -352,6 +416,12 @@ private:
     std::size_t live = 0;
     /// The highest sequence number of its tombstones that this node has forgotten.
     std::uint64_t collected = 0;
+    /// `sum` without the heartbeat.
+    std::uint64_t value_sum = 0;
+    /// The highest sequence number that this node has seen, without heartbeats.
+    std::uint64_t highest = 0;
+    /// Only for another member. Invariant: no range reaches beyond `highest`.
+    sequence_ranges held{};
   };
 
   [[nodiscard]] static std::vector<const gossip_member_state::value_type*>
@@ -384,6 +454,9 @@ private:
   /// `kept` is the entry if it was accepted.
   merge_result accept(member& owner, const std::string& key, const gossip_key_value& what,
                       std::uint32_t source, time_point now, const item*& kept);
+  void refuse(member& owner, std::uint64_t sequence, std::string reason);
+  void note_write(member& owner, std::uint64_t sequence);
+  [[nodiscard]] const member* member_with(std::uint64_t hash) const;
   [[nodiscard]] footprint replaced_by(member& owner, entry_map::iterator at, std::string_view key,
                                       std::uint64_t sequence) const;
   [[nodiscard]] expected<void> fits(const member& owner, const footprint& replaced,
@@ -439,6 +512,7 @@ private:
   totals all_;
   bool implies_heartbeats_ = false;
   merge_counts counts_;
+  std::map<node_id, state_refusal> refusals_;
 };
 
 /// Collects entries for a peer within the bounds of one message.
@@ -448,21 +522,12 @@ public:
 
   delta_builder(const delta_target& target, const delta_limits& limits, std::uint64_t top)
       : target_(target), limits_(limits) {
-    delta_.up_to = top;
+    delta_.up_to = delta_.own_up_to = top;
   }
 
-  /// Adds what the peer lacks in the order of arrival, until a bound is reached.
-  void add_all(const arrival_log<item>& log, std::size_t bytes_max) {
-    for (auto i = log.after(target_.watermark); i != log.end(); ++i) {
-      if (!is_lacking(i->what))
-        continue;
-      if (!add(*i->what, bytes_max)) {
-        delta_.up_to = std::min(delta_.up_to, i->number - 1);
-        return;
-      }
-      ++delta_.entries;
-    }
-  }
+  /// Add what the peer lacks in the order of arrival, until a bound is reached.
+  void add_own(const arrival_log<item>& log, std::size_t bytes_max);
+  void add_others(const arrival_log<item>& log, std::size_t bytes_max);
 
   /// Tells whether the peer lacks any entry of the log.
   [[nodiscard]] bool has_any(const arrival_log<item>& log) const {
@@ -503,10 +568,22 @@ public:
            && !(target_.omits_implied_heartbeats && what->second.was_implied)
            && !(target_.omits_host_entries && !what->second.kv.removed
                 && detail::is_host_entry(what->first)
-                && what->second.owner->id != target_.confirmed_host);
+                && what->second.owner->id != target_.confirmed_host)
+           && !is_held(*what);
+  }
+
+  /// Has the peer reported that it holds this entry?
+  [[nodiscard]] bool is_held(const item& entry) const;
+  /// Do the ranges of `held_writes` say anything about this entry?
+  [[nodiscard]] static bool is_numbered(const item& entry) {
+    return !entry.second.is_heartbeat
+           && (entry.second.kv.removed || !detail::is_host_entry(entry.first));
   }
 
 private:
+  /// Adds an entry that the peer may lack, or ends the delta before it and returns false.
+  bool add_next(const item& entry, std::size_t bytes_max, bool is_in_time);
+
   /// Bytes that a member takes in a message besides its id and its entries.
   static constexpr std::size_t member_overhead = 64;
 

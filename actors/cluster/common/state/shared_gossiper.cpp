@@ -30,6 +30,7 @@ void shared_gossiper::leave(lock& guard, bool is_step) {
   ++calls_;
   is_whole_ = core.is_whole() && (!followed_ || core.self().incarnation == *followed_);
   is_stopping_.store(core.state() == gossiper_state::stopping, std::memory_order_release);
+  has_refusals_.store(!core.refusals().empty(), std::memory_order_release);
   entries_.store(core.entries(), std::memory_order_release);
   entries_expected_.store(core.entries_expected(), std::memory_order_release);
   const auto deadline = node_->next_deadline(planes::state);

@@ -122,6 +122,7 @@ public:
 
   /// What readiness needs besides. They take no lock, so health checks wait for no copy.
   [[nodiscard]] bool is_stopping() const { return is_stopping_; }
+  [[nodiscard]] bool has_refusals() const { return has_refusals_; }
   [[nodiscard]] std::uint64_t entries() const { return entries_; }
   [[nodiscard]] std::uint64_t entries_expected() const { return entries_expected_; }
 
@@ -207,6 +208,7 @@ private:
   mutable std::atomic<std::uint64_t> waiting_{0};
   std::atomic<bool> is_whole_{false};
   std::atomic<bool> is_stopping_{false};
+  std::atomic<bool> has_refusals_{false};
   std::atomic<std::uint64_t> entries_{0};
   std::atomic<std::uint64_t> entries_expected_{0};
   std::atomic<time_point> next_deadline_{never};

@@ -1,6 +1,7 @@
 // Two and more whole nodes share their state, and compare it by hashes.
 #include <boost/test/unit_test.hpp>
 
+#include "actors/cluster/admin/diagnosis.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_node.hpp"
 #include "tests/actors/started_nodes.hpp"
@@ -266,6 +267,32 @@ BOOST_FIXTURE_TEST_CASE(tell_who_holds_the_same_state, started_node) {
   node.network().bring(frame);
   world.settle();
   BOOST_TEST(holders().holders == 1U);
+}
+
+BOOST_FIXTURE_TEST_CASE(does_not_converge_beyond_the_limits_of_a_peer, two_nodes) {
+  const settings low{{"state-keys-max", caf::config_value{10}}};
+  add(low);
+  world.advance(3s);
+  for (int key = 0; key < 20; ++key)
+    BOOST_REQUIRE(facade(0).set_map_state("m", std::to_string(key), {}).has_value());
+  add(low);
+  world.advance(5s);
+  const auto converged = facade(0).await_converged(0s);
+  BOOST_REQUIRE(!converged.has_value());
+  BOOST_TEST(converged.error().text.ends_with("exceeds the state limits of c"));
+  BOOST_TEST(facade(2).is_ready(), "a running member keeps serving");
+  BOOST_TEST(!facade(3).await_joined(0s).has_value());
+  BOOST_TEST(facade(3).why_not_ready().value().what.ends_with("exceeds its limits"));
+  const auto findings_of = [&](std::size_t i) {
+    return nodes[i]->owner().state()->read(refusal_findings);
+  };
+  BOOST_TEST(findings_of(2).at(0).what.ends_with("gossip.state-keys-max = 10"));
+  BOOST_TEST(findings_of(0).at(0).what.ends_with("limits of c (and 1 more)"));
+  BOOST_REQUIRE(facade(0).remove_state("m").has_value());
+  world.advance(15s);
+  BOOST_TEST(facade(0).await_converged(0s).has_value());
+  BOOST_TEST(facade(3).is_ready());
+  BOOST_TEST((findings_of(0).empty() && findings_of(2).empty()));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
