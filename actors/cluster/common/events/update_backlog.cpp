@@ -50,9 +50,24 @@ void update_backlog::erase(const update_key& key) {
   assert(held_.size() == positions_.size());
 }
 
+/// The store reports no removal for the entries of a map that a plain write has replaced.
+void update_backlog::erase_replaced_map(const gossip_update& plain, update_decoder decode) {
+  auto next = positions_.lower_bound({plain.member_id, plain.key, std::string{}, 0});
+  while (next != positions_.end()) {
+    const auto& held = *(next++)->second;
+    if (held.update.member_id != plain.member_id || held.update.key != plain.key)
+      break;
+    if (held.decode == decode && held.update.incarnation == plain.incarnation
+        && held.update.sequence_number < plain.sequence_number)
+      erase(key_of(held.update, decode));
+  }
+}
+
 bool update_backlog::hold(const gossip_update& update, update_decoder decode) {
   auto key = key_of(update, decode);
   erase(key);
+  if (!update.map_key)
+    erase_replaced_map(update, decode);
   if (update.removed && removals_ >= removals_max_)
     return !std::exchange(has_lost_, true);
   removals_ += update.removed ? 1 : 0;

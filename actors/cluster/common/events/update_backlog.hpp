@@ -75,6 +75,7 @@ private:
 
   [[nodiscard]] static update_key key_of(const gossip_update& update, update_decoder decode);
   void erase(const update_key& key);
+  void erase_replaced_map(const gossip_update& plain, update_decoder decode);
 
   std::size_t removals_max_;
   std::vector<sample> samples_;

@@ -333,6 +333,27 @@ BOOST_AUTO_TEST_CASE(hold_a_limited_number_of_removals_and_report_the_first_loss
   BOOST_TEST(backlog.is_idle());
 }
 
+BOOST_AUTO_TEST_CASE(hold_no_entry_of_a_map_that_was_removed_as_a_whole) {
+  update_backlog backlog;
+  const auto hold = [&](const std::string& key, std::optional<std::string> map_key,
+                        std::uint64_t sequence) {
+    auto update = update_of(key, 1);
+    update.removed = !map_key;
+    update.map_key = std::move(map_key);
+    update.sequence_number = sequence;
+    BOOST_TEST(!backlog.hold(update, nullptr));
+  };
+  hold("other", "a", 1);
+  hold("m", "a", 2);
+  hold("m", "b", 3);
+  hold("m", "c", 5); // It has overtaken the removal.
+  hold("m", std::nullopt, 4);
+  std::vector<std::uint64_t> sequences;
+  while (const auto next = backlog.take())
+    sequences.push_back(next->update.sequence_number);
+  BOOST_TEST((sequences == std::vector<std::uint64_t>{1, 5, 4}));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
