@@ -1,6 +1,7 @@
 #include "actors/cluster/common/events/update_backlog.hpp"
 
 #include <cassert>
+#include <iterator>
 #include <utility>
 
 #include "seam/messages.hpp"
@@ -65,13 +66,18 @@ void update_backlog::erase_replaced_map(const gossip_update& plain, update_decod
 
 bool update_backlog::hold(const gossip_update& update, update_decoder decode) {
   auto key = key_of(update, decode);
-  erase(key);
   if (!update.map_key)
     erase_replaced_map(update, decode);
+  // A new version keeps its key's position, or a frequently written key would never be delivered.
+  auto position = held_.end();
+  if (const auto found = positions_.find(key);
+      found != positions_.end() && found->second->update.incarnation == update.incarnation)
+    position = std::next(found->second);
+  erase(key);
   if (update.removed && removals_ >= removals_max_)
     return !std::exchange(has_lost_, true);
   removals_ += update.removed ? 1 : 0;
-  positions_.emplace(std::move(key), held_.insert(held_.end(), {update, decode}));
+  positions_.emplace(std::move(key), held_.insert(position, {update, decode}));
   return false;
 }
 

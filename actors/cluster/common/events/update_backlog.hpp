@@ -7,7 +7,7 @@
 /// message in each `sample_bytes`. This *sample* stands for the messages before it, until no other
 /// reference is left.
 ///
-/// Invariants: held updates are in the order of their arrival, and at most one is held for each
+/// Invariants: keys are held in the order of their first arrival, with at most one update for each
 /// member, key and decoder. So the held values take no more memory than the shared state.
 #pragma once
 

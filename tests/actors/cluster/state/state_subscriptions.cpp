@@ -305,11 +305,21 @@ BOOST_FIXTURE_TEST_CASE(bring_decoded_values_to_those_who_name_a_type, with_subs
 
 BOOST_FIXTURE_TEST_CASE(give_a_slow_subscriber_the_newest_version_of_each_key,
                         with_slow_subscriber) {
+  const std::vector newest{197, 198, 199, 200};
   const auto seen = read();
   BOOST_REQUIRE(seen.size() > 4U);
   BOOST_TEST(seen.size() <= unread_max + 4);
-  BOOST_TEST(std::ranges::is_sorted(seen));
-  BOOST_TEST((std::vector<int>{seen.end() - 4, seen.end()}) == (std::vector{197, 198, 199, 200}));
+  BOOST_TEST(std::is_sorted(seen.begin(), seen.end() - 4));
+  BOOST_TEST(std::is_permutation(seen.end() - 4, seen.end(), newest.begin()));
+}
+
+BOOST_AUTO_TEST_CASE(do_not_starve_a_frequently_written_key) {
+  update_backlog backlog;
+  std::uint64_t revision = 0;
+  for (const auto* key : {"hot", "a", "b", "hot"})
+    BOOST_TEST(!backlog.hold(update_of(key, ++revision), nullptr));
+  BOOST_TEST((backlog.take().value().update == update_of("hot", 4)));
+  BOOST_TEST(backlog.take().value().update.key == "a");
 }
 
 BOOST_FIXTURE_TEST_CASE(drop_the_held_updates_of_an_ended_subscription, with_slow_subscriber) {
@@ -328,8 +338,8 @@ BOOST_AUTO_TEST_CASE(hold_a_limited_number_of_removals_and_report_the_first_loss
   BOOST_TEST((!is_reported("a") && !is_reported("b") && !is_reported("a")));
   BOOST_TEST(is_reported("c"));
   BOOST_TEST(!is_reported("d"));
-  BOOST_TEST(backlog.take().value().update.key == "b");
   BOOST_TEST(backlog.take().value().update.key == "a");
+  BOOST_TEST(backlog.take().value().update.key == "b");
   BOOST_TEST(backlog.is_idle());
 }
 
