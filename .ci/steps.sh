@@ -136,8 +136,7 @@ step_mixed_caf() {
 
 step_decoders() {
   build decoders test_wire test_fuzz test_net
-  # Unoptimized, the simulations of state_cost take minutes. The steps test and sanitize run them.
-  run_tests decoders -R '^(wire|fuzz|net)\.' -E '^wire\.state_cost$'
+  run_tests decoders -R '^(wire|fuzz|net)\.'
 }
 
 # g++ sees the tests in the steps core-only and newest-gcc.
