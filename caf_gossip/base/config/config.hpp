@@ -104,9 +104,10 @@ struct config {
 
   std::uint32_t state_value_bytes_max = 64U << 10U;
   /// Per member, including map entries.
-  std::uint32_t state_keys_max = 4096;
-  /// Keys and values of one member, as entry_bytes counts them.
-  std::uint32_t state_member_bytes_max = 4U << 20U;
+  std::uint32_t state_keys_max = 1U << 17U;
+  /// Keys and values of one member, as entry_bytes counts them: room for 100 000 small entries and
+  /// as many tombstones.
+  std::uint32_t state_member_bytes_max = 48U << 20U;
   /// Keys and values of all members.
   std::uint32_t state_bytes_max = 256U << 20U;
   /// Keys and values in one request or response; at least two of the largest entries.

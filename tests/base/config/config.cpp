@@ -37,8 +37,8 @@ BOOST_AUTO_TEST_CASE(has_the_agreed_defaults) {
   BOOST_TEST(cfg.heartbeat_expiration == 10000ms);
   BOOST_TEST(cfg.gossip_actor_name == "gossip");
   BOOST_TEST(cfg.state_value_bytes_max == 65'536U);
-  BOOST_TEST(cfg.state_keys_max == 4096U);
-  BOOST_TEST(cfg.state_member_bytes_max == 4'194'304U);
+  BOOST_TEST(cfg.state_keys_max == 131'072U);
+  BOOST_TEST(cfg.state_member_bytes_max == 50'331'648U);
   BOOST_TEST(cfg.state_bytes_max == 268'435'456U);
   BOOST_TEST(cfg.state_message_bytes_max == 262'144U);
   BOOST_TEST(cfg.detector == "overdue-heartbeat");
