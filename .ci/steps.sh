@@ -36,7 +36,7 @@ register release,nightly main release install purity chaos discovery entities ef
 register release main released-samples caf-1
 
 register nightly main core-only newest-gcc newest-clang opentelemetry debian-13 deployment package
-register nightly main caf-1-release mixed-caf includes tsan tsan-actors scenarios long-chaos endurance
+register nightly main caf-1-release mixed-caf includes tsan tsan-actors scenarios tables long-chaos endurance
 register nightly $waiting cells
 register nightly alone timing rollout durability patroni reminders network-faults zones flood long-soak
 
@@ -175,6 +175,12 @@ step_effects() {
 step_sagas() {
   sweep sagas 500 10000
   if is_nightly; then tests/simulation/planted_faults.py build/release; fi
+}
+
+step_tables() {
+  build release test_data
+  CAF_GOSSIP_SEEDS=2000 build/release/tests/test_data --run_test=table_faults
+  tests/data/planted_faults.py build/release
 }
 
 step_long_chaos() {

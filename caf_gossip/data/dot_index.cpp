@@ -14,8 +14,12 @@ namespace {
 /// An erasure moves at most 2 KiB.
 constexpr std::size_t chunk_slots_max = 128;
 
-/// Neighbors merge at this size, so chunks are on average more than a third full.
+/// Neighbors merge at this size, so chunks are on average more than a quarter full. Looking at the
+/// neighbors misses the cache, so only each 16th erasure does it.
 constexpr std::size_t merged_slots_max = 96;
+constexpr std::size_t merge_check_slots = 16;
+
+constexpr std::size_t slots_per_cache_line = 4;
 
 /// Returns the last chunk of `writer`, or the end.
 template <class Chunks>
@@ -54,6 +58,8 @@ void dot_index::append(dot id, bool is_live, const stored_row* target) {
 void dot_index::erase(dot id) {
   const auto place = std::prev(chunks_.upper_bound(id));
   auto& slots = place->second.slots;
+  for (std::size_t index = 0; index < slots.size(); index += slots_per_cache_line)
+    __builtin_prefetch(&slots[index]);
   const auto found = std::ranges::lower_bound(slots, id.number, {}, &slot::number);
   assert(place->first.writer == id.writer && found != slots.end() && found->number() == id.number);
   const auto hash = found->hash(id.writer);
@@ -62,7 +68,7 @@ void dot_index::erase(dot id) {
   slots.erase(found);
   if (slots.empty()) {
     chunks_.erase(place);
-  } else if (slots.size() < merged_slots_max) {
+  } else if (slots.size() % merge_check_slots == 0) {
     maybe_merge_with_next(place);
     if (place != chunks_.begin())
       maybe_merge_with_next(std::prev(place));
@@ -92,8 +98,11 @@ void dot_index::for_chunks(const dot_range& range, const Visit& visit) const {
 void dot_index::for_each(const dot_range& range, const visitor& visit) const {
   for_chunks(range, [&](const chunk& part) {
     auto item = std::ranges::upper_bound(part.slots, range.after, {}, &slot::number);
-    for (; item != part.slots.end() && item->number() <= range.through; ++item)
+    for (; item != part.slots.end() && item->number() <= range.through; ++item) {
+      if (static_cast<std::size_t>(part.slots.end() - item) > prefetch_distance)
+        prefetch_row(item[prefetch_distance].target);
       visit(*item->target);
+    }
   });
 }
 
@@ -108,6 +117,12 @@ std::uint64_t dot_index::digest(const dot_range& range) const {
       sum += item.is_in(range) ? item.hash(range.writer) : 0;
   });
   return sum;
+}
+
+std::size_t dot_index::count(writer_id writer) const {
+  std::size_t rows = 0;
+  for_chunks({writer, 0, row_number_max}, [&](const chunk& part) { rows += part.slots.size(); });
+  return rows;
 }
 
 std::vector<range_digest> dot_index::partition(std::size_t rows) const {

@@ -14,6 +14,18 @@ namespace caf_gossip::data {
 
 struct stored_row;
 
+/// Cache misses take most of the time of a large table, so loops fetch so many rows ahead.
+inline constexpr std::size_t prefetch_distance = 8;
+
+/// Fetches the head and a short key. `target` may be null.
+inline void prefetch_row(const stored_row* target) {
+  constexpr std::size_t cache_line_bytes = 64;
+  if (target != nullptr) {
+    __builtin_prefetch(target);
+    __builtin_prefetch(reinterpret_cast<const char*>(target) + cache_line_bytes);
+  }
+}
+
 /// The rows of each writer in the order of their numbers, in chunks. A row is *live* unless it is
 /// a tombstone. Digests count only live rows, because replicas prune at different times.
 ///
@@ -33,6 +45,7 @@ public:
   void for_each(const dot_range& range, const visitor& visit) const;
   [[nodiscard]] std::uint64_t digest() const { return digest_; }
   [[nodiscard]] std::uint64_t digest(const dot_range& range) const;
+  [[nodiscard]] std::size_t count(writer_id writer) const;
   /// Divides all rows into ranges of about `rows` rows.
   [[nodiscard]] std::vector<range_digest> partition(std::size_t rows) const;
   /// Returns the parts of `range` that have no live row.

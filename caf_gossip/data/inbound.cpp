@@ -127,11 +127,14 @@ time_point inbound::run() {
 }
 
 void inbound::start_pull(const peer& responder) {
+  // The pages will cover these pushes. The pushes that continue the pages need the room.
+  if (early_bytes_ >= context_.options.limits.queue_bytes_max)
+    drop_early_pushes(sources_[responder.member.id]);
   auto request = make_pull_request(context_.state, context_.random.bits());
-  pull_ = transfer{responder.member, request.pull, context_.state.vector(),
+  pull_ = transfer{responder.member, request.pull, version_vector{request.vector},
                    sources_[responder.member.id].latest, context_.at.now + page_timeout};
-  pull_->overhead_bytes =
-      request.vector.size() * vector_entry_bytes + request.audit.size() * audit_range_bytes;
+  pull_->overhead_bytes = (request.vector.size() + request.unlisted.size()) * vector_entry_bytes
+                          + request.audit.size() * audit_range_bytes;
   context_.send({responder.member}, std::move(request));
 }
 
@@ -144,7 +147,7 @@ void inbound::on_page(const peer& sender, page msg) {
   if (!stage(std::move(msg))) {
     abandon_pull();
   } else if (is_last) {
-    finish_pull();
+    finish_pull(sender);
   } else {
     pull_->deadline = context_.at.now + page_timeout;
     context_.send({sender.member}, page_request{pull_->id});
@@ -161,9 +164,8 @@ bool inbound::stage(page msg) {
   pull_->overhead_bytes += msg.content.removed.size() * gap_bytes;
   pull_->staged_bytes += msg.content.bytes() + sizeof(delta);
   pull_->pages.push_back(std::move(msg.content));
-  // Beside a full table, the pages may have a gap for each row, and the vector.
-  const auto& limits = context_.state.limits();
-  const auto staged_max = 2 * with_headroom(limits.bytes_max + limits.writers_max * sizeof(dot));
+  // Beside a full table, the pages may have a gap for each row.
+  const auto staged_max = 2 * with_headroom(context_.state.limits().bytes_max);
   if (pull_->staged_bytes <= staged_max)
     return true;
   context_.lack_of_room = "a pull has exceeded " + std::to_string(staged_max) + " bytes";
@@ -171,13 +173,16 @@ bool inbound::stage(page msg) {
   return false;
 }
 
-void inbound::finish_pull() {
+void inbound::finish_pull(const peer& responder) {
   auto& from = sources_[pull_->responder.id];
   // The responder's vector would claim rows that it has dropped, and that still count here.
-  from.has_expired_early = pull_->pages.back().expired_through > to_stamp(context_.at.wall);
+  from.has_expired_early = std::ranges::any_of(pull_->pages, [&](const delta& part) {
+    return part.expired_through > to_stamp(context_.at.wall);
+  });
   if (from.has_expired_early || !covers_its_rows(pull_->pages))
     return abandon_pull();
-  if (!count(apply_pages(context_.state, pull_->requested, pull_->pages))) {
+  if (!count(apply_pages(context_.state, pull_->requested, pull_->pages,
+                         responder.wall_at(context_.at.now)))) {
     resume_at_ = context_.at.now + rejection_pause;
     return abandon_pull();
   }
@@ -198,6 +203,8 @@ void inbound::finish_pull() {
     other.gap_due = never;
   }
   apply_early_pushes();
+  // No other replica may get a pruned writer back from this replica.
+  context_.prune_writers();
 }
 
 void inbound::abandon_pull() {

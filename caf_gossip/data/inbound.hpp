@@ -67,7 +67,7 @@ private:
   [[nodiscard]] time_point pull_due(const peer& other, const source& from) const;
   void start_pull(const peer& responder);
   [[nodiscard]] bool stage(page msg);
-  void finish_pull();
+  void finish_pull(const peer& responder);
   void abandon_pull();
   void apply_early_pushes();
   void drop_early_pushes(source& from);

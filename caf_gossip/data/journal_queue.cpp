@@ -29,7 +29,7 @@ void journal_queue::flush() {
   if (pending_bytes_ >= state.limits().queue_bytes_max) {
     failure_ = "the disk lags by " + std::to_string(pending_bytes_) + " bytes";
     restart();
-  } else if (appended_bytes_ > 2 * state.rows().bytes() + 4 * state.limits().batch_bytes) {
+  } else if (appended_bytes_ > 2 * state.bytes() + 4 * state.limits().batch_bytes) {
     emit(true, state.take_snapshot());
   } else {
     emit(false, state.take_changes());

@@ -11,9 +11,13 @@ namespace caf_gossip::data {
 struct table_limits {
   /// Tombstones, counter cells and expired rows count until they are swept.
   std::size_t rows_max = 1'000'000;
+  /// Includes the version vector.
   std::size_t bytes_max = std::size_t{256} << 20U;
-  /// Entries of the version vector: one for each start of a replica that has then written.
-  std::size_t writers_max = 20'000;
+  /// A request or a push names at most so many writers, however long the version vector is.
+  std::size_t listed_writers_max = 4096;
+  /// A period of a counter ends when it has so many more cells than the table has replicas. So a
+  /// partition loses no increment unless one side has more restarts.
+  std::size_t spare_cells = 32;
   /// A push or a page ends with the row that reaches this size.
   std::size_t batch_bytes = std::size_t{256} << 10U;
   /// Bounds each of four queues: unsent pushes, pushes that arrived early, unserved pages, and

@@ -1,5 +1,7 @@
 #include "caf_gossip/data/loading.hpp"
 
+#include <algorithm>
+
 namespace caf_gossip::data {
 
 std::optional<std::string> load_obstacle(const load_census& census, std::size_t members_min) {
@@ -7,6 +9,10 @@ std::optional<std::string> load_obstacle(const load_census& census, std::size_t 
     return "it is pulling rows from other members";
   if (census.silent > 0)
     return std::to_string(census.silent) + " of the members have not responded";
+  // Journals know the cluster's size better than the settings, which a scale-down outdates. But a
+  // node that was cut off has also recorded a single replica.
+  if (census.restored > 0)
+    members_min = std::min<std::size_t>(members_min, 2);
   if (census.members < members_min)
     return "the cluster has " + std::to_string(census.members) + " of the "
            + std::to_string(members_min) + " expected members";

@@ -10,6 +10,7 @@ namespace caf_gossip::data {
 
 /// Each number includes this node.
 struct load_census {
+  /// Includes the members whose release has no tables.
   std::size_t members = 1;
   /// Members that have not yet reported whether they have the table.
   std::size_t silent = 0;
@@ -29,7 +30,7 @@ struct load_census {
 [[nodiscard]] std::optional<std::string> load_obstacle(const load_census& census,
                                                        std::size_t members_min);
 
-/// Returns `bootstrap_expect` if it is set, and otherwise a majority of the configured seeds. So a
+/// Returns `bootstrap_expect` if it is set, and otherwise a majority of the seeds' addresses. So a
 /// node that has lost its disk and starts first does not take the table for empty. With fewer than
 /// two seeds that node cannot be told from a new cluster.
 [[nodiscard]] constexpr std::size_t default_members_min(std::size_t bootstrap_expect,

@@ -56,6 +56,8 @@ struct message_header {
   std::uint32_t replicas = 0;
   /// By the sender's wall clock.
   unix_time sent_at{};
+  /// The id under which the sender writes.
+  writer_id writer = 0;
 
   friend bool operator==(const message_header&, const message_header&) = default;
 };
@@ -93,9 +95,12 @@ struct range_digest {
 /// Asks for the first page of all that the sender lacks.
 struct pull_request {
   std::uint64_t pull = 0;
+  /// The writers with the most rows.
   std::vector<dot> vector;
-  /// Spans all rows of a map. Empty for the other kinds.
+  /// Spans all rows of these writers in a map. Empty for the other kinds.
   std::vector<range_digest> audit;
+  /// Digests of the other writers, grouped by their id modulo the size of this list.
+  std::vector<std::uint64_t> unlisted{};
 
   friend bool operator==(const pull_request&, const pull_request&) = default;
 };
@@ -107,7 +112,7 @@ struct page_request {
   friend bool operator==(const page_request&, const page_request&) = default;
 };
 
-/// Only the last page has the sender's vector and clocks.
+/// The sender's vector follows the rows. Only the last page has the clocks.
 struct page {
   std::uint64_t pull = 0;
   std::uint32_t index = 0;

@@ -26,10 +26,13 @@ struct table_options {
   /// The type of the values that this node reads from a map, and writes to it.
   type_tag type = 0;
   bool is_durable = true;
-  /// If no replica is loaded, the table loads only among so many members, including this node.
-  /// See `default_members_min`.
+  /// If no replica is loaded and none has a journal, the table loads only among so many members,
+  /// including this node. See `default_members_min`.
   std::size_t members_min = 1;
   table_limits limits;
+  /// Until then the table loads only from a loaded replica, because the members of an older cluster
+  /// may not have found this node yet.
+  time_point survivors_deadline{};
 };
 
 struct outgoing {

@@ -16,6 +16,15 @@ std::chrono::milliseconds offset_of(unix_time wall, time_point now) {
 
 } // namespace
 
+unix_time peer::wall_at(time_point now) const {
+  return unix_time{std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch())
+                   + clock_offset};
+}
+
+bool peer::has_other_clock(moment at) const {
+  return std::chrono::abs(clock_offset - offset_of(at.wall, at.now)) > clock_tolerance;
+}
+
 std::vector<node_id> peer_set::assign(const std::vector<member_ref>& members) {
   auto old = std::exchange(peers_, {});
   for (const auto& member : members) {
@@ -42,6 +51,7 @@ const peer* peer_set::observe(const member_ref& sender, const message_header& he
   known.has_other_kind = header.phase >= replica_phase::loading && header.kind != own_kind;
   known.is_durable = header.is_durable;
   known.replicas = header.replicas;
+  known.writer = header.writer;
   const auto offset = offset_of(header.sent_at, now);
   if (!std::exchange(known.is_known, true)
       || std::chrono::abs(offset - known.clock_offset) > std::chrono::seconds{1}) {
@@ -49,6 +59,11 @@ const peer* peer_set::observe(const member_ref& sender, const message_header& he
     sort_offsets();
   }
   return &known;
+}
+
+void peer_set::confirm_clock(moment at) {
+  if (!offsets_.empty() && has_clock_majority(at))
+    confirmed_offset_ = offset_of(at.wall, at.now);
 }
 
 std::vector<member_ref> peer_set::select(const std::function<bool(const peer&)>& keep) const {
@@ -66,6 +81,13 @@ std::uint32_t peer_set::replicas() const {
   return result;
 }
 
+std::set<writer_id> peer_set::writers() const {
+  std::set<writer_id> result;
+  for (const auto& [id, other] : peers_)
+    result.insert(other.writer);
+  return result;
+}
+
 std::size_t peer_set::other_clocks(moment at) const {
   const auto own = offset_of(at.wall, at.now);
   const auto agreeing = std::ranges::upper_bound(offsets_, own + clock_tolerance)
@@ -73,8 +95,15 @@ std::size_t peer_set::other_clocks(moment at) const {
   return offsets_.size() - static_cast<std::size_t>(agreeing);
 }
 
-bool peer_set::trusts_clock(moment at) const {
+bool peer_set::has_clock_majority(moment at) const {
   return 2 * other_clocks(at) < offsets_.size() + 1;
+}
+
+bool peer_set::trusts_clock(moment at) const {
+  return has_clock_majority(at)
+         || (2 * other_clocks(at) == offsets_.size() + 1 && confirmed_offset_
+             && std::chrono::abs(offset_of(at.wall, at.now) - *confirmed_offset_)
+                    <= clock_tolerance);
 }
 
 void peer_set::sort_offsets() {

@@ -18,13 +18,15 @@ namespace caf_gossip::data {
 /// Returns at least one page. All pages describe the same moment, however late they are sent.
 [[nodiscard]] std::vector<delta> make_pages(const table_state& state, const pull_request& request);
 
-/// Tells whether the vector of the last page covers the rows of all pages.
+/// Tells whether the vector of the pages covers their rows.
 [[nodiscard]] bool covers_its_rows(const std::vector<delta>& pages);
 
-/// Applies all pages of a pull whose request had the vector `requested`. Returns how many of their
-/// rows were already covered. Errors: limit_reached, and then nothing has changed.
+/// Applies all pages of a pull whose request had the vector `requested`. `responder_wall` is the
+/// responder's time. Returns how many of the rows were already covered or expired. Errors:
+/// limit_reached, and then nothing has changed.
 [[nodiscard]] expected<std::size_t> apply_pages(table_state& state, const version_vector& requested,
-                                                const std::vector<delta>& pages);
+                                                const std::vector<delta>& pages,
+                                                unix_time responder_wall);
 
 /// Tells whether the state has all writes that must precede the batch.
 [[nodiscard]] bool can_apply(const table_state& state, const push& batch);

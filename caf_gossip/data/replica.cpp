@@ -51,9 +51,7 @@ expected<std::optional<std::string>> replica::get(moment at, std::string_view ke
   if (found == nullptr || found->form == row_form::tombstone)
     return std::optional<std::string>{};
   if (found->tag != options().type)
-    return fail(errc::invalid_state, "the value of " + in_quotes(key) + " has the type tag "
-                                         + std::to_string(found->tag) + "; expected "
-                                         + std::to_string(options().type));
+    return other_type_error(*found, options().type);
   return std::optional<std::string>{found->value()};
 }
 
@@ -117,7 +115,7 @@ expected<void> replica::insert(moment at, std::string_view key, unix_time expiry
 expected<void> replica::add(moment at, std::string_view key, std::uint64_t amount,
                             std::optional<unix_time> expiry) {
   return write(at, table_kind::counters, [&](table_state& table) {
-    return write_increment(table, key, amount, expiry, at.wall);
+    return write_increment(table, key, amount, expiry, at.wall, context_.replicas);
   });
 }
 
@@ -168,8 +166,10 @@ expected<void> replica::restore(const journal_record& record) {
   return context_.state.replay(record.content);
 }
 
-void replica::set_members(moment at, const std::vector<member_ref>& others) {
+void replica::set_members(moment at, const std::vector<member_ref>& others,
+                          std::size_t older_members) {
   advance(at);
+  older_members_ = older_members;
   if (!std::exchange(has_members_, true))
     round_at_ = context_.at.now + round_interval;
   for (const auto& id : context_.peers.assign(others)) {
@@ -281,16 +281,17 @@ void replica::send_pushes() {
 
 void replica::run_round() {
   round_at_ = context_.at.now + round_interval;
-  const bool is_settled = is_loaded() && context_.peers.trusts_clock(context_.at);
-  if (is_loaded()) {
-    sweep(context_.state, sweep_part_, is_settled ? std::optional{context_.at.wall} : std::nullopt);
-    sweep_part_ = (sweep_part_ + 1) % rounds_per_sweep;
-  }
+  const bool is_settled = is_loaded() && context_.peers.has_clock_majority(context_.at);
+  sweep(context_.state, sweep_part_, is_settled ? std::optional{context_.at.wall} : std::nullopt);
+  sweep_part_ = (sweep_part_ + 1) % rounds_per_sweep;
+  if (sweep_part_ == 0)
+    context_.prune_writers();
   // A peer would otherwise pull what the next push brings.
   send_pushes();
-  send_status(
-      context_.peers.select([&](const peer& other) { return !other.is_known || !is_settled; }),
-      true);
+  send_status(context_.peers.select([&](const peer& other) {
+    return !other.is_known || !is_settled || other.has_other_clock(context_.at);
+  }),
+              true);
   auto partner = context_.peers.select(&peer::has_replica);
   context_.random.sample(partner, is_settled ? 1 : 0);
   send_status(std::move(partner), false);
@@ -299,14 +300,17 @@ void replica::run_round() {
 }
 
 void replica::settle() {
+  context_.peers.confirm_clock(context_.at);
   if (!is_loaded() && (inbound_.is_caught_up() || !obstacle()))
     become_loaded();
   maybe_reload();
   if (is_loaded())
-    context_.replicas = context_.peers.replicas();
+    count_replicas();
   journal_.flush();
   settle_at_ = inbound_.run();
   settle_at_ = std::min(settle_at_, waiters_.run());
+  if (!is_loaded() && context_.at.now < options().survivors_deadline)
+    settle_at_ = std::min(settle_at_, options().survivors_deadline);
   context_.effects.has_batches =
       subscriptions_.has_batches() && check_read(context_.at, options().kind);
 }
@@ -327,14 +331,24 @@ void replica::maybe_reload() {
 
 void replica::become_loaded() {
   context_.is_loaded = true;
-  context_.replicas = context_.peers.replicas();
+  count_replicas();
+  context_.prune_writers();
   send_status(context_.peers.select(&peer::may_have_replica), false);
+}
+
+void replica::count_replicas() {
+  std::uint32_t known = 1;
+  for (const auto& [id, other] : context_.peers.all())
+    known += other.has_replica() ? 1U : 0U;
+  // A silent member may be a replica that restarts, or may never open the table.
+  context_.replicas = std::clamp(context_.replicas, known, context_.peers.replicas());
 }
 
 // -- observers ------------------------------------------------------------------------------------
 
 load_census replica::census() const {
   load_census result;
+  result.members += older_members_;
   result.restored = context_.replicas > 0 ? 1 : 0;
   result.remembered = context_.replicas;
   for (const auto& [id, other] : context_.peers.all()) {
@@ -355,6 +369,8 @@ load_census replica::census() const {
 std::optional<std::string> replica::obstacle() const {
   if (!has_members_)
     return "the node has not joined a cluster";
+  if (context_.at.now < options().survivors_deadline)
+    return "the node waits for the members of an older cluster";
   return load_obstacle(census(), options().members_min);
 }
 
@@ -369,7 +385,7 @@ bool replica::is_ready(moment at) const {
 table_statistics replica::statistics() const {
   auto result = context_.counted;
   result.rows = state().rows().size();
-  result.bytes = state().rows().bytes();
+  result.bytes = state().bytes();
   result.writers = state().vector().size();
   result.replicas = context_.peers.replicas();
   result.lag = inbound_.lag();
@@ -386,9 +402,9 @@ std::vector<finding> replica::findings(moment at) const {
   if (context_.lack_of_room)
     result.push_back({problem::no_room, *context_.lack_of_room});
   const auto& limits = state().limits();
-  if (state().rows().size() >= limits.rows_max || state().vector().size() >= limits.writers_max
-      || state().rows().bytes() >= limits.bytes_max - limits.bytes_max / 100)
-    result.push_back({problem::at_limit, "the table is at its limit of rows, bytes or writers"});
+  if (state().rows().size() >= limits.rows_max
+      || state().bytes() >= limits.bytes_max - limits.bytes_max / 100)
+    result.push_back({problem::at_limit, "the table is at its limit of rows or bytes"});
   if (journal_.failure())
     result.push_back({problem::storage, *journal_.failure()});
   if (!context_.peers.trusts_clock(at))

@@ -57,7 +57,9 @@ public:
   // -- writes -------------------------------------------------------------------------------------
   // These change no outcome, but may make `next_deadline` earlier.
 
+  /// Also fails with invalid_state if the key has a value of another type.
   [[nodiscard]] expected<void> put(moment at, std::string_view key, std::string_view value);
+  /// Needs no room in the table.
   [[nodiscard]] expected<void> erase(moment at, std::string_view key);
   /// Never shortens the life of an element.
   [[nodiscard]] expected<void> insert(moment at, std::string_view key, unix_time expiry);
@@ -92,8 +94,8 @@ public:
   /// a table of another kind or a record out of sequence. The replica must then be discarded.
   [[nodiscard]] expected<void> restore(const journal_record& record);
   /// Names the other members that know the protocol, whether or not they have the table. Call it
-  /// once the node has joined, and after each change.
-  void set_members(moment at, const std::vector<member_ref>& others);
+  /// once the node has joined, and after each change. `older_members` counts the remaining members.
+  void set_members(moment at, const std::vector<member_ref>& others, std::size_t older_members = 0);
   /// `msg` must satisfy the checks of the decoder.
   void receive(moment at, const member_ref& sender, message msg);
   void tick(moment at);
@@ -135,6 +137,7 @@ private:
   void settle();
   void maybe_reload();
   void become_loaded();
+  void count_replicas();
   [[nodiscard]] load_census census() const;
   [[nodiscard]] std::optional<std::string> obstacle() const;
   [[nodiscard]] bool has_expired_early(moment at) const;
@@ -145,6 +148,7 @@ private:
   page_server page_server_{context_};
   journal_queue journal_{context_};
   waiters waiters_{context_, journal_};
+  std::size_t older_members_ = 0;
   bool has_members_ = false;
   bool is_leaving_ = false;
   bool has_reloaded_ = false;
@@ -152,7 +156,7 @@ private:
   time_point push_at_ = never;
   time_point push_pause_end_{};
   time_point round_at_ = never;
-  /// The earliest deadline of the pull and the waiters.
+  /// The earliest deadline of the pull, the waiters and the wait for survivors.
   time_point settle_at_ = never;
 };
 

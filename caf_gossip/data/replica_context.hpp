@@ -36,14 +36,16 @@ struct replica_context {
 
   [[nodiscard]] bool is_ready() const { return is_loaded && !lack_of_room; }
 
+  void prune_writers() { state.prune_writers(peers.writers()); }
+
   void send(std::vector<member_ref> receivers, payload body) {
     if (receivers.empty())
       return;
     const auto phase = is_ready() ? replica_phase::loaded : replica_phase::loading;
-    effects.messages.push_back(
-        {std::move(receivers),
-         {{options.name, options.kind, phase, options.is_durable, replicas, at.wall},
-          std::move(body)}});
+    effects.messages.push_back({std::move(receivers),
+                                {{options.name, options.kind, phase, options.is_durable, replicas,
+                                  at.wall, state.writer()},
+                                 std::move(body)}});
   }
 };
 

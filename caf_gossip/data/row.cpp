@@ -29,9 +29,9 @@ bool is_valid(const row& item, table_kind kind) {
     case row_form::element:
       return kind == table_kind::expiring_set && item.value.empty();
     case row_form::cell:
-    case row_form::expiring_cell:
     case row_form::base:
-      return kind == table_kind::counters && item.value.size() <= sizeof(std::uint64_t);
+      return kind == table_kind::counters && item.value.size() >= period_bytes
+             && item.value.size() <= period_bytes + sizeof(std::uint64_t);
   }
   return false;
 }

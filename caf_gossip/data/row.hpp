@@ -45,13 +45,11 @@ enum class row_form : std::uint8_t {
   value,
   /// In a map. `stamp` is the version.
   tombstone,
-  /// In a set. `stamp` is the expiry, in milliseconds since 1970.
+  /// In a set. `stamp` is the expiry, in milliseconds since 1970. `tag` counts the insertions.
   element,
-  /// The count that the writer `tag` has added on the day `stamp`.
+  /// The count that the writer `tag` has added in one period, with the expiry `stamp`.
   cell,
-  /// The count that the writer `tag` has added with the expiry `stamp`.
-  expiring_cell,
-  /// The sum of a key's cells up to the day `stamp`.
+  /// The sum of a key's cells with the expiry `stamp`, up to a period.
   base,
 };
 
@@ -62,7 +60,7 @@ struct row {
   std::uint64_t stamp = 0;
   std::uint64_t tag = 0;
   std::string_view key;
-  /// A count is little-endian, without trailing zeros.
+  /// In counters: the period, and then the count without trailing zeros, both little-endian.
   std::string_view value;
 
   friend bool operator==(const row&, const row&) = default;
@@ -74,9 +72,13 @@ inline constexpr std::size_t row_key_bytes_max = 1024;
 inline constexpr std::size_t row_value_bytes_max = std::size_t{64} << 10U;
 /// Bounds numbers and stamps, so that arithmetic on them cannot overflow.
 inline constexpr std::uint64_t row_number_max = std::uint64_t{1} << 62U;
+inline constexpr std::size_t period_bytes = 4;
 
 /// About what the allocation and the indexes add to a key and a value.
 inline constexpr std::size_t row_overhead_bytes = 80;
+
+/// About the memory of an entry of a version vector.
+inline constexpr std::size_t writer_bytes = 64;
 
 /// Returns the bytes that a row counts against each limit.
 [[nodiscard]] inline std::size_t footprint(const row& item) {
@@ -104,6 +106,10 @@ public:
 
   /// Copies the row, and invalidates all views of this list.
   void add(const row& item);
+  void reserve(std::size_t rows, std::size_t content_bytes) {
+    heads_.reserve(rows);
+    contents_.reserve(content_bytes);
+  }
 
   [[nodiscard]] row operator[](std::size_t index) const;
   [[nodiscard]] cursor begin() const { return {this, 0}; }

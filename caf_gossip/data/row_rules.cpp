@@ -5,7 +5,10 @@
 #include <chrono>
 #include <limits>
 #include <map>
+#include <tuple>
 #include <utility>
+
+#include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::data {
 
@@ -20,20 +23,38 @@ constexpr unsigned version_counter_bits = 16;
 /// The cells of today and yesterday stay, so a partition of up to a day loses no increment.
 constexpr std::uint64_t unfolded_days = 2;
 
+/// A period is a day, followed by a counter. The periods of expiring cells have no day.
+constexpr unsigned period_counter_bits = 16;
+constexpr std::uint64_t period_max = (std::uint64_t{1} << (8 * period_bytes)) - 1;
+
+/// The expiry of an increment that never expires.
+constexpr std::uint64_t no_expiry = row_number_max;
+
 std::uint64_t day_of(unix_time wall) {
   constexpr std::chrono::milliseconds day = std::chrono::days{1};
-  return to_stamp(wall) / static_cast<std::uint64_t>(day.count());
+  return std::min(to_stamp(wall) / static_cast<std::uint64_t>(day.count()),
+                  period_max >> period_counter_bits);
 }
 
-std::uint64_t decode_count(std::string_view bytes) {
-  std::uint64_t count = 0;
+std::uint64_t decode_number(std::string_view bytes) {
+  std::uint64_t number = 0;
   for (std::size_t index = 0; index < bytes.size(); ++index)
-    count |= std::uint64_t{static_cast<unsigned char>(bytes[index])} << (8 * index);
-  return count;
+    number |= std::uint64_t{static_cast<unsigned char>(bytes[index])} << (8 * index);
+  return number;
 }
 
-std::string encode_count(std::uint64_t count) {
+std::uint64_t period_of(std::string_view value) {
+  return decode_number({value.data(), period_bytes});
+}
+
+std::uint64_t count_of(std::string_view value) {
+  return decode_number(value.substr(period_bytes));
+}
+
+std::string counter_value(std::uint64_t period, std::uint64_t count) {
   std::string bytes;
+  for (; bytes.size() < period_bytes; period >>= 8U)
+    bytes.push_back(static_cast<char>(period & 0xffU));
   for (; count != 0; count >>= 8U)
     bytes.push_back(static_cast<char>(count & 0xffU));
   return bytes;
@@ -43,42 +64,93 @@ std::uint64_t saturated_sum(std::uint64_t left, std::uint64_t right) {
   return left + std::min(right, count_max - left);
 }
 
-const stored_row* base_of(const table_state& state, std::string_view key) {
-  return rival_of(state, {{}, row_form::base, 0, 0, key, {}});
+/// Returns the row that `item` competes with, or null. A folded cell competes with its base.
+const stored_row* rival_of(const table_state& state, const row& item) {
+  const auto* found = state.rows().find(item.key);
+  if (state.kind() != table_kind::counters)
+    return found;
+  const auto period = period_of(item.value);
+  for (; found != nullptr; found = row_store::find_next(*found)) {
+    if (found->stamp != item.stamp)
+      continue;
+    if (found->form == row_form::base
+            ? item.form == row_form::base || period <= period_of(found->value())
+            : item.form == row_form::cell && found->tag == item.tag
+                  && period_of(found->value()) == period)
+      break;
+  }
+  return found;
 }
 
-/// Removes the base and the cells up to `day`, and returns their sum.
-std::uint64_t take_sum(table_state& state, std::string_view key, std::uint64_t day) {
+/// A total order, so that all replicas keep the same row.
+bool supersedes(const row& item, const stored_row& rival) {
+  const auto rank = [](const row& of) -> std::tuple<std::uint64_t, std::uint64_t, dot> {
+    if (of.form == row_form::cell || of.form == row_form::base)
+      return {period_of(of.value), count_of(of.value), of.id};
+    return {of.stamp, of.form == row_form::element ? of.tag : 0, of.id};
+  };
+  return (item.form != row_form::cell || rival.form != row_form::base)
+         && rank(item) > rank(rival.view());
+}
+
+/// Removes the rows that `base` folds, and returns their sum.
+std::uint64_t take_sum(table_state& state, const row& base) {
   std::uint64_t sum = 0;
-  for (const auto* next = state.rows().find(key); next != nullptr;) {
-    const auto& item = *std::exchange(next, row_store::find_next(*next));
-    if (item.form != row_form::expiring_cell && item.stamp <= day) {
-      sum = saturated_sum(sum, decode_count(item.value()));
-      state.remove(item);
-    }
+  for (const auto* item : displaced_by(state, base)) {
+    sum = saturated_sum(sum, count_of(item->value()));
+    state.remove(*item);
   }
   return sum;
 }
 
-void write_base(table_state& state, std::string_view key, std::uint64_t day, std::uint64_t sum) {
-  state.write({{}, row_form::base, day, 0, key, encode_count(sum)}, nullptr);
+void write_base(table_state& state, const row& base, std::uint64_t sum) {
+  const auto value = counter_value(period_of(base.value), sum);
+  state.write({{}, row_form::base, base.stamp, 0, base.key, value}, nullptr);
+}
+
+/// Requires a cell up to `period`, so that the new base is later than the old base.
+void fold(table_state& state, std::string_view key, std::uint64_t expiry, std::uint64_t period) {
+  const auto value = counter_value(period, 0);
+  const row base{{}, row_form::base, expiry, 0, key, value};
+  write_base(state, base, take_sum(state, base));
 }
 
 /// The sender may lack cells that this replica has counted, so the higher of both sums wins.
 void adopt_base(table_state& state, const row& base) {
-  const auto own_sum = take_sum(state, base.key, base.stamp);
-  if (own_sum > decode_count(base.value))
-    write_base(state, base.key, base.stamp, own_sum);
+  const auto own_sum = take_sum(state, base);
+  if (own_sum > count_of(base.value))
+    write_base(state, base, own_sum);
   else
     state.accept(base, nullptr);
 }
 
-bool supersedes(const row& item, const stored_row& rival) {
-  if (item.stamp != rival.stamp)
-    return item.stamp > rival.stamp;
-  if (item.form == row_form::value || item.form == row_form::tombstone)
-    return item.id > rival.id;
-  return decode_count(item.value) > decode_count(rival.value());
+/// The latest period of a key and an expiry.
+struct open_period {
+  std::uint64_t number = 0;
+  std::size_t cells = 0;
+  const stored_row* own_cell = nullptr;
+  /// Includes the cells of earlier periods.
+  std::size_t all_cells = 0;
+};
+
+open_period find_period(const table_state& state, std::string_view key, std::uint64_t expiry,
+                        unix_time wall) {
+  open_period result{expiry == no_expiry ? day_of(wall) << period_counter_bits : 0};
+  for (const auto* item = state.rows().find(key); item != nullptr;
+       item = row_store::find_next(*item)) {
+    if (item->stamp != expiry)
+      continue;
+    const bool is_cell = item->form == row_form::cell;
+    const auto period = period_of(item->value()) + (is_cell ? 0 : 1);
+    if (period > result.number)
+      result = {period, 0, nullptr, result.all_cells};
+    result.all_cells += is_cell ? 1 : 0;
+    if (is_cell && period == result.number) {
+      ++result.cells;
+      result.own_cell = item->tag == state.writer() ? item : result.own_cell;
+    }
+  }
+  return result;
 }
 
 tl::unexpected<error> table_is_full(std::size_t limit, std::string_view unit) {
@@ -97,12 +169,16 @@ expected<void> write_checked(table_state& state, const row& item, const stored_r
                                             + " bytes; expected at most "
                                             + std::to_string(row_value_bytes_max));
   const auto freed = replaced == nullptr ? 0 : footprint(replaced->view());
-  if (replaced == nullptr && state.rows().size() >= limits.rows_max)
+  const bool exceeds_rows = replaced == nullptr && state.rows().size() >= limits.rows_max;
+  const bool exceeds_bytes =
+      footprint(item) > freed && state.bytes() + footprint(item) - freed > limits.bytes_max;
+  // Only the tombstone of an absent key needs room, and that key has no value to delete.
+  if ((exceeds_rows || exceeds_bytes) && item.form == row_form::tombstone)
+    return {};
+  if (exceeds_rows)
     return table_is_full(limits.rows_max, "rows");
-  if (footprint(item) > freed && state.rows().bytes() + footprint(item) - freed > limits.bytes_max)
+  if (exceeds_bytes)
     return table_is_full(limits.bytes_max, "bytes");
-  if (state.vector().size() >= limits.writers_max && state.last_write().number == 0)
-    return table_is_full(limits.writers_max, "writers");
   if (state.unsent_bytes() >= limits.queue_bytes_max)
     return table_is_full(limits.queue_bytes_max, "unsent bytes");
   state.write(item, replaced);
@@ -122,6 +198,13 @@ std::uint64_t to_stamp(unix_time time) {
       std::clamp<std::int64_t>(time.time_since_epoch().count(), 0, row_number_max));
 }
 
+tl::unexpected<error> other_type_error(const stored_row& found, type_tag wanted) {
+  return fail(errc::invalid_state, "the value of " + in_quotes(found.key()) + " has the type tag "
+                                       + std::to_string(found.tag) + "; expected "
+                                       + std::to_string(wanted)
+                                       + "; erase the key to change its type");
+}
+
 // -- reads ----------------------------------------------------------------------------------------
 
 bool has_element(const table_state& state, std::string_view key, unix_time wall) {
@@ -133,8 +216,8 @@ std::uint64_t total_of(const table_state& state, std::string_view key, unix_time
   std::uint64_t total = 0;
   for (const auto* item = state.rows().find(key); item != nullptr;
        item = row_store::find_next(*item))
-    if (item->form != row_form::expiring_cell || item->stamp > to_stamp(wall))
-      total = saturated_sum(total, decode_count(item->value()));
+    if (item->stamp > to_stamp(wall))
+      total = saturated_sum(total, count_of(item->value()));
   return total;
 }
 
@@ -189,9 +272,11 @@ expected<void> write_value(table_state& state, std::string_view key,
   const auto version = std::max(time << version_counter_bits, state.highest_version() + 1);
   if (version > row_number_max)
     return table_is_full(row_number_max, "versions");
+  const auto* old = state.rows().find(key);
+  if (value && old != nullptr && old->form == row_form::value && old->tag != type)
+    return other_type_error(*old, type);
   const auto form = value ? row_form::value : row_form::tombstone;
-  return write_checked(state, {{}, form, version, type, key, value.value_or("")},
-                       state.rows().find(key));
+  return write_checked(state, {{}, form, version, type, key, value.value_or("")}, old);
 }
 
 expected<void> write_element(table_state& state, std::string_view key, unix_time expiry,
@@ -202,41 +287,47 @@ expected<void> write_element(table_state& state, std::string_view key, unix_time
   // An element that exists is written again, so that `await_stored` covers it.
   const auto* old = state.rows().find(key);
   const auto stamp = std::max(to_stamp(expiry), old == nullptr ? 0 : old->stamp);
-  return write_checked(state, {{}, row_form::element, stamp, 0, key, {}}, old);
+  const auto insertions = old == nullptr ? 0 : old->tag + 1;
+  return write_checked(state, {{}, row_form::element, stamp, insertions, key, {}}, old);
 }
 
 expected<void> write_increment(table_state& state, std::string_view key, std::uint64_t amount,
-                               std::optional<unix_time> expiry, unix_time wall) {
+                               std::optional<unix_time> expiry, unix_time wall,
+                               std::size_t replicas) {
   assert(state.kind() == table_kind::counters);
   if (expiry && *expiry <= wall)
     return expiry_has_passed(*expiry, wall);
-  row cell{{}, row_form::cell, day_of(wall), state.last_write().writer, key, {}};
-  if (expiry) {
-    cell.form = row_form::expiring_cell;
-    cell.stamp = to_stamp(*expiry);
-  } else if (const auto* base = base_of(state, key)) {
-    cell.stamp = std::max(cell.stamp, base->stamp + 1);
+  const auto stamp = expiry ? to_stamp(*expiry) : no_expiry;
+  auto period = find_period(state, key, stamp, wall);
+  const auto* old = period.own_cell;
+  if (old != nullptr && amount == 0)
+    return {};
+  if (old == nullptr && period.cells >= replicas + state.limits().spare_cells) {
+    // Other writers still add to the full period, but have long left the earlier periods.
+    if (period.all_cells > period.cells)
+      fold(state, key, stamp, period.number - 1);
+    ++period.number;
   }
-  const auto* old = rival_of(state, cell);
-  const auto before = old == nullptr ? 0 : decode_count(old->value());
-  if (amount > count_max - before || cell.stamp > row_number_max)
+  const auto before = old == nullptr ? 0 : count_of(old->value());
+  if (amount > count_max - before || period.number > period_max)
     return fail(errc::limit_reached, "the count would exceed " + std::to_string(count_max));
-  const auto count = encode_count(before + amount);
-  cell.value = count;
-  return write_checked(state, cell, old);
+  const auto value = counter_value(period.number, before + amount);
+  return write_checked(state, {{}, row_form::cell, stamp, state.writer(), key, value}, old);
 }
 
 // -- replication ----------------------------------------------------------------------------------
 
-const stored_row* rival_of(const table_state& state, const row& item) {
-  const auto* found = state.rows().find(item.key);
-  if (state.kind() != table_kind::counters)
-    return found;
-  for (; found != nullptr; found = row_store::find_next(*found))
-    if (found->form == item.form
-        && (item.form == row_form::base || (found->stamp == item.stamp && found->tag == item.tag)))
-      break;
-  return found;
+std::vector<const stored_row*> displaced_by(const table_state& state, const row& item) {
+  std::vector<const stored_row*> result;
+  if (item.form == row_form::base) {
+    for (const auto* found = state.rows().find(item.key); found != nullptr;
+         found = row_store::find_next(*found))
+      if (found->stamp == item.stamp && period_of(found->value()) <= period_of(item.value))
+        result.push_back(found);
+  } else if (const auto* rival = rival_of(state, item)) {
+    result.push_back(rival);
+  }
+  return result;
 }
 
 void merge_row(table_state& state, const row& item) {
@@ -244,29 +335,33 @@ void merge_row(table_state& state, const row& item) {
   if (rival != nullptr && !supersedes(item, *rival))
     return;
   if (item.form == row_form::base)
-    return adopt_base(state, item);
-  const auto* base = item.form == row_form::cell ? base_of(state, item.key) : nullptr;
-  if (base == nullptr || item.stamp > base->stamp)
+    adopt_base(state, item);
+  else
     state.accept(item, rival);
 }
 
 void sweep(table_state& state, unsigned part, std::optional<unix_time> wall) {
   assert(part < rounds_per_sweep);
   const auto expired = wall ? to_stamp(*wall - expiry_grace) : 0;
+  const auto now = wall ? to_stamp(*wall) : 0;
   const auto today = wall ? day_of(*wall) : 0;
   std::vector<const stored_row*> pruned;
   std::vector<const stored_row*> dropped;
-  // A base gets the day of its latest cell, so a fast clock cannot move it into the future.
+  // A base gets the period of its latest cell, so a fast clock cannot move it into the future.
   std::map<std::string, std::uint64_t> folds;
   const dot_index::visitor classify = [&](const stored_row& item) {
-    if (item.form == row_form::tombstone && std::exchange(item.is_marked, true)) {
-      pruned.push_back(&item);
-    } else if (item.form == row_form::element || item.form == row_form::expiring_cell) {
-      if (item.stamp < expired)
-        dropped.push_back(&item);
-    } else if (item.form == row_form::cell && item.stamp + unfolded_days <= today) {
-      auto& day = folds[std::string{item.key()}];
-      day = std::max(day, item.stamp);
+    if (state.kind() == table_kind::map) {
+      if (item.form == row_form::tombstone && std::exchange(item.is_marked, true))
+        pruned.push_back(&item);
+    } else if (item.stamp < expired) {
+      dropped.push_back(&item);
+    } else if (item.stamp <= now) {
+      if (!std::exchange(item.is_marked, true))
+        state.report_expiry(item);
+    } else if (item.form == row_form::cell && item.stamp == no_expiry
+               && (period_of(item.value()) >> period_counter_bits) + unfolded_days <= today) {
+      auto& period = folds[std::string{item.key()}];
+      period = std::max(period, period_of(item.value()));
     }
   };
   constexpr auto width = scan_end / rounds_per_sweep;
@@ -276,8 +371,8 @@ void sweep(table_state& state, unsigned part, std::optional<unix_time> wall) {
     state.remove(*item);
   for (const auto* item : dropped)
     state.expire(*item);
-  for (const auto& [key, day] : folds)
-    write_base(state, key, day, take_sum(state, key, day));
+  for (const auto& [key, period] : folds)
+    fold(state, key, no_expiry, period);
 }
 
 } // namespace caf_gossip::data

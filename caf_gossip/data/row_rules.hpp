@@ -42,6 +42,9 @@ inline constexpr std::size_t entry_page_bytes = std::size_t{256} << 10U;
 /// Returns milliseconds since 1970, within the bounds of a stamp.
 [[nodiscard]] std::uint64_t to_stamp(unix_time time);
 
+/// Returns the error for a value that lacks the type `wanted`.
+[[nodiscard]] tl::unexpected<error> other_type_error(const stored_row& found, type_tag wanted);
+
 // -- reads ----------------------------------------------------------------------------------------
 
 [[nodiscard]] bool has_element(const table_state& state, std::string_view key, unix_time wall);
@@ -55,20 +58,23 @@ inline constexpr std::size_t entry_page_bytes = std::size_t{256} << 10U;
 // -- writes ---------------------------------------------------------------------------------------
 // Errors: invalid_argument, limit_reached. Nothing has changed then.
 
-/// Writes a tombstone if there is no value.
+/// Writes a tombstone if there is no value. Also fails with invalid_state if a value would replace
+/// a value of another type.
 [[nodiscard]] expected<void> write_value(table_state& state, std::string_view key,
                                          std::optional<std::string_view> value, type_tag type,
                                          unix_time wall);
 [[nodiscard]] expected<void> write_element(table_state& state, std::string_view key,
                                            unix_time expiry, unix_time wall);
+/// May also fold the key's older cells, even if it fails.
 [[nodiscard]] expected<void> write_increment(table_state& state, std::string_view key,
                                              std::uint64_t amount, std::optional<unix_time> expiry,
-                                             unix_time wall);
+                                             unix_time wall, std::size_t replicas);
 
 // -- replication ----------------------------------------------------------------------------------
 
-/// Returns the row that `item` competes with, or null.
-[[nodiscard]] const stored_row* rival_of(const table_state& state, const row& item);
+/// Returns the rows that `item` competes with or, if it is a base, folds.
+[[nodiscard]] std::vector<const stored_row*> displaced_by(const table_state& state,
+                                                          const row& item);
 
 /// Merges a row that the vector does not cover.
 void merge_row(table_state& state, const row& item);

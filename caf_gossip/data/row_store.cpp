@@ -34,8 +34,7 @@ row_store::~row_store() {
 
 void row_store::insert(const row& item) {
   assert(item.key.size() <= row_key_bytes_max && item.value.size() <= row_value_bytes_max);
-  if (size_ == buckets_.size())
-    grow();
+  reserve(size_ + 1);
   auto* memory = ::operator new(sizeof(stored_row) + item.key.size() + item.value.size());
   auto* added = new (memory) stored_row{nullptr,
                                         item.id,
@@ -63,6 +62,13 @@ void row_store::erase(const stored_row& target) {
   ::operator delete(std::exchange(*place, target.next_in_bucket));
 }
 
+void row_store::prefetch(const row_list& rows, std::size_t index) const {
+  if (const auto far = index + 2 * prefetch_distance; far < rows.size())
+    __builtin_prefetch(&buckets_[bucket_of(rows[far].key)]);
+  if (const auto near = index + prefetch_distance; near < rows.size())
+    prefetch_row(buckets_[bucket_of(rows[near].key)]);
+}
+
 const stored_row* row_store::find(std::string_view key) const {
   return first_with_key(buckets_[bucket_of(key)], key);
 }
@@ -88,13 +94,22 @@ void row_store::link(stored_row* target) {
   target->next_in_bucket = std::exchange(buckets_[bucket_of(target->key())], target);
 }
 
-void row_store::grow() {
-  assert(shift_ > 0);
-  const auto old = std::exchange(buckets_, std::vector<stored_row*>(buckets_.size() * 2));
-  --shift_;
-  for (auto* chain : old)
-    while (chain != nullptr)
+void row_store::reserve(std::size_t rows) {
+  if (rows <= buckets_.size())
+    return;
+  assert(rows <= scan_end);
+  while (scan_end >> shift_ < rows)
+    --shift_;
+  const auto old = std::exchange(buckets_, std::vector<stored_row*>(scan_end >> shift_));
+  for (std::size_t index = 0; index < old.size(); ++index) {
+    if (index + 2 * prefetch_distance < old.size()) {
+      prefetch_row(old[index + 2 * prefetch_distance]);
+      if (const auto* first = old[index + prefetch_distance])
+        prefetch_row(first->next_in_bucket);
+    }
+    for (auto* chain = old[index]; chain != nullptr;)
       link(std::exchange(chain, chain->next_in_bucket));
+  }
 }
 
 } // namespace caf_gossip::data

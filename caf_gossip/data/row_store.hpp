@@ -20,7 +20,7 @@ struct stored_row {
   std::uint32_t value_bytes;
   std::uint16_t key_bytes;
   row_form form;
-  /// A sweep has passed this tombstone, and the next sweep prunes it.
+  /// A sweep has passed this tombstone or expired row.
   mutable bool is_marked;
 
   [[nodiscard]] std::string_view key() const {
@@ -53,7 +53,10 @@ public:
   /// Requires `dots().can_append(item.id)`.
   void insert(const row& item);
   void erase(const stored_row& target);
+  void reserve(std::size_t rows);
 
+  /// Prepares the cache for a loop over `rows` that looks up each key, and has reached `index`.
+  void prefetch(const row_list& rows, std::size_t index) const;
   /// Returns the first row of a key, or null.
   [[nodiscard]] const stored_row* find(std::string_view key) const;
   /// Returns the next row with the same key, or null.
@@ -70,7 +73,6 @@ public:
 private:
   [[nodiscard]] std::size_t bucket_of(std::string_view key) const;
   void link(stored_row* target);
-  void grow();
 
   std::uint64_t seed_;
   /// A bucket spans 2^shift_ positions of a scan.

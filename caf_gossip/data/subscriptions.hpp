@@ -18,7 +18,7 @@ namespace caf_gossip::data {
 using subscription_id = std::uint64_t;
 
 /// The current state of some keys, including this node's own changes. A key may be reported
-/// although it has not changed. An expired key is reported only when it is swept.
+/// although it has not changed. An expiry is reported up to a sweep late.
 struct change_batch {
   /// A snapshot begins, so the subscriber discards what it has.
   bool starts_snapshot = false;

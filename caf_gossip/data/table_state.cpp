@@ -65,6 +65,11 @@ void table_state::expire(const stored_row& target) {
   remove(target);
 }
 
+void table_state::report_expiry(const stored_row& target) const {
+  if (observer_)
+    observer_(target.key());
+}
+
 void table_state::advance(dot to) {
   const auto before = vector_.at(to.writer);
   if (to.number <= before)
@@ -95,6 +100,17 @@ void table_state::rewrite_as(writer_id writer) {
   sealed_through_ = 0;
   for (const auto item : old.rows)
     write(item, nullptr);
+}
+
+void table_state::prune_writers(const std::set<writer_id>& running) {
+  if (kind_ == table_kind::map)
+    return;
+  for (const auto& [writer, number] : vector_.entries()) {
+    if (writer != writer_ && !running.contains(writer) && rows_.dots().count(writer) == 0) {
+      vector_.erase(writer);
+      recorded_.erase(writer);
+    }
+  }
 }
 
 void table_state::insert(const row& item) {
@@ -146,6 +162,9 @@ void table_state::seal() {
     announced_.advance(last_write());
     batch.dependencies = vector_.ahead_of(announced_);
     announced_.advance(batch.dependencies);
+    // A batch that depends on itself makes its receivers pull.
+    if (batch.dependencies.size() > limits_.listed_writers_max)
+      batch.dependencies = {last_write()};
   }
   sealed_through_ = batch.range.through;
   sealed_bytes_ += std::exchange(open_bytes_, 0);
@@ -163,9 +182,11 @@ std::vector<push> table_state::take_pushes() {
 delta table_state::take_snapshot() {
   stop_recording();
   is_recording_ = true;
-  for (const auto& id : vector_.entries())
-    recorded_.emplace(id.writer, 0);
-  return take_changes();
+  delta result{{}, {}, vector_.entries(), highest_version_, expired_through_};
+  result.rows.reserve(rows_.size(), rows_.bytes() - rows_.size() * row_overhead_bytes);
+  for (const auto& [writer, number] : result.vector)
+    copy_rows({writer, 0, number}, result.rows);
+  return result;
 }
 
 delta table_state::take_changes() {
@@ -190,8 +211,13 @@ expected<void> table_state::replay(const delta& content) {
     for (const auto* target : rows_in(range))
       erase(*target);
   const version_vector after{content.vector};
-  for (const auto item : content.rows) {
-    if (vector_.covers(item.id) || !after.covers(item.id) || !rows_.dots().can_append(item.id))
+  reserve(content.rows.size());
+  for (std::size_t index = 0; index < content.rows.size(); ++index) {
+    rows_.prefetch(content.rows, index);
+    const auto item = content.rows[index];
+    // No record tells of a pruned writer, whose rows may have returned since.
+    const bool is_repeated = kind_ == table_kind::map && vector_.covers(item.id);
+    if (is_repeated || !after.covers(item.id) || !rows_.dots().can_append(item.id))
       return fail(errc::invalid_argument, "a record does not continue the records before it");
     insert(item);
   }
@@ -203,9 +229,8 @@ expected<void> table_state::replay(const delta& content) {
 // -- observers ------------------------------------------------------------------------------------
 
 std::uint64_t table_state::digest() const {
-  // In the other kinds, equal vectors imply equal reads.
-  const auto live = kind_ == table_kind::map ? rows_.dots().digest() : 0;
-  return hash_of({vector_.digest(), live});
+  // In the other kinds, replicas prune their vectors at different times.
+  return hash_of({kind_ == table_kind::map ? vector_.digest() : 0, rows_.dots().digest()});
 }
 
 std::size_t table_state::values_not_of(type_tag type) const {

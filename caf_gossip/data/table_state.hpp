@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -39,12 +40,18 @@ public:
   void remove(const stored_row& target);
   /// Removes an expired row, and raises `expired_through()`.
   void expire(const stored_row& target);
+  /// Tells the observer of a row whose expiry has passed.
+  void report_expiry(const stored_row& target) const;
   void advance(dot to);
   /// Takes over the vector and the clocks of a delta.
   void advance(const delta& content);
   /// Forgets the vector, and writes all rows again as `writer`. Not for a map, whose vector also
   /// records the deletions. Ends the recording.
   void rewrite_as(writer_id writer);
+  /// Forgets each other writer that has no row and is not `running`. Merging a row of a set or of
+  /// counters twice has no effect, so such an entry saves nothing. Does nothing in a map.
+  void prune_writers(const std::set<writer_id>& running);
+  void reserve(std::size_t rows) { rows_.reserve(rows); }
   void set_bytes_max(std::size_t bytes) { limits_.bytes_max = bytes; }
 
   // -- pushes -------------------------------------------------------------------------------------
@@ -72,6 +79,9 @@ public:
   [[nodiscard]] const table_limits& limits() const { return limits_; }
   [[nodiscard]] const row_store& rows() const { return rows_; }
   [[nodiscard]] const version_vector& vector() const { return vector_; }
+  /// Returns what counts against `bytes_max`.
+  [[nodiscard]] std::size_t bytes() const { return rows_.bytes() + vector_.size() * writer_bytes; }
+  [[nodiscard]] writer_id writer() const { return writer_; }
   /// The number is 0 before the first write.
   [[nodiscard]] dot last_write() const { return {writer_, vector_.at(writer_)}; }
   [[nodiscard]] std::uint64_t highest_version() const { return highest_version_; }

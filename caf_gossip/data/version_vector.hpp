@@ -16,7 +16,7 @@ namespace caf_gossip::data {
   return detail::inline_mix(detail::inline_mix(0, id.writer), id.number);
 }
 
-/// Invariants: no number is 0, and no number falls.
+/// Invariants: no number is 0, and a number falls only through `erase`.
 class version_vector {
 public:
   version_vector() = default;
@@ -34,6 +34,10 @@ public:
   void advance(const std::vector<dot>& entries) {
     for (const auto& id : entries)
       advance(id);
+  }
+  void erase(writer_id writer) {
+    if (const auto entry = numbers_.extract(writer))
+      digest_ -= hash_of({writer, entry.mapped()});
   }
 
   [[nodiscard]] std::uint64_t at(writer_id writer) const {

@@ -1,5 +1,6 @@
 #include "caf_gossip/wire/data_codec.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 #include <string_view>
@@ -31,10 +32,10 @@ public:
     const auto& header = msg.header;
     const auto body = std::visit([this](const auto& item) { return pack(item).Union(); }, msg.body);
     const auto name = out_.CreateString(header.table);
-    return finish(tables::Createmessage(out_, name, static_cast<std::uint8_t>(header.kind),
-                                        static_cast<std::uint8_t>(header.phase), header.is_durable,
-                                        header.replicas, header.sent_at.time_since_epoch().count(),
-                                        static_cast<tables::payload>(msg.body.index() + 1), body));
+    return finish(tables::Createmessage(
+        out_, name, static_cast<std::uint8_t>(header.kind), static_cast<std::uint8_t>(header.phase),
+        header.is_durable, header.replicas, header.sent_at.time_since_epoch().count(),
+        static_cast<tables::payload>(msg.body.index() + 1), body, header.writer));
   }
 
   expected<bytes> finish(const data::journal_record& record) {
@@ -107,7 +108,11 @@ private:
       ranges.add({range.writer, range.after, range.through - range.after, digest});
     const auto vector = add(msg.vector);
     const auto audit = add(ranges.bytes());
-    return tables::Createpull_request(out_, msg.pull, vector, audit);
+    packed_writer<1> digests;
+    for (const auto digest : msg.unlisted)
+      digests.add({digest});
+    const auto unlisted = add(digests.bytes());
+    return tables::Createpull_request(out_, msg.pull, vector, audit, unlisted);
   }
 
   flatbuffers::Offset<tables::page_request> pack(const data::page_request& msg) {
@@ -148,7 +153,7 @@ public:
     auto name = msg.name() == nullptr ? std::string{} : msg.name()->str();
     is_valid_ &= phase <= data::replica_phase::loaded && data::is_valid_table_name(name);
     return {{std::move(name), kind_, phase, msg.is_durable(), msg.replicas(),
-             unix_time{std::chrono::milliseconds{msg.sent_at()}}},
+             unix_time{std::chrono::milliseconds{msg.sent_at()}}, msg.writer()},
             unpack_body(msg)};
   }
 
@@ -196,6 +201,8 @@ private:
     data::row_list result;
     std::string_view rest{reinterpret_cast<const char*>(view(contents).data()),
                           view(contents).size()};
+    // A row has at least one byte for each field, and one in its key.
+    result.reserve(std::min(view(heads).size() / 7, rest.size()), rest.size());
     data::dot previous;
     read<7>(heads, [&](const packed_tuple<7>& tuple) {
       const auto [writer, number, form, stamp, tag, key_bytes, value_bytes] = tuple;
@@ -251,6 +258,10 @@ private:
     read<4>(msg.audit(), [&](const packed_tuple<4>& tuple) {
       result.audit.push_back({checked_range(tuple[0], tuple[1], tuple[2], end), tuple[3]});
       return is_valid_;
+    });
+    read<1>(msg.unlisted(), [&](const packed_tuple<1>& tuple) {
+      result.unlisted.push_back(tuple[0]);
+      return true;
     });
     return result;
   }

@@ -49,7 +49,8 @@ void table_history::add(data::replica& table, data::moment at, const std::string
 }
 
 void table_history::check(std::size_t node, const data::replica& table, data::moment at) {
-  const auto& vector = table.state().vector();
+  auto& vector = covered_[node][table.state().writer()];
+  vector.advance(table.state().vector().entries());
   for (const auto& [key, writes] : writes_) {
     const auto found = table.find(at, key);
     if (!found)
@@ -107,7 +108,8 @@ void table_history::check_total(const std::vector<write>& writes,
   }
   forbid(total > added, "an increment is counted twice");
   forbid(!expires && total < std::exchange(before.total, total), "a total has fallen");
-  forbid((expires || !may_have_folded) && total < covered, "an increment is lost");
+  forbid(!may_fold_periods && (expires || !may_fold_days) && total < covered,
+         "an increment is lost");
 }
 
 } // namespace caf_gossip::test

@@ -13,8 +13,8 @@
 
 namespace caf_gossip::test {
 
-/// A replica is held only to the writes that its vector covers, because it may lag. A violation
-/// throws std::logic_error.
+/// A replica is held only to the writes that its vector has covered, because it may lag. A
+/// violation throws std::logic_error.
 class table_history {
 public:
   /// Each of these performs the write, and records it if it succeeds.
@@ -26,10 +26,14 @@ public:
 
   void check(std::size_t node, const data::replica& table, data::moment at);
   /// The node's process has ended.
-  void forget(std::size_t node) { seen_.erase(node); }
+  void forget(std::size_t node) {
+    seen_.erase(node);
+    covered_.erase(node);
+  }
 
   /// Folding beside a partition may lose increments, so totals then have no lower bound.
-  bool may_have_folded = false;
+  bool may_fold_days = false;
+  bool may_fold_periods = false;
 
 private:
   struct write {
@@ -56,6 +60,8 @@ private:
 
   std::map<std::string, std::vector<write>> writes_;
   std::map<std::size_t, std::map<std::string, reads>> seen_;
+  /// By node and own writer id. A replica is still held to the writers that it has pruned.
+  std::map<std::size_t, std::map<data::writer_id, data::version_vector>> covered_;
 };
 
 } // namespace caf_gossip::test

@@ -1,5 +1,6 @@
 #include "simulator/data/table_scenario.hpp"
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <limits>
@@ -22,6 +23,10 @@ constexpr int table_steps = 400;
 
 using table_contents = std::map<std::string, data::entry>;
 
+bool folds_early(std::uint64_t seed) {
+  return seed % 3 == 0;
+}
+
 data::table_options scenario_options(data::table_kind kind, std::uint64_t seed) {
   data::table_options options;
   options.name = "simulated";
@@ -29,7 +34,19 @@ data::table_options scenario_options(data::table_kind kind, std::uint64_t seed) 
   // One to three rows, so that pulls have several pages.
   options.limits.batch_bytes = (1 + seed % 3) * data::row_overhead_bytes;
   options.limits.subscription_bytes_max = 5 * data::row_overhead_bytes;
+  // Requests list too few writers, and restarts fill the periods of counters.
+  if (seed % 5 < 3)
+    options.limits.listed_writers_max = 1 + seed % 5 * 2;
+  if (folds_early(seed))
+    options.limits.spare_cells = 0;
   return options;
+}
+
+std::size_t count_idle_writers(const data::table_state& state) {
+  std::size_t result = 0;
+  for (const auto& id : state.vector().entries())
+    result += state.rows().dots().count(id.writer) == 0 ? 1U : 0U;
+  return result;
 }
 
 class table_schedule {
@@ -38,7 +55,8 @@ public:
       : kind_(kind),
         has_time_faults_(seed % 4 != 0),
         world_(seed, table_node_count, scenario_options(kind, seed), formats) {
-    history_.may_have_folded = has_time_faults_;
+    history_.may_fold_days = has_time_faults_;
+    history_.may_fold_periods = folds_early(seed);
     world_.on_rows = [this](std::size_t node) { check(node); };
     world_.drops = [this](std::size_t from, std::size_t to, const data::message& msg) {
       const auto* part = std::get_if<data::page>(&msg.body);
@@ -246,6 +264,25 @@ private:
     return result;
   }
 
+  /// Tells whether a replica has a row that another replica may have dropped.
+  bool is_dropping_rows() {
+    const auto overdue = data::to_stamp(world_.at(0).wall - data::expiry_grace
+                                        - data::rounds_per_sweep * data::round_interval);
+    std::uint64_t earliest = data::row_number_max;
+    std::uint64_t dropped = 0;
+    for (const auto& host : world_.nodes) {
+      const auto& state = host.table->state();
+      dropped = std::max(dropped, state.expired_through());
+      for (const auto& [writer, number] : state.vector().entries())
+        state.rows().dots().for_each({writer, 0, number}, [&](const auto& item) {
+          earliest = std::min(earliest, item.stamp);
+        });
+    }
+    if (earliest < overdue)
+      throw std::logic_error{"an expired row stays"};
+    return earliest <= dropped;
+  }
+
   void converge() {
     for (auto& host : world_.nodes) {
       host.side = 0;
@@ -256,12 +293,17 @@ private:
     repair_connections();
     world_.start_all();
     world_.run(200s);
+    const bool is_dropping = kind_ != data::table_kind::map && is_dropping_rows();
     for (std::size_t node = 0; node < table_node_count; ++node) {
       check(node);
       read_batches(node);
       const auto contents = contents_of(node);
-      if (contents != contents_of(0) || world_[node].state().digest() != world_[0].state().digest())
+      if (contents != contents_of(0)
+          || (!is_dropping && world_[node].state().digest() != world_[0].state().digest()))
         throw std::logic_error{"the replicas diverge"};
+      if (kind_ != data::table_kind::map
+          && count_idle_writers(world_[node].state()) > table_node_count)
+        throw std::logic_error{"the vector keeps writers without rows"};
       // In the other kinds, reads also change with the clock.
       if (kind_ == data::table_kind::map && programs_[node].mirror != contents)
         throw std::logic_error{"a subscriber has missed a change"};

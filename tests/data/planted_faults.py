@@ -23,6 +23,8 @@ KEEP_ROWS = ("for (const auto& part : pull_->pages) for (const auto item : part.
              " if (!context_.state.vector().covers(item.id)) { merge_row(context_.state, item); %s }")
 # The index relies on the rule that these faults break.
 SKIP_DISORDER = {"void merge_row(": "if (!state.rows().dots().can_append(item.id)) return;"}
+PRUNE_WRITERS = ("for (const auto id : vector_.entries()) if (id.writer != writer_ && !running.contains(id.writer)"
+                 " && rows_.dots().count(id.writer) == 0) { vector_.erase(id.writer); recorded_.erase(id.writer); }")
 FAULTS = [
     Fault("an interrupted pull that keeps its rows", "a_deleted*", "a deleted row has returned",
           {"void inbound::abandon_pull(": KEEP_ROWS % "", **SKIP_DISORDER}),
@@ -32,11 +34,13 @@ FAULTS = [
           {"std::uint64_t seed_of_start(": "return self.address.port;"}),
     Fault("a pull without an audit", "a_deleted*", "a deleted row has returned", {"> audit_of(": "return {};"}),
     Fault("a newer base without folding", "a_total*", "a total has fallen",
-          {"void adopt_base(": "take_sum(state, base.key, base.stamp); return state.accept(base, nullptr);"}),
+          {"void adopt_base(": "take_sum(state, base); return state.accept(base, nullptr);"}),
     Fault("a push without its displaced rows", "a_deleted*", "a write is lost",
           {"void table_state::keep_for_push(": "return;"}),
     Fault("a tombstone that overtakes its row", "a_deleted*", "a deleted row has returned",
           {"bool can_apply(": "return state.vector().covers({batch.range.writer, batch.range.after});"}),
+    Fault("a map that prunes its writers", "a_deleted*", "a deleted row has returned",
+          {"void table_state::prune_writers(": PRUNE_WRITERS}),
     Fault("an expiry that leaves no trace", "only_time*", "a revocation has ended early",
           {"void table_state::expire(": "return remove(target);"}),
 ]

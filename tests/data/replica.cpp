@@ -201,7 +201,6 @@ BOOST_AUTO_TEST_CASE(a_receiver_without_room_is_unready_until_rows_are_deleted) 
 
 BOOST_AUTO_TEST_CASE(stages_only_about_twice_its_limit) {
   limits(0).batch_bytes = limits(1).bytes_max = 1000;
-  limits(1).writers_max = 10;
   world.start(0);
   fill(0, 200);
   world.run(1s);
@@ -251,7 +250,11 @@ BOOST_AUTO_TEST_CASE(a_value_of_another_type_is_an_error_and_stays) {
   BOOST_TEST(code_of(world[0].get(world.at(0), "k")) == errc::invalid_state);
   BOOST_TEST(world[0].find(world.at(0), "k").value()->type == 7U);
   BOOST_TEST(has_finding(world, 0, problem::other_type));
-  put(0, "k");
+  BOOST_TEST(put(0, "k", "mine") == errc::invalid_state);
+  world.run(1s);
+  BOOST_TEST(get(1, "k") == "v");
+  BOOST_TEST(world[0].erase(world.at(0), "k").has_value());
+  BOOST_TEST(put(0, "k") == errc::none);
   BOOST_TEST(world[0].findings(world.at(0)).empty());
 }
 
@@ -273,6 +276,74 @@ BOOST_FIXTURE_TEST_CASE(a_wrong_clock_fails_reads_and_drops_nothing, sets) {
   BOOST_TEST(world[1].contains(world.at(1), "token").value());
   world.nodes[0].clock_error = 0h;
   BOOST_TEST(world[0].contains(world.at(0), "token").value());
+}
+
+BOOST_FIXTURE_TEST_CASE(of_two_nodes_only_the_node_whose_clock_has_jumped_refuses, sets) {
+  world.start_all();
+  world.crash(2);
+  world.update_members();
+  BOOST_TEST(world[0].insert(world.at(0), "token", world.at(0).wall + 1h).has_value());
+  world.nodes[1].clock_error = 48h;
+  for (int start = 0; start < 2; ++start) {
+    world.run(200s);
+    BOOST_TEST(world[0].contains(world.at(0), "token").value());
+    BOOST_TEST(has_finding(world, 0, problem::peer_clock));
+    BOOST_TEST(code_of(world[1].contains(world.at(1), "token")) == errc::invalid_state);
+    world.crash(1);
+    world.start(1);
+    world.update_members();
+  }
+}
+
+BOOST_AUTO_TEST_CASE(notices_the_corrected_clock_of_a_member_without_the_table) {
+  world.nodes[2].clock_error = 1h;
+  world.start(2, false);
+  world.start(1);
+  world.start(0);
+  world.update_members();
+  world.run(5s);
+  BOOST_TEST(has_finding(world, 0, problem::peer_clock));
+  world.nodes[2].clock_error = 0h;
+  world.run(5s);
+  BOOST_TEST(world[0].findings(world.at(0)).empty());
+}
+
+BOOST_FIXTURE_TEST_CASE(a_subscriber_learns_of_an_expiry_within_a_sweep, sets) {
+  world.start_all();
+  BOOST_TEST(world[0].insert(world.at(0), "token", world.at(0).wall + 1s).has_value());
+  const auto id = world[0].subscribe(false).value();
+  world.run(1s + data::rounds_per_sweep * data::round_interval);
+  BOOST_TEST(world[0].next_batch(world.at(0), id).value().removed.at(0) == "token");
+}
+
+BOOST_AUTO_TEST_CASE(a_long_pull_beside_writes_loads_although_early_pushes_overflow) {
+  limits(0).batch_bytes = limits(1).queue_bytes_max = 500;
+  world.nodes[1].options.is_durable = false;
+  world.start(0);
+  fill(0, 1000);
+  world.run(1s);
+  world.start(1);
+  world.update_members();
+  for (std::size_t step = 0; step < 200; ++step) {
+    put(0, token_key(step), "later");
+    world.run(10ms);
+  }
+  BOOST_TEST(world[1].statistics().pushes_dropped > 0U);
+  BOOST_TEST(world[1].statistics().lag == 0U);
+  BOOST_TEST(get(1, token_key(100)) == "later");
+}
+
+BOOST_AUTO_TEST_CASE(an_erasure_with_too_many_dependencies_arrives_by_a_pull) {
+  limits(2).listed_writers_max = 1;
+  world.start_all();
+  put(0, "a");
+  put(1, "b");
+  world.run(10s);
+  BOOST_TEST(world[2].erase(world.at(2), "a").has_value());
+  world.run(100ms);
+  BOOST_TEST(get(0, "a") == "v");
+  world.run(200ms);
+  BOOST_TEST(get(0, "a").empty());
 }
 
 BOOST_FIXTURE_TEST_CASE(rows_that_an_isolated_node_has_dropped_early_come_back, sets) {

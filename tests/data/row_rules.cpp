@@ -30,17 +30,17 @@ errc erase(table_state& state, const std::string& key) {
 }
 
 void add(table_state& state, std::uint64_t amount, unix_time wall = noon) {
-  BOOST_REQUIRE(data::write_increment(state, "k", amount, std::nullopt, wall).has_value());
+  BOOST_REQUIRE(data::write_increment(state, "k", amount, std::nullopt, wall, 3).has_value());
 }
 
 std::string value_of(const table_state& state, const std::string& key) {
   return data::find_entry(state, key, noon).value_or(data::entry{}).value;
 }
 
-errc pull(table_state& to, const table_state& from) {
-  const auto requested = to.vector();
-  return code_of(
-      data::apply_pages(to, requested, data::make_pages(from, data::make_pull_request(to, 1))));
+errc pull(table_state& to, const table_state& from, unix_time wall = noon) {
+  const auto request = data::make_pull_request(to, 1);
+  return code_of(data::apply_pages(to, data::version_vector{request.vector},
+                                   data::make_pages(from, request), wall));
 }
 
 void sweep_all(table_state& state, unix_time wall = noon) {
@@ -94,7 +94,7 @@ BOOST_FIXTURE_TEST_CASE(a_pull_removes_a_deleted_row_that_was_pushed_after_its_r
   sweep_all(a);
   const auto pages = data::make_pages(a, data::make_pull_request(b, 1));
   BOOST_TEST(data::apply_push(b, late).has_value());
-  BOOST_TEST(data::apply_pages(b, {}, pages).has_value());
+  BOOST_TEST(data::apply_pages(b, {}, pages, noon).has_value());
   BOOST_TEST(b.rows().size() == 0U);
 }
 
@@ -160,12 +160,12 @@ BOOST_FIXTURE_TEST_CASE(a_lower_base_does_not_lower_a_total, counters) {
 
 BOOST_FIXTURE_TEST_CASE(an_increment_expires_and_a_count_does_not_wrap, counters) {
   constexpr auto highest = std::numeric_limits<std::uint64_t>::max();
-  BOOST_TEST(data::write_increment(a, "k", 3, noon + 1h, noon).has_value());
+  BOOST_TEST(data::write_increment(a, "k", 3, noon + 1h, noon, 3).has_value());
   add(a, 4);
   BOOST_TEST(data::total_of(a, "k", noon) == 7U);
   BOOST_TEST(data::total_of(a, "k", noon + 1h) == 4U);
-  BOOST_TEST(code_of(data::write_increment(a, "k", 1, noon, noon)) == errc::invalid_argument);
-  BOOST_TEST(code_of(data::write_increment(a, "k", highest, {}, noon)) == errc::limit_reached);
+  BOOST_TEST(code_of(data::write_increment(a, "k", 1, noon, noon, 3)) == errc::invalid_argument);
+  BOOST_TEST(code_of(data::write_increment(a, "k", highest, {}, noon, 3)) == errc::limit_reached);
   add(b, highest);
   pull(a, b);
   BOOST_TEST(data::total_of(a, "k", noon) == highest);
@@ -187,18 +187,93 @@ BOOST_AUTO_TEST_CASE(a_full_table_admits_only_writes_that_do_not_enlarge_it) {
     BOOST_TEST(put(*state, "a") == errc::none);
     BOOST_TEST(put(*state, "b") == errc::limit_reached);
     BOOST_TEST(put(*state, "a") == errc::none);
+    BOOST_TEST(erase(*state, "absent") == errc::none);
     BOOST_TEST(erase(*state, "a") == errc::none);
+    BOOST_TEST(state->rows().size() == 1U);
+    BOOST_TEST(value_of(*state, "a").empty());
   }
 }
 
-BOOST_FIXTURE_TEST_CASE(writers_and_unsent_writes_have_limits, maps) {
-  table_state few_writers{table_kind::map, {.writers_max = 1}, 9};
-  put(a, "a");
-  BOOST_TEST(pull(few_writers, a) == errc::none);
-  BOOST_TEST(put(few_writers, "k") == errc::limit_reached);
-  put(b, "b");
-  BOOST_TEST(pull(few_writers, b) == errc::limit_reached);
+BOOST_FIXTURE_TEST_CASE(the_vector_counts_against_the_bytes, maps) {
+  table_state small{table_kind::map, {.bytes_max = 4 * data::writer_bytes}, 9};
+  for (data::writer_id writer = 10; writer < 14; ++writer)
+    a.advance({writer, 1});
+  BOOST_TEST(pull(small, a) == errc::none);
+  BOOST_TEST(put(small, "k") == errc::limit_reached);
+  a.advance(data::delta{{}, {}, {{14, 1}, {15, 1}}});
+  BOOST_TEST(pull(small, a) == errc::limit_reached);
+}
 
+BOOST_FIXTURE_TEST_CASE(a_pull_resends_only_the_unlisted_writers_that_differ, maps) {
+  for (data::writer_id writer = 100; writer < 200; ++writer) {
+    table_state start{table_kind::map, {}, writer};
+    put(start, token_key(writer));
+    pull(a, start);
+  }
+  table_state terse{table_kind::map, {.listed_writers_max = 10}, 9};
+  pull(terse, a);
+  BOOST_TEST(data::make_pull_request(terse, 1).vector.size() == 10U);
+  BOOST_TEST(data::make_pages(a, data::make_pull_request(terse, 1)).at(0).bytes() == 0U);
+  erase(a, token_key(100));
+  sweep_all(a);
+  sweep_all(a);
+  BOOST_TEST(data::make_pages(a, data::make_pull_request(terse, 1)).at(0).rows.size() < 20U);
+  pull(terse, a);
+  BOOST_TEST(terse.rows().size() == 99U);
+  BOOST_TEST(terse.digest() == a.digest());
+}
+
+BOOST_FIXTURE_TEST_CASE(replicas_keep_the_same_row_of_an_element, sets) {
+  BOOST_TEST(data::write_element(b, "k", noon + 1h, noon).has_value());
+  BOOST_TEST(data::write_element(c, "k", noon + 1h, noon).has_value());
+  pull(b, c);
+  BOOST_TEST(b.digest() == c.digest());
+  pull(a, b);
+  BOOST_TEST(data::write_element(a, "k", noon + 1h, noon).has_value());
+  pull(b, a);
+  BOOST_TEST(a.digest() == b.digest());
+}
+
+BOOST_FIXTURE_TEST_CASE(the_expired_rows_of_a_pruned_writer_stay_dropped, sets) {
+  BOOST_TEST(data::write_element(a, "k", noon + 1h, noon).has_value());
+  pull(b, a);
+  sweep_all(b, noon + 2h);
+  b.prune_writers({a.writer()});
+  BOOST_TEST(b.vector().size() == 1U);
+  b.prune_writers({});
+  BOOST_TEST(b.vector().size() == 0U);
+  pull(b, a, noon + 2h);
+  BOOST_TEST(b.rows().size() == 0U);
+  b.prune_writers({});
+  pull(b, a, noon); // The responder's clock denies the expiry.
+  BOOST_TEST(b.rows().size() == 1U);
+}
+
+BOOST_FIXTURE_TEST_CASE(expired_elements_make_room_for_a_pull, sets) {
+  table_state old{table_kind::expiring_set, {.rows_max = 2}, 9};
+  for (const auto* key : {"a", "b"})
+    BOOST_TEST(data::write_element(a, key, noon + 1h, noon).has_value());
+  pull(old, a);
+  sweep_all(a, noon + 2h);
+  for (const auto* key : {"c", "d"})
+    BOOST_TEST(data::write_element(a, key, noon + 3h, noon).has_value());
+  BOOST_TEST(pull(old, a) == errc::none);
+  BOOST_TEST(old.digest() == a.digest());
+}
+
+BOOST_FIXTURE_TEST_CASE(folded_cells_make_room_for_a_pull, counters) {
+  table_state old{table_kind::counters, {.rows_max = 2}, 9};
+  add(a, 1);
+  add(b, 2);
+  pull(a, b);
+  pull(old, a);
+  sweep_all(a, noon + 48h);
+  add(a, 4, noon + 48h);
+  BOOST_TEST(pull(old, a) == errc::none);
+  BOOST_TEST(data::total_of(old, "k", noon) == 7U);
+}
+
+BOOST_AUTO_TEST_CASE(unsent_writes_have_a_limit) {
   table_state short_queue{table_kind::map, {.queue_bytes_max = 1}, 9};
   BOOST_TEST(put(short_queue, "a") == errc::none);
   BOOST_TEST(put(short_queue, "b") == errc::limit_reached);

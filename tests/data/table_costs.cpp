@@ -78,6 +78,13 @@ void check_joins(table_kind kind) {
   BOOST_TEST(rejoin <= 0.05);
 }
 
+void restart_node(table_world& world, std::size_t node) {
+  world.crash(node);
+  world.start(node);
+  world.update_members();
+  world.run(20ms);
+}
+
 } // namespace
 
 BOOST_AUTO_TEST_SUITE(table_costs)
@@ -124,10 +131,7 @@ BOOST_AUTO_TEST_CASE(counters_stay_small_and_cheap_after_1000_restarts) {
   world.start_all();
   for (std::size_t restart = 0; restart < 1000; ++restart) {
     const auto node = restart % 3;
-    world.crash(node);
-    world.start(node);
-    world.update_members();
-    world.run(20ms);
+    restart_node(world, node);
     BOOST_REQUIRE(world[node].add(world.at(node), "k", 1).has_value());
     BOOST_REQUIRE(world[node].await_stored(world.at(node), 3, 1s).has_value());
     world.run(20ms);
@@ -138,7 +142,7 @@ BOOST_AUTO_TEST_CASE(counters_stay_small_and_cheap_after_1000_restarts) {
     }
   }
   BOOST_TEST(world[0].total(world.at(0), "k").value() == 1000U);
-  BOOST_TEST(world[0].statistics().writers >= 1000U);
+  BOOST_TEST(world[0].statistics().writers <= 24U);
 
   std::size_t bytes = 0;
   world.drops = [&](auto, auto, data::message msg) {
@@ -154,6 +158,48 @@ BOOST_AUTO_TEST_CASE(counters_stay_small_and_cheap_after_1000_restarts) {
   BOOST_TEST_MESSAGE("bytes a second and node: idle " << idle << ", repair " << bytes / 300);
   BOOST_TEST(idle <= 150U);
   BOOST_TEST(bytes / 300 <= 1500U);
+}
+
+BOOST_AUTO_TEST_CASE(a_crash_loop_keeps_counters_small_and_exact) {
+  for (const std::size_t size : {1U, 3U}) {
+    table_world world{1, size, options_of(table_kind::counters)};
+    world.start_all();
+    const auto month_end = world.at(0).wall + 720h;
+    for (std::size_t restart = 0; restart < 1000; ++restart) {
+      restart_node(world, 0);
+      for (std::size_t node = 0; node < size; ++node) {
+        BOOST_REQUIRE(world[node].add(world.at(node), "total", 1).has_value());
+        BOOST_REQUIRE(world[node].add(world.at(node), "quota", 1, month_end).has_value());
+      }
+      BOOST_REQUIRE(world[0].await_stored(world.at(0), 1, 1s).has_value());
+      world.run(20ms);
+      const auto period_cells = size + world[0].options().limits.spare_cells;
+      BOOST_REQUIRE(world[0].statistics().rows <= 2 * (2 * period_cells + 1));
+      BOOST_REQUIRE(world[0].statistics().writers <= 2 * period_cells + 4);
+    }
+    world.run(2s);
+    for (const auto* key : {"total", "quota"})
+      BOOST_TEST(world[0].total(world.at(0), key).value() == 1000 * size);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_set_forgets_the_writers_of_expired_elements) {
+  table_world world{1, 3, options_of(table_kind::expiring_set)};
+  world.start_all();
+  for (std::size_t restart = 0; restart < 100; ++restart) {
+    restart_node(world, restart % 3);
+    write(world, restart % 3, restart);
+    world.run(20ms);
+  }
+  BOOST_TEST(world[0].statistics().writers == 100U);
+  world.skip(3h);
+  world.run(140s);
+  for (std::size_t node = 0; node < 3; ++node)
+    BOOST_TEST(world[node].statistics().writers == 3U);
+  // A running writer keeps its entry, so its next push needs no pull.
+  write(world, 0, 0);
+  world.run(2ms);
+  BOOST_TEST(world[1].statistics().rows == 1U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -82,15 +82,19 @@ BOOST_AUTO_TEST_CASE(a_packed_list_ends_with_a_whole_tuple) {
   BOOST_TEST(!wire::read_packed<1>(wire::bytes(11, 0x80), accept));
 }
 
-BOOST_AUTO_TEST_CASE(a_message_has_a_limit_that_holds_the_longest_vector) {
+BOOST_AUTO_TEST_CASE(each_message_fits_its_limit_however_long_the_vector_is) {
   data::table_state state{data::table_kind::map, {}, 1};
   random_source random{1};
-  while (state.vector().size() < data::with_headroom(state.limits().writers_max)) {
+  while (state.vector().size() < 100'000) {
     const data::dot id{random.bits(), 1 + random.below(std::uint64_t{1} << 32U)};
     state.accept({id, row_form::value, 1, 0, std::to_string(id.writer), ""}, nullptr);
     state.advance(id);
   }
   BOOST_TEST(wire::encode_data(sample_message(data::make_pull_request(state, 1))).has_value());
+  for (const auto& content : data::make_pages(state, {}))
+    BOOST_REQUIRE(wire::encode_data(sample_message(data::page{1, 0, true, content})).has_value());
+  BOOST_TEST(data::write_value(state, "k", std::nullopt, 0, {}).has_value());
+  BOOST_TEST(wire::encode_data(sample_message(state.take_pushes().at(0))).has_value());
   const auto all = sample_message(data::page{1, 0, true, state.take_snapshot()});
   BOOST_TEST(code_of(wire::encode_data(all)) == errc::limit_reached);
   BOOST_TEST(wire::decode_data_message(wire::bytes(wire::data_message_bytes_max + 1)).error()

@@ -111,6 +111,81 @@ BOOST_AUTO_TEST_CASE(one_disk_suffices_once_all_replicas_are_back) {
   BOOST_TEST(is_revoked(0).value());
 }
 
+BOOST_AUTO_TEST_CASE(three_nodes_load_in_any_order_although_one_disk_is_lost) {
+  for (std::size_t lost = 0; lost < 3; ++lost) {
+    revoke_and_crash();
+    world.nodes[lost].disk.clear();
+    for (std::size_t node = 0; node < 3; ++node) {
+      start(node);
+      BOOST_TEST(is_revoked(node).value_or(true));
+    }
+    BOOST_TEST(is_revoked(lost).value());
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_sole_seed_without_its_disk_waits_for_survivors) {
+  world.start_all();
+  BOOST_REQUIRE(world[1].insert(world.at(1), "token", world.at(1).wall + 1h).has_value());
+  world.crash(0);
+  auto& seed = world.nodes[0];
+  seed.disk.clear();
+  seed.side = 1;
+  seed.options.members_min = 1;
+  seed.options.survivors_deadline = world.at(0).now + 1250ms;
+  world.start(0);
+  world.run(1s);
+  BOOST_TEST(code_of(is_revoked(0)) == errc::invalid_state);
+  seed.side = 0;
+  world.update_members();
+  world.run(100ms);
+  BOOST_TEST(is_revoked(0).value());
+}
+
+BOOST_AUTO_TEST_CASE(a_founder_loads_when_the_wait_for_survivors_ends) {
+  world.nodes[0].options.members_min = 1;
+  world.nodes[0].options.survivors_deadline = world.at(0).now + 500ms;
+  world.start(0);
+  world.run(500ms);
+  BOOST_TEST(world[0].is_loaded());
+}
+
+BOOST_AUTO_TEST_CASE(the_first_upgraded_node_creates_a_table) {
+  data::replica table{world.nodes[0].options, 1};
+  table.set_members({}, {});
+  BOOST_TEST(!table.is_loaded());
+  table.set_members({}, {}, 2);
+  BOOST_TEST(table.is_loaded());
+}
+
+BOOST_AUTO_TEST_CASE(two_of_five_seeds_restart_after_a_scale_down) {
+  for (auto& node : world.nodes)
+    node.options.members_min = data::default_members_min(0, 5);
+  world.start_all();
+  BOOST_REQUIRE(world[0].insert(world.at(0), "token", world.at(0).wall + 1h).has_value());
+  world.crash(2);
+  world.update_members();
+  world.run(1s);
+  world.crash(1);
+  world.update_members();
+  world.run(1s);
+  world.crash(0);
+  start(0);
+  BOOST_TEST(!world[0].is_loaded());
+  start(1);
+  BOOST_TEST(is_revoked(0).value());
+}
+
+BOOST_AUTO_TEST_CASE(a_frozen_member_without_the_table_is_not_remembered_as_a_replica) {
+  start(1, false);
+  start(0);
+  world.drops = [](auto from, auto, const auto&) { return from == 2; };
+  start(2, false);
+  world.crash(0);
+  world.drops = nullptr;
+  start(0);
+  BOOST_TEST(world[0].is_loaded());
+}
+
 BOOST_AUTO_TEST_CASE(an_operator_can_force_the_load) {
   revoke_and_crash();
   start(0);

@@ -24,21 +24,22 @@ inline data::row_list sample_rows() {
 
 inline data::message sample_message(data::payload body) {
   return {{"sample", data::table_kind::map, data::replica_phase::loaded, true, 3,
-           unix_time{std::chrono::seconds{5}}},
+           unix_time{std::chrono::seconds{5}}, 7},
           std::move(body)};
 }
 
 inline std::vector<data::message> sample_messages() {
   constexpr data::writer_id highest = ~data::writer_id{0};
   const data::delta content{sample_rows(), {{2, 0, 4}, {2, 6, 9}}, {{7, 3}, {highest, 1}}, 900, 0};
-  return {sample_message(data::status{77, true}),
-          sample_message(data::push{{7, 0, 3}, sample_rows(), {{2, 9}}}),
-          sample_message(data::pull_request{1, {{2, 9}, {highest, 4}}, {{{2, 0, 9}, highest}}}),
-          sample_message(data::page_request{1}),
-          sample_message(data::page{1, 2, true, content}),
-          sample_message(data::pull_refusal{1}),
-          sample_message(data::store_request{{7, 3}}),
-          sample_message(data::store_ack{{7, 3}})};
+  return {
+      sample_message(data::status{77, true}),
+      sample_message(data::push{{7, 0, 3}, sample_rows(), {{2, 9}}}),
+      sample_message(data::pull_request{1, {{2, 9}, {highest, 4}}, {{{2, 0, 9}, highest}}, {5, 0}}),
+      sample_message(data::page_request{1}),
+      sample_message(data::page{1, 2, true, content}),
+      sample_message(data::pull_refusal{1}),
+      sample_message(data::store_request{{7, 3}}),
+      sample_message(data::store_ack{{7, 3}})};
 }
 
 inline std::vector<data::journal_record> sample_journal() {
