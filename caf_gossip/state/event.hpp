@@ -33,6 +33,8 @@ struct gossip_update {
   std::uint64_t revision = 0;
   /// Which run of the member has written it.
   std::uint64_t incarnation = 0;
+  /// True only if this node had no value under the key before. It is not serialized.
+  bool was_absent = false;
   friend bool operator==(const gossip_update&, const gossip_update&) = default;
 };
 

@@ -441,8 +441,6 @@ void gossiper::heard(const member_ref& who, std::uint64_t state_hash, time_point
     return;
   zones_.hash_received(who.id, state_hash);
   const bool has_acknowledged_all = exchange_.hash_received(who.id, state_hash);
-  if (!refusals().empty()) // A comparison would fetch the refused entries. The peers start theirs.
-    return;
   if (is_running())
     repair_.hash_received(who, state_hash, has_acknowledged_all);
   if (is_running() && transfer_.is_whole())
@@ -563,6 +561,7 @@ void gossiper::merge_member(const node_id& id, const gossip_member_state& remote
     if (update.key == heartbeat_key && update.value == heartbeat)
       continue; // it only says that its member lives
     const auto stored = stored_key_of(update);
+    update.was_absent = update.was_absent && !transfer_.awaits(id, stored);
     host_repair_.entry_changed(stored);
     if (forwarded == forwarding::of_library && is_user_entry(stored))
       broadcasts_.direct_entry_received();

@@ -174,6 +174,14 @@ public:
     return node_.store.read_updates(key, is_prefix);
   }
 
+  // -- for readers that keep a copy -------------------------------------------------------------
+
+  [[nodiscard]] const state_store& store() const { return node_.store; }
+  /// Includes the writes of this node. See `change_journal::take`.
+  [[nodiscard]] store_changes take_changes(bool keeps_recording) {
+    return node_.store.take_changes(keeps_recording);
+  }
+
   // -- members ----------------------------------------------------------------------------------
 
   /// Blocks the incarnations that these ids have now; a member that is blocked already keeps its

@@ -72,6 +72,7 @@ BOOST_AUTO_TEST_SUITE(reference_pages)
 BOOST_AUTO_TEST_CASE(explain_every_event) {
   check_all(static_cast<const cluster_event*>(nullptr));
   check<state_changed<int>>("Not shown.");
+  check<entries_changed>("Not shown.");
   check<labels_changed>("Not shown.");
   check<oldest_changed>("Not shown.");
   check<actor_up>("Not shown.");

@@ -226,6 +226,17 @@ expected<void> state_access::subscribe_to(const any_actor& who, std::string key,
   return {};
 }
 
+expected<void> state_access::subscribe_to_batches(const any_actor& subscriber, std::string key,
+                                                  bool is_prefix) const {
+  if (auto loaded = require_module(); !loaded)
+    return loaded;
+  if (auto valid = check_subscribed_key(key, is_prefix); !valid)
+    return valid;
+  compat::tell(module_->event_stream(),
+               subscribe_batches{subscriber.get(), std::move(key), is_prefix});
+  return {};
+}
+
 void state_access::unsubscribe_state(const any_actor& who) const {
   if (module_ != nullptr)
     compat::tell(module_->event_stream(), caf_gossip::unsubscribe_state{who.get()});

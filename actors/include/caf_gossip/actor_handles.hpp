@@ -90,6 +90,7 @@ struct subscribe_events;
 struct unsubscribe_events;
 struct replay_events;
 struct subscribe_state;
+struct subscribe_batches;
 struct unsubscribe_state;
 struct get_event_stats;
 struct event_stats;
@@ -129,7 +130,8 @@ using membership_coordinator_handle =
 using event_stream_handle = caf::typed_actor<
     compat::signature<subscribe_events, std::uint64_t>, compat::signature<unsubscribe_events>,
     compat::signature<replay_events, std::uint64_t>, compat::signature<subscribe_state>,
-    compat::signature<unsubscribe_state>, compat::signature<get_event_stats, event_stats>>;
+    compat::signature<subscribe_batches>, compat::signature<unsubscribe_state>,
+    compat::signature<get_event_stats, event_stats>>;
 
 /// Offers what only the facade has besides the three handles above. See node_messages.hpp.
 using node_actor_handle = caf::typed_actor<

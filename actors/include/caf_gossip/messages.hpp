@@ -25,6 +25,7 @@
 #include "caf_gossip/node_messages.hpp"
 #include "caf_gossip/start_with.hpp"
 #include "caf_gossip/state/message.hpp"
+#include "caf_gossip/typed_state.hpp"
 #include "caf_gossip/views.hpp"
 
 namespace caf_gossip {
@@ -204,6 +205,14 @@ struct subscribe_state {
   start_with first = start_with::live;
 };
 
+/// Sends `entries_changed` (typed_state.hpp) for one key, or for all keys that begin with it. An
+/// identical subscription changes nothing. Errors: limit_reached, invalid_argument.
+struct subscribe_batches {
+  caf::strong_actor_ptr subscriber;
+  std::string key;
+  bool is_prefix = false;
+};
+
 /// Ends all subscriptions of an actor to state.
 struct unsubscribe_state {
   caf::strong_actor_ptr subscriber;
@@ -315,6 +324,7 @@ CAF_GOSSIP_FIELDS(subscribe_events, subscriber, first, which)
 CAF_GOSSIP_FIELDS(unsubscribe_events, subscriber)
 CAF_GOSSIP_FIELDS(replay_events, after, subscriber)
 CAF_GOSSIP_FIELDS(subscribe_state, subscriber, key, is_prefix, first)
+CAF_GOSSIP_FIELDS(subscribe_batches, subscriber, key, is_prefix)
 CAF_GOSSIP_FIELDS(unsubscribe_state, subscriber)
 CAF_GOSSIP_FIELDS(get_event_stats)
 

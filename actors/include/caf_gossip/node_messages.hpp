@@ -114,7 +114,7 @@ struct get_merged_map_entry {
   std::string map_key;
 };
 
-/// Ends the subscription that a `subscribe_state` with the same fields has made.
+/// Ends the subscriptions that `subscribe_state` or `subscribe_batches` made with the same fields.
 struct unsubscribe_key {
   caf::strong_actor_ptr subscriber;
   std::string key;

@@ -81,15 +81,32 @@ public:
   /// holds an actor handle or a `caf::message`, because no other node could read it; limit_reached.
   template <class T>
   [[nodiscard]] expected<void> set(std::string_view key, const T& value) {
-    auto bytes = to_bytes(value);
-    if (!bytes)
-      return tl::unexpected<error>{bytes.error()};
-    if constexpr (serializable<T>)
-      if (auto checked =
-              require_no_message([&](caf::serializer& sink) { return detail::apply(sink, value); });
-          !checked)
-        return checked;
-    return set_state(key, std::move(*bytes));
+    return encode(value).and_then(
+        [&](byte_buffer bytes) { return set_state(key, std::move(bytes)); });
+  }
+
+  /// The value is removed after `ttl`, unless it is set again.
+  template <class T>
+  [[nodiscard]] expected<void> set(std::string_view key, const T& value, detail::any_duration ttl) {
+    return encode(value).and_then(
+        [&](byte_buffer bytes) { return set_state(key, std::move(bytes), ttl); });
+  }
+
+  /// Sets one entry of this node's map; `remove_map_state` removes it. Errors: those of `set`, and
+  /// invalid_state when there is a plain value under the key.
+  template <class T>
+  [[nodiscard]] expected<void> set_entry(std::string_view key, std::string_view map_key,
+                                         const T& value) {
+    return encode(value).and_then(
+        [&](byte_buffer bytes) { return set_map_state(key, map_key, std::move(bytes)); });
+  }
+
+  /// The entry is removed after `ttl`, unless it is set again.
+  template <class T>
+  [[nodiscard]] expected<void> set_entry(std::string_view key, std::string_view map_key,
+                                         const T& value, detail::any_duration ttl) {
+    return encode(value).and_then(
+        [&](byte_buffer bytes) { return set_map_entry(key, map_key, std::move(bytes), ttl); });
   }
 
   /// What every member has under a key. A member whose value is not a T is left out and counted as
@@ -101,7 +118,7 @@ public:
       return tl::unexpected<error>{values.error()};
     std::map<node_id, T> result;
     for (const auto& [id, value] : *values)
-      if (auto decoded = decode<T>(value))
+      if (auto decoded = decode<T>(value.value))
         result.emplace(id, std::move(*decoded));
     return result;
   }
@@ -113,10 +130,33 @@ public:
     auto value = get_state(member, key);
     if (!value)
       return tl::unexpected<error>{value.error()};
-    auto result = decode<T>(*value);
+    auto result = decode<T>(value->value);
     if (!result)
       return fail(result.error().code, member + ": " + result.error().text);
     return result;
+  }
+
+  /// What every member has under one key within a map. It costs one lookup for each member. Values
+  /// that are not a T are left out and counted, as in `get`.
+  template <class T>
+  [[nodiscard]] expected<std::map<node_id, T>> get_entry(std::string_view key,
+                                                         std::string_view map_key) const {
+    return get_merged_map_state(key, map_key).map([this](const merged_map& entries) {
+      return entries.empty() ? std::map<node_id, T>{} : decode_all<T>(entries.begin()->second);
+    });
+  }
+
+  /// The same for all keys within a map. It copies the maps of all members.
+  template <class T>
+  [[nodiscard]] expected<std::map<std::string, std::map<node_id, T>>>
+  get_entries(std::string_view key) const {
+    return get_merged_map_state(key).map([this](const merged_map& entries) {
+      std::map<std::string, std::map<node_id, T>> result;
+      for (const auto& [map_key, values] : entries)
+        if (auto decoded = decode_all<T>(values); !decoded.empty())
+          result.emplace_hint(result.end(), map_key, std::move(decoded));
+      return result;
+    });
   }
 
   /// Values so far that were not of the type they were read as.
@@ -180,6 +220,18 @@ public:
     return subscribe_to(who, prefix, true, first, decode_update<T>);
   }
 
+  /// Sends `entries_changed`: a snapshot, and then the changes of all members, this node included.
+  /// A subscriber that falls too far behind gets a new snapshot. Each subscription has batches of
+  /// its own. Errors: invalid_argument, for a key that no member can have.
+  [[nodiscard]] expected<void> subscribe_state(const any_actor& subscriber, const std::string& key,
+                                               in_batches_t) const {
+    return subscribe_to_batches(subscriber, key, false);
+  }
+  [[nodiscard]] expected<void> subscribe_prefix(const any_actor& subscriber,
+                                                const std::string& prefix, in_batches_t) const {
+    return subscribe_to_batches(subscriber, prefix, true);
+  }
+
   void unsubscribe_state(const any_actor& who) const;
   /// Each ends one subscription, and keeps the actor's others.
   void unsubscribe_key(const any_actor& subscriber, std::string key) const;
@@ -203,15 +255,37 @@ private:
   /// Without `decoder` the subscriber gets the gossip_updates themselves.
   [[nodiscard]] expected<void> subscribe_to(const any_actor& who, std::string key, bool is_prefix,
                                             start_with first, update_decoder decoder) const;
+  [[nodiscard]] expected<void> subscribe_to_batches(const any_actor& subscriber, std::string key,
+                                                    bool is_prefix) const;
   void count_undecodable() const;
   [[nodiscard]] expected<void>
   require_no_message(const std::function<caf::error(caf::serializer&)>& write) const;
 
   template <class T>
-  expected<T> decode(const gossip_key_value& what) const {
-    auto result = from_bytes<T>(what.value);
+  expected<byte_buffer> encode(const T& value) const {
+    auto bytes = to_bytes(value);
+    if constexpr (serializable<T>) {
+      const auto write = [&](caf::serializer& sink) { return detail::apply(sink, value); };
+      if (const auto checked = bytes ? require_no_message(write) : expected<void>{}; !checked)
+        return tl::unexpected<error>{checked.error()};
+    }
+    return bytes;
+  }
+
+  template <class T>
+  expected<T> decode(const byte_buffer& bytes) const {
+    auto result = from_bytes<T>(bytes);
     if (!result)
       count_undecodable();
+    return result;
+  }
+
+  template <class T>
+  std::map<node_id, T> decode_all(const std::map<node_id, byte_buffer>& values) const {
+    std::map<node_id, T> result;
+    for (const auto& [id, bytes] : values)
+      if (auto decoded = decode<T>(bytes))
+        result.emplace_hint(result.end(), id, std::move(*decoded));
     return result;
   }
 

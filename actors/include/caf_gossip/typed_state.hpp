@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <caf/deserializer.hpp>
 #include <caf/message.hpp>
@@ -61,7 +62,7 @@ template <class T>
   return result;
 }
 
-/// Another member has changed a value that subscribers read as a T (`subscribe_state<T>`).
+/// A member has changed a value that subscribers read as a T (`subscribe_state<T>`, `as<T>`).
 template <class T>
 struct state_changed {
   node_id member_id;
@@ -77,6 +78,58 @@ detail::inspect_result<Inspector> inspect(Inspector& f, state_changed<T>& x) {
   return inspect_fields(f, "state_changed", "member_id, key, map_key, value", x.member_id, x.key,
                         x.map_key, x.value);
 }
+
+/// Selects batches in `subscribe_state` and `subscribe_prefix`.
+struct in_batches_t {};
+inline constexpr in_batches_t in_batches;
+
+/// A value of one member, or an entry of its map.
+struct state_entry {
+  node_id member_id;
+  std::string key;
+  /// Only for an entry of a map.
+  std::optional<std::string> map_key;
+  /// Empty for a removed entry.
+  byte_buffer value;
+
+  friend bool operator==(const state_entry&, const state_entry&) = default;
+};
+
+/// The current state of some entries of all members, this node included. A batch names an entry at
+/// most once. It may name an unchanged entry, or remove an entry that the subscriber never had.
+struct entries_changed {
+  /// The key or prefix of the subscription.
+  std::string key;
+  bool is_prefix = false;
+  /// A snapshot begins, so the subscriber discards what it has from this subscription.
+  bool starts_snapshot = false;
+  /// The snapshot has ended, and this node has received the state of all members.
+  bool is_loaded = false;
+  std::vector<state_entry> changed{};
+  /// A removed or replaced map, and a member that is gone, are listed entry by entry.
+  std::vector<state_entry> removed{};
+
+  /// Returns both lists as one. A removed entry has no value, and neither has an entry that is not
+  /// a T, so that no outdated value stays. `from_bytes<T>` tells what is wrong with that entry.
+  template <class T>
+  [[nodiscard]] std::vector<state_changed<T>> as() const {
+    std::vector<state_changed<T>> result;
+    result.reserve(changed.size() + removed.size());
+    for (const auto& entry : changed) {
+      result.push_back({entry.member_id, entry.key, entry.map_key, std::nullopt});
+      if (auto value = from_bytes<T>(entry.value))
+        result.back().value = std::move(*value);
+    }
+    for (const auto& entry : removed)
+      result.push_back({entry.member_id, entry.key, entry.map_key, std::nullopt});
+    return result;
+  }
+
+  friend bool operator==(const entries_changed&, const entries_changed&) = default;
+};
+
+CAF_GOSSIP_FIELDS(state_entry, member_id, key, map_key, value)
+CAF_GOSSIP_FIELDS(entries_changed, key, is_prefix, starts_snapshot, is_loaded, changed, removed)
 
 /// Makes the message for a subscriber, an empty one when the value is of another type.
 using update_decoder = caf::message (*)(const gossip_update&);

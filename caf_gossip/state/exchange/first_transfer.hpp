@@ -50,6 +50,10 @@ public:
   /// s, and not while the transfer runs, the part of it that has not come again is reported as
   /// removed.
   void await_again(std::vector<gossip_update> had);
+  /// Is this one of these entries? No update has reported its removal.
+  [[nodiscard]] bool awaits(const node_id& owner, const std::string& stored_key) const {
+    return !had_.empty() && had_.contains({owner, stored_key});
+  }
   void restart() override;
   void clear() override;
 

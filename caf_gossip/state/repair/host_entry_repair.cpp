@@ -98,6 +98,8 @@ void host_entry_repair::send_list(const std::vector<hash_range>& different) {
   std::vector scope{round_scope};
   std::size_t listed = 0;
   for (const auto& owner : different) {
+    if (node_.store.is_refused(owner)) // This node would only refuse these entries again.
+      continue;
     const auto range = listable_part(owner, own, lists_);
     if (const auto size = own.content_of(range).elements;
         range.first > round_scope.last && listed + size <= state_question::entries_max

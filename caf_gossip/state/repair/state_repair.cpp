@@ -183,7 +183,8 @@ void state_repair::clear() {
 void state_repair::begin(const peer_source& with) {
   if (!comparison_ || comparison_->with() != with.peer) {
     ++node_.counted.repairs;
-    comparison_.emplace(with.peer);
+    // This node would only refuse the entries of the other places again.
+    comparison_.emplace(with.peer, node_.store.unrefused_places());
   }
   send_next(with);
 }

@@ -87,7 +87,9 @@ private:
 ///       | -- wanted entries, further sums ----------> |
 class comparison {
 public:
-  explicit comparison(member_ref with) : with_(std::move(with)) {}
+  /// Compares only `places`, which must not overlap.
+  explicit comparison(member_ref with, std::vector<hash_range> places = {all_hashes})
+      : with_(std::move(with)), pending_(std::move(places)) {}
 
   /// A range with at most so many entries of this node is listed, because a split takes more bytes.
   static constexpr std::size_t listed_max = 32;
@@ -116,7 +118,7 @@ private:
 
   member_ref with_;
   /// Ranges that differ, and are still to be split or listed.
-  std::vector<hash_range> pending_{all_hashes};
+  std::vector<hash_range> pending_;
   /// The ranges of the last question, sorted, and the number of entries that it listed.
   std::vector<hash_range> asked_;
   std::size_t listed_ = 0;

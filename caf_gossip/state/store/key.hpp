@@ -68,6 +68,11 @@ inline constexpr char map_separator = '\x1f';
 /// Tells whether a stored key belongs to the map under `key`.
 [[nodiscard]] bool is_entry_of(std::string_view stored, std::string_view key);
 
+/// Tells whether a stored key is `key` or belongs to its map, or else begins with the prefix `key`.
+[[nodiscard]] inline bool is_under(std::string_view stored, std::string_view key, bool is_prefix) {
+  return is_prefix ? stored.starts_with(key) : stored == key || is_entry_of(stored, key);
+}
+
 /// A stored key in the form that users know.
 struct split_key {
   std::string_view key;

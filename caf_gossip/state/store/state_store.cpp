@@ -54,6 +54,7 @@ void state_store::clear() {
   last_own_ = {};
   all_ = {};
   refusals_.clear();
+  journal_.invalidate();
   implies_heartbeats_ = false;
 }
 
@@ -205,14 +206,11 @@ void state_store::merge(const node_id& id, const gossip_member_state& remote, st
   std::sort(written.begin(), written.end(), [](const auto* left, const auto* right) {
     return left->second.sequence_number < right->second.sequence_number;
   });
-  const auto shown = clock_.at(now);
   for (const auto* one : written) {
     const auto& [key, what] = *one;
-    const item* kept = nullptr;
-    switch (accept(found->second, key, what, source, now, kept)) {
+    switch (accept(found->second, key, what, source, now, updates)) {
       case merge_result::accepted:
         ++counts_.accepted;
-        updates.push_back(update_of(*kept, shown));
         break;
       case merge_result::stale:
         ++counts_.stale;
@@ -226,7 +224,7 @@ void state_store::merge(const node_id& id, const gossip_member_state& remote, st
 
 state_store::merge_result state_store::accept(member& owner, const std::string& key,
                                               const gossip_key_value& what, std::uint32_t source,
-                                              time_point now, const item*& kept) {
+                                              time_point now, std::vector<gossip_update>& updates) {
   const auto at = owner.entries.lower_bound(key);
   if (at != owner.entries.end() && at->first == key
       && at->second.kv.sequence_number >= what.sequence_number)
@@ -242,8 +240,8 @@ state_store::merge_result state_store::accept(member& owner, const std::string& 
     return merge_result::stale;
   if (!is_signed(owner, key, what))
     return merge_result::refused;
-  auto room =
-      fits(owner, replaced_by(owner, at, key, what.sequence_number), key, what.value, what.removed);
+  const auto replaced = replaced_by(owner, at, key, what.sequence_number);
+  auto room = fits(owner, replaced, key, what.value, what.removed);
   if (what.value.size() > limits_.value_bytes)
     room = fail(errc::limit_reached, "a value exceeds gossip.state-value-bytes-max = "
                                          + std::to_string(limits_.value_bytes));
@@ -253,7 +251,8 @@ state_store::merge_result state_store::accept(member& owner, const std::string& 
       refuse(owner, what.sequence_number, std::move(room.error().text));
     return merge_result::refused;
   }
-  kept = &apply(owner, at, key, what, source, now);
+  updates.push_back(update_of(apply(owner, at, key, what, source, now), clock_.at(now)));
+  updates.back().was_absent = replaced.keys == 0 && !is_reserved_key(key);
   return merge_result::accepted;
 }
 
@@ -270,6 +269,22 @@ bool state_store::is_refused(const hash_range& places) const {
     const auto hash = owner_hash(refusal.first);
     return (hash & ~detail::key_mask) <= places.first && places.last <= (hash | detail::key_mask);
   });
+}
+
+std::vector<hash_range> state_store::unrefused_places() const {
+  std::set<std::uint64_t> refused; // The first place of each owner.
+  for (const auto& [id, refusal] : refusals_)
+    refused.insert(owner_hash(id) & ~detail::key_mask);
+  std::vector<hash_range> result{all_hashes};
+  for (const auto first : refused) {
+    const auto rest = result.back();
+    result.pop_back();
+    if (rest.first < first)
+      result.push_back({rest.first, first - 1, 0});
+    if (const auto last = first | detail::key_mask; last < rest.last)
+      result.push_back({last + 1, rest.last, 0});
+  }
+  return result;
 }
 
 // -- held writes ----------------------------------------------------------------------------------
@@ -435,10 +450,25 @@ const state_store::item& state_store::apply(member& owner, entry_map::iterator a
     note_write(owner, place.kv.sequence_number);
   account(*at, true);
   ++revision_;
-  if (!is_refresh)
+  if (!is_refresh) {
     list(*at, now);
+    record_change(*at, true);
+  }
   drop_map(owner, at);
   return *at;
+}
+
+/// An entry of a map, even a tombstone, also decides whether a plain value under its key is live.
+void state_store::record_change(const item& entry, bool is_visible) {
+  if (!journal_.is_recording())
+    return;
+  const auto& owner = *entry.second.owner;
+  if (is_visible)
+    journal_.record(owner.id, entry.first);
+  if (const auto name = split(entry.first); name.map_key)
+    if (const auto plain = owner.entries.find(name.key);
+        plain != owner.entries.end() && !plain->second.kv.removed)
+      journal_.record(owner.id, plain->first);
 }
 
 void state_store::drop_map(member& owner, entry_map::iterator plain) {
@@ -449,6 +479,7 @@ void state_store::drop_map(member& owner, entry_map::iterator plain) {
 }
 
 state_store::entry_map::iterator state_store::erase(entry_map::iterator which) {
+  record_change(*which, !which->second.kv.removed);
   account(*which, false);
   unlist(*which);
   return which->second.owner->entries.erase(which);
@@ -558,12 +589,32 @@ bool state_store::is_live(const item& what) {
 template <class Visit>
 void state_store::visit_live(const member& of, std::string_view key, bool is_prefix,
                              const Visit& visit) {
-  const auto is_meant = [&](std::string_view name) {
-    return is_prefix ? name.starts_with(key) : name == key || is_entry_of(name, key);
-  };
-  for (auto i = of.entries.lower_bound(key); i != of.entries.end() && is_meant(i->first); ++i)
+  for (auto i = of.entries.lower_bound(key);
+       i != of.entries.end() && is_under(i->first, key, is_prefix); ++i)
     if (is_live(*i))
       visit(*i);
+}
+
+const byte_buffer* state_store::live_value(const node_id& id, std::string_view stored_key) const {
+  const auto* of = member_of(id);
+  if (of == nullptr)
+    return nullptr;
+  const auto found = of->entries.find(stored_key);
+  return found != of->entries.end() && is_live(*found) ? &found->second.kv.value : nullptr;
+}
+
+std::optional<entry_name> state_store::scan(std::string_view key, bool is_prefix,
+                                            const entry_name& after,
+                                            const entry_visitor& visit) const {
+  for (auto owner = members_.lower_bound(after.member_id); owner != members_.end(); ++owner) {
+    const auto& entries = owner->second.entries;
+    auto next = owner->first == after.member_id ? entries.upper_bound(after.stored_key)
+                                                : entries.lower_bound(key);
+    for (; next != entries.end() && is_under(next->first, key, is_prefix); ++next)
+      if (!visit(owner->first, next->first, is_live(*next) ? &next->second.kv.value : nullptr))
+        return entry_name{owner->first, next->first};
+  }
+  return std::nullopt;
 }
 
 std::optional<gossip_key_value> state_store::read(const member& of, std::string_view key) const {
@@ -606,12 +657,8 @@ std::optional<gossip_key_value> state_store::get(const node_id& id, std::string_
 
 std::optional<byte_buffer> state_store::get_map_entry(const node_id& id, std::string_view key,
                                                       std::string_view map_key) const {
-  const auto* of = member_of(id);
-  if (of == nullptr)
-    return std::nullopt;
-  const auto found = of->entries.find(map_entry_key(key, map_key));
-  return found != of->entries.end() && is_live(*found) ? std::optional{found->second.kv.value}
-                                                       : std::nullopt;
+  const auto* value = live_value(id, map_entry_key(key, map_key));
+  return value != nullptr ? std::optional{*value} : std::nullopt;
 }
 
 state_map state_store::get_map(const node_id& id, std::string_view key) const {

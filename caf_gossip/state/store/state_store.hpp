@@ -18,6 +18,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <limits>
 #include <map>
 #include <memory>
@@ -36,6 +37,7 @@
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/state/message.hpp"
 #include "caf_gossip/state/metrics.hpp"
+#include "caf_gossip/state/store/change_journal.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/sequence_ranges.hpp"
 
@@ -45,10 +47,10 @@ namespace caf_gossip {
 struct state_limits {
   std::size_t value_bytes = 64U << 10U;
   /// Keys of one member, without tombstones and short entries under reserved keys.
-  std::size_t keys = 4096;
+  std::size_t keys = 1U << 17U;
   /// The bytes of one member and of all, as `entry_bytes` counts them. Short entries under reserved
   /// keys count for all members together only, and are never refused for it.
-  std::size_t member_bytes = 4U << 20U;
+  std::size_t member_bytes = 48U << 20U;
   std::size_t bytes = 256U << 20U;
 
   /// The part of `bytes` that others cannot take from this node.
@@ -299,6 +301,8 @@ public:
   void end_refusals() { refusals_.clear(); }
   /// Do all these places belong to an owner with a refusal?
   [[nodiscard]] bool is_refused(const hash_range& places) const;
+  /// Returns all other places, sorted.
+  [[nodiscard]] std::vector<hash_range> unrefused_places() const;
 
   // -- what to send -----------------------------------------------------------------------------
 
@@ -325,6 +329,23 @@ public:
   /// Returns the arrival number up to which tombstones are older than half of `tombstone_grace`,
   /// and so will soon wait for acknowledgments only; 0 = there is no such tombstone.
   [[nodiscard]] std::uint64_t last_aged_tombstone(time_point now) const;
+
+  // -- for readers that keep a copy -------------------------------------------------------------
+
+  /// See `change_journal::take`.
+  [[nodiscard]] store_changes take_changes(bool keeps_recording) {
+    return journal_.take(keeps_recording);
+  }
+  /// Returns nullptr unless readers see a value under this stored key.
+  [[nodiscard]] const byte_buffer* live_value(const node_id& id, std::string_view stored_key) const;
+
+  /// Takes owner, stored key and `live_value`. Returns whether to continue.
+  using entry_visitor = std::function<bool(const node_id&, const std::string&, const byte_buffer*)>;
+  /// Visits the entries under a key or prefix that follow `after`. Returns the entry at which
+  /// `visit` has stopped, or nothing at the end.
+  [[nodiscard]] std::optional<entry_name> scan(std::string_view key, bool is_prefix,
+                                               const entry_name& after,
+                                               const entry_visitor& visit) const;
 
   // -- queries ----------------------------------------------------------------------------------
 
@@ -451,9 +472,9 @@ private:
     std::size_t bytes = 0;
   };
 
-  /// `kept` is the entry if it was accepted.
+  /// Appends an update if the entry was accepted.
   merge_result accept(member& owner, const std::string& key, const gossip_key_value& what,
-                      std::uint32_t source, time_point now, const item*& kept);
+                      std::uint32_t source, time_point now, std::vector<gossip_update>& updates);
   void refuse(member& owner, std::uint64_t sequence, std::string reason);
   void note_write(member& owner, std::uint64_t sequence);
   [[nodiscard]] const member* member_with(std::uint64_t hash) const;
@@ -471,6 +492,8 @@ private:
   void sign_own(std::string_view key, gossip_key_value& what) const;
   [[nodiscard]] bool is_signed(const member& owner, std::string_view key,
                                const gossip_key_value& what) const;
+  /// `is_visible` is false if the entry itself stays the same for readers.
+  void record_change(const item& entry, bool is_visible);
   void drop_map(member& owner, entry_map::iterator plain);
   entry_map::iterator erase(entry_map::iterator which);
   void account(const item& what, bool added);
@@ -513,6 +536,7 @@ private:
   bool implies_heartbeats_ = false;
   merge_counts counts_;
   std::map<node_id, state_refusal> refusals_;
+  change_journal journal_;
 };
 
 /// Collects entries for a peer within the bounds of one message.

@@ -102,6 +102,22 @@ BOOST_AUTO_TEST_CASE(restores_what_either_side_has_lost, *description("S2.5.5"))
   BOOST_TEST(all.ranges_compared > 0U);
 }
 
+BOOST_AUTO_TEST_CASE(repairs_other_owners_while_both_sides_refuse_entries) {
+  config cfg;
+  cfg.state_keys_max = 4;
+  repair_pair pair{20, 3, cfg};
+  pair.learn_only(pair.a, "m3", {{"x", entry("v", 10)}, {"y", entry("v", 11)}});
+  pair.learn_only(pair.b, "m3", {{"y", entry("v", 11)}});
+  pair.learn_only(pair.b, "m3", {{"x", entry("v", 10)}});
+  pair.learn_only(pair.b, "m9", one_entry("new at b", 50));
+  BOOST_REQUIRE(pair.a.refusals().contains("m3") && pair.b.refusals().contains("m3"));
+  for (int round = 0; round < patient; ++round)
+    pair.round();
+  BOOST_TEST(value_at(pair.a, "m9", "key-0") == "new at b");
+  for (const auto* core : {&pair.a, &pair.b})
+    BOOST_TEST(core->metrics().entries_refused == 1U, "no comparison fetches a refused entry");
+}
+
 BOOST_AUTO_TEST_CASE(brings_maps_that_were_removed_as_a_whole) {
   repair_pair pair{50, 2};
   gossip_member_state entries;

@@ -12,6 +12,7 @@
 #include "actors/cluster/common/clocks.hpp"
 #include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/error.hpp"
+#include "actors/cluster/common/notify.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/event_group.hpp"
 #include "seam/sending.hpp"
@@ -50,6 +51,11 @@ event_stream_actor::event_stream_actor(caf::actor_config& cfg, compat::event_gro
     remove_state(msg.source);
     remove_events(msg.source);
   });
+  store_changed_ =
+      std::make_shared<wake_up>(notify<event_stream_actor_handle, outcome_ready>(ctrl()),
+                                [is_recording = is_recording_] { return is_recording->load(); });
+  if (state_)
+    state_->on_change(store_changed_);
 }
 
 void event_stream_actor::on_exit() {
@@ -57,6 +63,7 @@ void event_stream_actor::on_exit() {
     if (one.which.is_everything())
       events_.unsubscribe(one.who);
   subscribers_.clear();
+  batch_subscriptions_ = {};
   events_ = {};
 }
 
@@ -75,6 +82,7 @@ event_stream_actor::behavior_type event_stream_actor::make_behavior() {
       },
       [this](const replay_events& what) { return replay(what.after, what.subscriber); },
       [this](const subscribe_state& what) { return add(what, nullptr); },
+      [this](const subscribe_batches& request) { return add(request); },
       [this](const unsubscribe_state& what) {
         if (what.subscriber)
           remove_state(caf::actor_cast<caf::actor_addr>(what.subscriber));
@@ -82,17 +90,20 @@ event_stream_actor::behavior_type event_stream_actor::make_behavior() {
       [this](const unsubscribe_key& request) {
         const auto address = caf::actor_cast<caf::actor_addr>(request.subscriber);
         state_subscriptions_.remove(address, request.key, request.is_prefix);
+        batch_subscriptions_.remove(address, request.key, request.is_prefix);
         release(address);
       },
       [this](const get_event_stats&) {
         const auto count = std::count_if(subscribers_.begin(), subscribers_.end(),
                                          [](auto& one) { return one.second.which.bits != 0; });
         return event_stats{sequence_, kept_.size(), static_cast<std::uint64_t>(count),
-                           state_subscriptions_.size(), subscriptions_refused_};
+                           state_subscriptions_.size() + batch_subscriptions_.size(),
+                           subscriptions_refused_};
       },
       [this](const subscribe_decoded_state& what) { (void)add(what.what, what.decode); },
       [this](const dismiss_subscribers& what) { dismiss_all(what.except); },
       [this](const loop_tick&) { poll_backlogs(); },
+      [this](const outcome_ready&) { send_batches(); },
       [](const directory_call& call) { call.what(); },
   };
 }
@@ -223,8 +234,12 @@ void event_stream_actor::subscribed(subscriber& whom) {
 
 void event_stream_actor::release(const caf::actor_addr& who) {
   const auto known = subscribers_.find(who);
-  if (known == subscribers_.end() || known->second.which.bits != 0
-      || state_subscriptions_.contains(who))
+  if (known == subscribers_.end())
+    return;
+  auto& remaining = known->second;
+  remaining.follows_state =
+      state_subscriptions_.contains(who) || batch_subscriptions_.contains(who);
+  if (remaining.which.bits != 0 || remaining.follows_state)
     return;
   compat::demonitor(*this, who);
   subscribers_.erase(known);
@@ -261,6 +276,7 @@ expected<void> event_stream_actor::add_state(const subscribe_state& what, update
   if (!added)
     return tl::unexpected<error>{added.error()};
   auto& receiver = hold(what.subscriber);
+  receiver.follows_state = true;
   if (*added)
     for (auto& update : stored) {
       update.stamp = last_stamp();
@@ -270,18 +286,39 @@ expected<void> event_stream_actor::add_state(const subscribe_state& what, update
   return {};
 }
 
+caf::result<void> event_stream_actor::add(const subscribe_batches& request) {
+  if (!request.subscriber)
+    return {};
+  if (auto added = batch_subscriptions_.add(request.subscriber, request.key, request.is_prefix);
+      !added) {
+    ++subscriptions_refused_;
+    return to_caf(added.error());
+  }
+  auto& receiver = hold(request.subscriber);
+  receiver.follows_state = true;
+  *is_recording_ = true;
+  send_batches();
+  subscribed(receiver);
+  return {};
+}
+
+void event_stream_actor::send_batches() {
+  store_changed_->reset();
+  if (!state_ || !*is_recording_)
+    return;
+  *is_recording_ = batch_subscriptions_.size() > 0;
+  if (batch_subscriptions_.send_batches(*state_))
+    poll_later();
+}
+
 void event_stream_actor::deliver(subscriber& to, const gossip_update& update, update_decoder decode,
                                  const caf::message& shared) {
   if (to.backlog.is_open())
     send_update(to, update, decode, shared);
-  else if (to.backlog.hold(update, decode) && state_)
-    state_->with([&](gossiper& core, time_point now) {
-      core.report("state subscriber",
-                  "actor " + std::to_string(to.who->id())
-                      + " reads too slowly, and misses the removals of keys",
-                  now);
-    });
-  poll_later(to);
+  else
+    to.backlog.hold(update, decode);
+  if (!to.backlog.is_idle())
+    poll_later();
 }
 
 void event_stream_actor::send_update(subscriber& to, const gossip_update& update,
@@ -318,12 +355,14 @@ void event_stream_actor::poll_backlogs() {
   for (auto& [address, receiver] : subscribers_) {
     receiver.backlog.release_read();
     send_held(receiver, false);
-    poll_later(receiver);
+    if (!receiver.backlog.is_idle())
+      poll_later();
   }
+  send_batches();
 }
 
-void event_stream_actor::poll_later(const subscriber& of) {
-  if (!of.backlog.is_idle() && !std::exchange(is_polling_, true))
+void event_stream_actor::poll_later() {
+  if (!std::exchange(is_polling_, true))
     compat::send_after(this, this, backlog_poll_interval, loop_tick{});
 }
 
@@ -338,14 +377,15 @@ void event_stream_actor::pass_on(const gossip_update& what) {
 
 /// Whoever follows keys only learns that no more updates come.
 void event_stream_actor::pass_on(const shutdown& what) const {
-  for (const auto& who : state_subscriptions_.subscribers())
-    if (!subscribers_.at(who).which.contains(event_type<shutdown>))
-      compat::tell(caf::actor_cast<caf::actor>(who), what);
+  for (const auto& [address, receiver] : subscribers_)
+    if (receiver.follows_state && !receiver.which.contains(event_type<shutdown>))
+      compat::tell(caf::actor_cast<caf::actor>(receiver.who), what);
 }
 
 void event_stream_actor::remove_state(const caf::actor_addr& who) {
-  if (state_subscriptions_.remove(who))
-    release(who);
+  state_subscriptions_.remove(who);
+  batch_subscriptions_.remove(who);
+  release(who);
 }
 
 // -- the end of the program -----------------------------------------------------------------------

@@ -8,6 +8,7 @@
 /// directly.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -18,6 +19,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/cluster/common/actor_thread.hpp"
+#include "actors/cluster/common/events/batch_subscriptions.hpp"
 #include "actors/cluster/common/events/member_subscriptions.hpp"
 #include "actors/cluster/common/events/state_subscriptions.hpp"
 #include "actors/cluster/common/events/update_backlog.hpp"
@@ -34,7 +36,8 @@ inline constexpr std::size_t events_kept_max = 256;
 using event_stream_actor_handle = event_stream_handle::extend<
     compat::signature<publish_events>, compat::signature<subscribe_decoded_state>,
     compat::signature<directory_call>, compat::signature<dismiss_subscribers>,
-    compat::signature<unsubscribe_key>, compat::signature<loop_tick>>;
+    compat::signature<unsubscribe_key>, compat::signature<loop_tick>,
+    compat::signature<outcome_ready>>;
 
 class event_stream_actor : public apart<event_stream_actor_handle::base> {
 public:
@@ -57,6 +60,8 @@ private:
   std::uint64_t add(const subscribe_events& what);
   caf::result<void> add(const subscribe_state& what, update_decoder decode);
   expected<void> add_state(const subscribe_state& what, update_decoder decode);
+  caf::result<void> add(const subscribe_batches& request);
+  void send_batches();
   void pass_on(const gossip_update& what);
   void pass_on(const shutdown& what) const;
   void remove_events(const caf::actor_addr& who);
@@ -71,6 +76,8 @@ private:
     event_selection which{0};
     /// It has had a shutdown since it subscribed.
     bool is_told = false;
+    /// It has a subscription to state.
+    bool follows_state = false;
     update_backlog backlog;
   };
 
@@ -83,7 +90,7 @@ private:
   /// Sends the held updates for which the subscriber has capacity, or all of them.
   void send_held(subscriber& to, bool is_forced);
   void poll_backlogs();
-  void poll_later(const subscriber& of);
+  void poll_later();
 
   /// Returns what is known of a subscriber, who may be new.
   subscriber& hold(const caf::strong_actor_ptr& who);
@@ -109,6 +116,11 @@ private:
   unix_time last_observed_{};
   std::map<caf::actor_addr, subscriber> subscribers_;
   state_subscriptions state_subscriptions_;
+  batch_subscriptions batch_subscriptions_;
+  /// The store keeps a journal of its changes. Any thread reads this.
+  std::shared_ptr<std::atomic<bool>> is_recording_ = std::make_shared<std::atomic<bool>>(false);
+  /// Sends `outcome_ready` when the store has changed while it records.
+  std::shared_ptr<wake_up> store_changed_;
   member_subscriptions member_subscriptions_;
   std::uint64_t subscriptions_refused_ = 0;
   bool is_dismissed_ = false;

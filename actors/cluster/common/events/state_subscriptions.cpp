@@ -7,20 +7,16 @@
 
 namespace caf_gossip {
 
-namespace {
-
-expected<void> check(const std::string& key, bool is_prefix) {
+expected<void> check_subscribed_key(const std::string& key, bool is_prefix) {
   if ((is_prefix && key.empty()) || is_reserved_key(key) || key == actors_key)
     return {};
   return check_key(key);
 }
 
-} // namespace
-
 expected<bool> state_subscriptions::add(const caf::actor_addr& who, const std::string& key,
                                         bool is_prefix, std::uint64_t since,
                                         update_decoder decode) {
-  if (auto valid = check(key, is_prefix); !valid)
+  if (auto valid = check_subscribed_key(key, is_prefix); !valid)
     return tl::unexpected<error>{valid.error()};
   auto& others = is_prefix ? by_prefix_ : by_key_;
   const auto [first, last] = others.equal_range(key);
@@ -50,14 +46,6 @@ bool state_subscriptions::contains(const caf::actor_addr& who) const {
   const auto is_his = [&](const auto& entry) { return entry.second.whom.who == who; };
   return std::any_of(by_key_.begin(), by_key_.end(), is_his)
          || std::any_of(by_prefix_.begin(), by_prefix_.end(), is_his);
-}
-
-std::set<caf::actor_addr> state_subscriptions::subscribers() const {
-  std::set<caf::actor_addr> result;
-  for (const auto* kind : {&by_key_, &by_prefix_})
-    for (const auto& [key, whose] : *kind)
-      result.insert(whose.whom.who);
-  return result;
 }
 
 std::vector<state_subscriptions::receiver>

@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -16,14 +15,17 @@
 
 namespace caf_gossip {
 
+/// Errors: invalid_argument for a key that no member can have. An empty prefix means all keys.
+[[nodiscard]] expected<void> check_subscribed_key(const std::string& key, bool is_prefix);
+
 class state_subscriptions {
 public:
   /// All subscribers together.
   static constexpr std::size_t subscriptions_max = 4096;
 
   /// Changes above the revision `since` concern this subscriber. Returns false when there is an
-  /// identical subscription already. Errors: limit_reached, invalid_argument (a key that no member
-  /// can have; an empty prefix means all keys); nothing has changed then.
+  /// identical subscription already. Errors: limit_reached, and those of `check_subscribed_key`;
+  /// nothing has changed then.
   expected<bool> add(const caf::actor_addr& who, const std::string& key, bool is_prefix,
                      std::uint64_t since, update_decoder decode = nullptr);
   /// Removes all of a subscriber. Returns whether there were any.
@@ -31,8 +33,6 @@ public:
   void remove(const caf::actor_addr& subscriber, const std::string& key, bool is_prefix);
 
   [[nodiscard]] bool contains(const caf::actor_addr& who) const;
-  /// All subscribers, sorted, each once.
-  [[nodiscard]] std::set<caf::actor_addr> subscribers() const;
   [[nodiscard]] std::size_t size() const { return by_key_.size() + by_prefix_.size(); }
 
   /// Somebody who gets an update, in the form that `decode` makes of it.

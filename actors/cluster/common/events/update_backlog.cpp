@@ -52,33 +52,39 @@ void update_backlog::erase(const update_key& key) {
 }
 
 /// The store reports no removal for the entries of a map that a plain write has replaced.
-void update_backlog::erase_replaced_map(const gossip_update& plain, update_decoder decode) {
+bool update_backlog::erase_replaced_map(const gossip_update& plain, update_decoder decode) {
+  bool is_known = false;
   auto next = positions_.lower_bound({plain.member_id, plain.key, std::string{}, 0});
   while (next != positions_.end()) {
     const auto& held = *(next++)->second;
     if (held.update.member_id != plain.member_id || held.update.key != plain.key)
       break;
     if (held.decode == decode && held.update.incarnation == plain.incarnation
-        && held.update.sequence_number < plain.sequence_number)
+        && held.update.sequence_number < plain.sequence_number) {
+      is_known = is_known || held.is_known;
       erase(key_of(held.update, decode));
+    }
   }
+  return is_known;
 }
 
-bool update_backlog::hold(const gossip_update& update, update_decoder decode) {
+void update_backlog::hold(const gossip_update& update, update_decoder decode) {
   auto key = key_of(update, decode);
-  if (!update.map_key)
-    erase_replaced_map(update, decode);
+  const bool replaces_known_map = !update.map_key && erase_replaced_map(update, decode);
+  const auto found = positions_.find(key);
+  const bool is_held = found != positions_.end();
+  // A replaced value is unknown to the subscriber only if it is the held one.
+  const bool is_known = replaces_known_map || (is_held && found->second->is_known)
+                        || (!update.was_absent && (!is_held || found->second->update.removed));
   // A new version keeps its key's position, or a frequently written key would never be delivered.
   auto position = held_.end();
-  if (const auto found = positions_.find(key);
-      found != positions_.end() && found->second->update.incarnation == update.incarnation)
+  if (is_held && found->second->update.incarnation == update.incarnation)
     position = std::next(found->second);
   erase(key);
-  if (update.removed && removals_ >= removals_max_)
-    return !std::exchange(has_lost_, true);
+  if (update.removed && !is_known && removals_ >= removals_max_)
+    return;
   removals_ += update.removed ? 1 : 0;
-  positions_.emplace(std::move(key), held_.insert(position, {update, decode}));
-  return false;
+  positions_.emplace(std::move(key), held_.insert(position, {update, decode, is_known}));
 }
 
 std::optional<update_backlog::held_update> update_backlog::take() {
@@ -87,7 +93,6 @@ std::optional<update_backlog::held_update> update_backlog::take() {
   const auto key = key_of(held_.front().update, held_.front().decode);
   auto oldest = held_.front();
   erase(key);
-  has_lost_ = has_lost_ && !held_.empty();
   return oldest;
 }
 

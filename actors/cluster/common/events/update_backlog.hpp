@@ -8,7 +8,9 @@
 /// reference is left.
 ///
 /// Invariants: keys are held in the order of their first arrival, with at most one update for each
-/// member, key and decoder. So the held values take no more memory than the shared state.
+/// member, key and decoder. So the held values take no more memory than the shared state. The
+/// removal of a value that the subscriber may have is never dropped. Beyond `removals_max`, only
+/// such removals are held, and the shared state's limits bound their number too.
 #pragma once
 
 #include <cstddef>
@@ -33,8 +35,8 @@ public:
   /// Some 13 000 small updates, which a subscriber does not read between two polls.
   static constexpr std::size_t unread_bytes_max = 4U << 20U;
   static constexpr std::size_t sample_bytes = 64U << 10U;
-  /// Removed keys are not in the shared state, so its limits do not bound them. This many take
-  /// about 100 MB.
+  /// Keys that come and go while a subscriber is stuck have no other bound. This many take about
+  /// 100 MB.
   static constexpr std::size_t default_removals_max = 1U << 18U;
 
   explicit update_backlog(std::size_t removals_max = default_removals_max)
@@ -43,6 +45,8 @@ public:
   struct held_update {
     gossip_update update;
     update_decoder decode = nullptr;
+    /// The subscriber may have a value that this update replaces.
+    bool is_known = true;
   };
 
   /// May the next update go to the mailbox?
@@ -58,9 +62,8 @@ public:
   /// Stops counting the messages that the subscriber has read.
   void release_read();
 
-  /// Holds an update back. Beyond the limit it drops a removal, and returns true for the first
-  /// such loss since the backlog was empty.
-  [[nodiscard]] bool hold(const gossip_update& update, update_decoder decode);
+  /// Holds an update back. Beyond the limit, a value and its removal cancel out.
+  void hold(const gossip_update& update, update_decoder decode);
   /// Removes and returns the oldest held update.
   [[nodiscard]] std::optional<held_update> take();
 
@@ -75,7 +78,8 @@ private:
 
   [[nodiscard]] static update_key key_of(const gossip_update& update, update_decoder decode);
   void erase(const update_key& key);
-  void erase_replaced_map(const gossip_update& plain, update_decoder decode);
+  /// Returns whether the subscriber may have one of these entries.
+  bool erase_replaced_map(const gossip_update& plain, update_decoder decode);
 
   std::size_t removals_max_;
   std::vector<sample> samples_;
@@ -85,7 +89,6 @@ private:
   std::list<held_update> held_;
   std::map<update_key, std::list<held_update>::iterator> positions_;
   std::size_t removals_ = 0;
-  bool has_lost_ = false;
 };
 
 } // namespace caf_gossip

@@ -135,8 +135,16 @@ CAF_GOSSIP_FIELDS(conflict_detected, stamp, id, kept, refused)
 CAF_GOSSIP_FIELDS(confirmed, stamp, version)
 CAF_GOSSIP_FIELDS(seen_changed, stamp, peer, seen_by, peers)
 CAF_GOSSIP_FIELDS(gossip_send_failed, stamp, target, code, reason)
-CAF_GOSSIP_FIELDS(gossip_update, stamp, member_id, key, map_key, value, sequence_number, removed,
-                  revision, incarnation)
+
+template <class Inspector>
+detail::inspect_result<Inspector> inspect(Inspector& f, gossip_update& x) {
+  return inspect_fields(
+      f, "gossip_update",
+      "stamp, member_id, key, map_key, value, sequence_number, removed, revision, incarnation",
+      x.stamp, x.member_id, x.key, x.map_key, x.value, x.sequence_number, x.removed, x.revision,
+      x.incarnation);
+}
+
 CAF_GOSSIP_FIELDS(member_blocked, stamp, id, incarnation, reason)
 CAF_GOSSIP_FIELDS(member_unblocked, stamp, id)
 CAF_GOSSIP_FIELDS(gossip_request_failed, stamp, target, code, reason)

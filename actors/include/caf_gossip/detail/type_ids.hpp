@@ -52,6 +52,7 @@ struct entity_info;
 struct entity_key_page;
 struct entity_state_unreadable;
 struct entity_states_lost;
+struct entries_changed;
 struct event_page;
 struct event_stats;
 struct found_member;
@@ -135,6 +136,7 @@ struct state_metrics;
 struct state_received;
 struct stop_gossip;
 struct stop_transport;
+struct subscribe_batches;
 struct subscribe_events;
 struct subscribe_state;
 struct tombstones_forgotten;
@@ -267,6 +269,8 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::member_state_value))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::labels_changed))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::oldest_changed))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::member_list))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::subscribe_batches))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entries_changed))
 
 // From `actor_up` on, the types belong to caf_gossip::actors.
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::actor_up))

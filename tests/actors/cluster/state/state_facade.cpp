@@ -50,6 +50,38 @@ BOOST_FIXTURE_TEST_CASE(brings_typed_values_over, two_nodes) {
   BOOST_TEST(*facade(0).get<std::string>("text", "a") == "plain");
 }
 
+BOOST_FIXTURE_TEST_CASE(reads_typed_entries_across_members, two_nodes) {
+  using by_member = std::map<node_id, load_report>;
+  const load_report report{7, {"hall"}};
+  BOOST_REQUIRE(facade(0).set_entry("online", "ann", report));
+  BOOST_REQUIRE(facade(1).set_entry("online", "ann", load_report{}));
+  BOOST_REQUIRE(facade(0).set_entry("online", "bob", report));
+  BOOST_REQUIRE(facade(0).set_entry("online", "cy", std::uint8_t{1})); // of another type
+  world.advance(1s);
+  const auto reader = facade(1);
+  const by_member ann{{"a", report}, {"b", {}}};
+  BOOST_TEST((reader.get_entry<load_report>("online", "ann").value() == ann));
+  BOOST_TEST(reader.get_entry<load_report>("online", "nobody").value().empty());
+  BOOST_TEST(reader.undecodable() == 0U);
+  const std::map<std::string, by_member> all{{"ann", ann}, {"bob", {{"a", report}}}};
+  BOOST_TEST((reader.get_entries<load_report>("online").value() == all));
+  BOOST_TEST(reader.undecodable() == 1U);
+}
+
+BOOST_FIXTURE_TEST_CASE(removes_typed_values_after_their_time_to_live, two_nodes) {
+  BOOST_REQUIRE(facade(0).set("load", 1, 3s));
+  BOOST_REQUIRE(facade(0).set_entry("online", "ann", 2, 6s));
+  const auto counts_after = [this](milliseconds span) {
+    world.advance(span);
+    return facade(1).get<int>("load")->size() + facade(1).get_entry<int>("online", "ann")->size();
+  };
+  BOOST_TEST(counts_after(1s) == 2U);
+  BOOST_TEST(counts_after(3s) == 1U);
+  BOOST_TEST(counts_after(3s) == 0U);
+  BOOST_TEST(facade(0).set("load", 1, 0s).error().code == errc::invalid_argument);
+  BOOST_TEST(facade(0).set_entry("online", "ann", 1, 0s).error().code == errc::invalid_argument);
+}
+
 // One member with other bytes hides nobody.
 BOOST_FIXTURE_TEST_CASE(leaves_out_whose_bytes_are_of_another_type, two_nodes) {
   (void)facade(0).set("load", load_report{7, {}});

@@ -317,7 +317,7 @@ BOOST_AUTO_TEST_CASE(do_not_starve_a_frequently_written_key) {
   update_backlog backlog;
   std::uint64_t revision = 0;
   for (const auto* key : {"hot", "a", "b", "hot"})
-    BOOST_TEST(!backlog.hold(update_of(key, ++revision), nullptr));
+    backlog.hold(update_of(key, ++revision), nullptr);
   BOOST_TEST((backlog.take().value().update == update_of("hot", 4)));
   BOOST_TEST(backlog.take().value().update.key == "a");
 }
@@ -328,19 +328,32 @@ BOOST_FIXTURE_TEST_CASE(drop_the_held_updates_of_an_ended_subscription, with_slo
   BOOST_TEST(read().back() <= static_cast<int>(unread_max));
 }
 
-BOOST_AUTO_TEST_CASE(hold_a_limited_number_of_removals_and_report_the_first_loss) {
+BOOST_AUTO_TEST_CASE(hold_every_removal_of_a_value_that_the_subscriber_may_have) {
   update_backlog backlog{2};
-  const auto is_reported = [&](const std::string& key) {
-    auto removal = update_of(key, 1);
-    removal.removed = true;
-    return backlog.hold(removal, nullptr);
+  const auto hold = [&](const std::string& key, bool removed, bool was_absent,
+                        std::optional<std::string> map_key = {}) {
+    auto update = update_of(key, 1);
+    update.sequence_number = map_key ? 1 : 2;
+    update.map_key = std::move(map_key);
+    update.removed = removed;
+    update.was_absent = was_absent;
+    backlog.hold(update, nullptr);
   };
-  BOOST_TEST((!is_reported("a") && !is_reported("b") && !is_reported("a")));
-  BOOST_TEST(is_reported("c"));
-  BOOST_TEST(!is_reported("d"));
-  BOOST_TEST(backlog.take().value().update.key == "a");
-  BOOST_TEST(backlog.take().value().update.key == "b");
-  BOOST_TEST(backlog.is_idle());
+  for (int key = 0; key < 100; ++key) { // Only the first two of these stay.
+    hold("brief" + std::to_string(key), false, true);
+    hold("brief" + std::to_string(key), true, false);
+  }
+  hold("never there", true, true);
+  hold("old", true, false);
+  hold("rewritten", true, false);
+  hold("rewritten", false, true);
+  hold("rewritten", true, false);
+  hold("map", true, false, "last entry");
+  hold("map", true, true);
+  texts removed;
+  while (const auto next = backlog.take())
+    removed.push_back(next->update.removed ? next->update.key : "a value");
+  BOOST_TEST(removed == (texts{"brief0", "brief1", "old", "rewritten", "map"}));
 }
 
 BOOST_AUTO_TEST_CASE(hold_no_entry_of_a_map_that_was_removed_as_a_whole) {
@@ -351,7 +364,7 @@ BOOST_AUTO_TEST_CASE(hold_no_entry_of_a_map_that_was_removed_as_a_whole) {
     update.removed = !map_key;
     update.map_key = std::move(map_key);
     update.sequence_number = sequence;
-    BOOST_TEST(!backlog.hold(update, nullptr));
+    backlog.hold(update, nullptr);
   };
   hold("other", "a", 1);
   hold("m", "a", 2);
