@@ -54,6 +54,7 @@ public:
   table_schedule(data::table_kind kind, std::uint64_t seed, const table_formats& formats)
       : kind_(kind),
         has_time_faults_(seed % 4 != 0),
+        crashes_in_loops_(kind == data::table_kind::counters && folds_early(seed)),
         world_(seed, table_node_count, scenario_options(kind, seed), formats) {
     history_.may_fold_days = has_time_faults_;
     history_.may_fold_periods = folds_early(seed);
@@ -167,6 +168,17 @@ private:
       world_.update_members();
   }
 
+  /// Each start adds cells, so counters fold beside all other faults.
+  void crash_loop(std::size_t node) {
+    for (int start = 0; start < 6; ++start) {
+      restart(node);
+      world_.run(50ms);
+      for (std::size_t number = 0; number < 8; ++number)
+        write(node, number);
+      world_.run(50ms);
+    }
+  }
+
   /// These faults last, and the membership does not notice them.
   void disturb_connections(std::size_t node) {
     if (const auto fault = below(8); fault < 4)
@@ -188,7 +200,7 @@ private:
     switch (below(12)) {
       case 0:
       case 1:
-        return restart(node);
+        return crashes_in_loops_ ? crash_loop(node) : restart(node);
       case 2:
         return backups_.push_back(host.disk);
       case 3:
@@ -312,6 +324,7 @@ private:
 
   data::table_kind kind_;
   bool has_time_faults_;
+  bool crashes_in_loops_;
   table_world world_;
   table_history history_;
   std::vector<table_journal> backups_;
