@@ -6,6 +6,11 @@
 
 namespace caf_gossip::detail {
 
+bool may_take_work(const record& member) {
+  return (member.status == member_status::up || member.status == member_status::suspect)
+         && !has_role(member, test_caller_role);
+}
+
 bool member_roster::apply(member_view member) {
   auto previous = present_.extract(member.rec.id);
   const bool is_same_run = previous && previous.mapped().rec.incarnation == member.rec.incarnation;
@@ -60,7 +65,7 @@ const member_view* member_roster::find(const node_id& id, std::uint64_t incarnat
 std::map<std::string, member_ref> member_roster::oldest_by_role() const {
   std::map<std::string, member_ref> result;
   for (const auto& [id, member] : present_) {
-    if (member.rec.status != member_status::up && member.rec.status != member_status::suspect)
+    if (!may_take_work(member.rec))
       continue;
     auto roles = roles_of(member.rec);
     roles.emplace_back();

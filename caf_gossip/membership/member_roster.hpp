@@ -7,11 +7,19 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "caf_gossip/membership/snapshot.hpp"
 
 namespace caf_gossip::detail {
+
+/// The role of the test kit's caller, a member that runs nothing of the program.
+inline constexpr std::string_view test_caller_role = "caf-test-caller";
+
+/// Can this member be the oldest one, or own a key? It is up or suspect, and not the test kit's
+/// caller. A suspect member keeps its work, so that a short pause moves nothing.
+[[nodiscard]] bool may_take_work(const record& member);
 
 /// Invariants: no present member has a final status, and each departed member has one. `order_` has
 /// each key of `departed_` once.
@@ -30,8 +38,8 @@ public:
   /// Also finds a departed member. The incarnation 0 selects the newest one. Returns null if there
   /// is none.
   [[nodiscard]] const member_view* find(const node_id& id, std::uint64_t incarnation) const;
-  /// Returns for each role, and for all members under "", the up or suspect member that was
-  /// admitted first. Singletons use the same order.
+  /// Returns for each role, and for all members under "", the member that was admitted first, of
+  /// those that `may_take_work`. Singletons use the same order.
   [[nodiscard]] std::map<std::string, member_ref> oldest_by_role() const;
 
 private:

@@ -136,6 +136,13 @@ BOOST_AUTO_TEST_CASE(takes_the_lower_id_of_two_equally_old_members) {
   BOOST_TEST(oldest() == (ids_by_role{{"", "a"}}));
 }
 
+BOOST_AUTO_TEST_CASE(the_caller_of_a_test_is_not_the_oldest_of_any_role) {
+  apply("caller", 1, up, {{"roles", "web," + std::string{caf_gossip::detail::test_caller_role}}});
+  BOOST_TEST(oldest().empty());
+  apply("a", 2, up, {{"roles", "web"}});
+  BOOST_CHECK((oldest() == ids_by_role{{"", "a"}, {"web", "a"}}));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -279,6 +279,11 @@ std::optional<member_ref> member_access::oldest(std::string_view role) const {
   return owner() == nullptr ? std::nullopt : owner()->view()->oldest(std::string{role});
 }
 
+std::optional<member_ref> member_access::owner_of(std::string_view key,
+                                                  const label_map& labels) const {
+  return owner() == nullptr ? std::nullopt : owner()->view()->owner_of(key, labels);
+}
+
 member_ref member_access::self() const {
   return owner() == nullptr ? member_ref{} : owner()->view()->summary().self;
 }

@@ -17,6 +17,8 @@ void shared_view::update(membership_snapshot now, const std::vector<member_view>
     labels_revision_ += changed.size();
     if (now.mode == node_mode::stopped)
       members_.clear();
+    if (!changed.empty() || now.mode == node_mode::stopped)
+      owners_.reset();
     summary_ = std::move(now);
     snapshot_.reset();
   }
@@ -64,6 +66,17 @@ std::optional<member_ref> shared_view::oldest(const std::string& role) const {
   const std::lock_guard guard{mutex_};
   const auto found = members_.oldest_by_role().extract(role);
   return found ? std::optional{found.mapped()} : std::nullopt;
+}
+
+std::optional<member_ref> shared_view::owner_of(std::string_view key,
+                                                const label_map& labels) const {
+  std::unique_lock guard{mutex_};
+  if (!owners_)
+    owners_ = std::make_shared<const detail::key_owners>(members_);
+  const auto owners = owners_;
+  guard.unlock();
+  const auto* found = owners->owner_of(key, labels);
+  return found == nullptr ? std::nullopt : std::optional{*found};
 }
 
 void shared_view::set_stream_only_members(std::vector<node_id> members) {

@@ -18,6 +18,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/id_conflict_tracker.hpp"
+#include "caf_gossip/membership/key_owners.hpp"
 #include "caf_gossip/membership/lost_members.hpp"
 #include "caf_gossip/membership/member_roster.hpp"
 #include "caf_gossip/membership/readiness.hpp"
@@ -67,6 +68,10 @@ public:
                                                   std::uint64_t incarnation) const;
   [[nodiscard]] std::optional<member_ref> oldest(const std::string& role) const;
 
+  /// As in `key_owners`. The first call after a change of the members builds that index.
+  [[nodiscard]] std::optional<member_ref> owner_of(std::string_view key,
+                                                   const label_map& labels) const;
+
   /// As in `membership_coordinator`.
   [[nodiscard]] std::vector<node_id> stream_only_members() const;
 
@@ -95,6 +100,8 @@ private:
   std::vector<node_id> stream_only_members_;
   /// Null after a change, until somebody reads it.
   mutable snapshot_ptr snapshot_;
+  /// Null after a change of `members_`, until the next `owner_of`.
+  mutable std::shared_ptr<const detail::key_owners> owners_;
   cluster_view view_;
   join_failures failures_;
   id_conflict_tracker id_conflict_;

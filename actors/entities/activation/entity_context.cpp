@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -135,16 +133,6 @@ expected<std::optional<unix_time>> detail::reminder_due(caf::scheduled_actor* se
           return std::nullopt;
         return unix_time{std::chrono::milliseconds{found->due}};
       });
-}
-
-std::chrono::system_clock::time_point time_of_day(caf::actor_system& sys) {
-  using clock = std::chrono::system_clock;
-  return is_deterministic(sys) ? clock::time_point{detail::virtual_time_of_day(sys.clock().now())}
-                               : clock::now();
-}
-
-std::chrono::system_clock::time_point time_of_day(caf::scheduled_actor* self) {
-  return time_of_day(self->home_system());
 }
 
 void set_reminder_message(caf::scheduled_actor* self, const std::string& name,

@@ -73,7 +73,7 @@ cluster::add_entities(const std::string& kind, entity_kind_type type, const enti
   });
 }
 
-expected<node_id> cluster::owner_of(const std::string& kind, const caf::message& letter) const {
+expected<node_id> cluster::entity_owner(const std::string& kind, const caf::message& letter) const {
   return require_entities(require_module(), owner())
       .and_then([&](entity_services* services) -> expected<node_id> {
         const auto known = services->entities().find(kind);

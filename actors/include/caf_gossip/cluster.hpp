@@ -276,7 +276,7 @@ public:
   /// actor_not_found; invalid_argument for an identity of another type.
   template <class Key>
   [[nodiscard]] expected<node_id> owner(const std::string& kind, const Key& identity) const {
-    return owner_of(kind, caf::make_message(identity, entity_ends{}));
+    return entity_owner(kind, caf::make_message(identity, entity_ends{}));
   }
   /// Returns what each host of this kind has, or of all kinds, as it was up to a second ago.
   /// Sorted by kind and member. With more than six members it asks the hosts, and waits up to a
@@ -414,8 +414,8 @@ private:
   }
   expected<caf::strong_actor_ptr> add_entities(const std::string& kind, entity_kind_type type,
                                                const entity_options& how);
-  [[nodiscard]] expected<node_id> owner_of(const std::string& kind,
-                                           const caf::message& letter) const;
+  [[nodiscard]] expected<node_id> entity_owner(const std::string& kind,
+                                               const caf::message& letter) const;
   expected<void> publish_actor(const std::string& name, const caf::strong_actor_ptr& who,
                                const actor_interface& interface);
   expected<void> withdraw_actor(std::string_view name, const caf::strong_actor_ptr& who);

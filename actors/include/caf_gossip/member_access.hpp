@@ -31,6 +31,7 @@
 #include "caf_gossip/start_with.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/state_access.hpp"
+#include "caf_gossip/time_of_day.hpp"
 #include "caf_gossip/views.hpp"
 
 #if CAF_GOSSIP_CAF_1
@@ -207,6 +208,10 @@ public:
   }
   /// The up or suspect member that was admitted first, of those with this role unless it is empty.
   [[nodiscard]] std::optional<member_ref> oldest(std::string_view role = {}) const;
+  /// The member that owns a key by consistent hashing, of the up and suspect members with all these
+  /// labels; nothing if there is none. The result depends only on the key and their node ids.
+  [[nodiscard]] std::optional<member_ref> owner_of(std::string_view key,
+                                                   const label_map& labels = {}) const;
   [[nodiscard]] member_ref self() const;
   /// Is this node up, with everything that `await_joined` waits for?
   [[nodiscard]] bool is_joined() const;

@@ -23,13 +23,9 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/durations.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/time_of_day.hpp" // IWYU pragma: export
 
 namespace caf_gossip {
-
-/// The clock that reminders follow: the system clock, or the virtual clock of the test kit. Any
-/// actor may read it.
-[[nodiscard]] std::chrono::system_clock::time_point time_of_day(caf::actor_system& sys);
-[[nodiscard]] std::chrono::system_clock::time_point time_of_day(caf::scheduled_actor* self);
 
 /// For the templates below. `due` is a delay if `is_relative`, otherwise counts from 1970.
 void set_reminder_message(caf::scheduled_actor* self, const std::string& name,

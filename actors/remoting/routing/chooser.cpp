@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "caf_gossip/base/gossip/rendezvous.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/typed_state.hpp"

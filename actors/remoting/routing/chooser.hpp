@@ -17,23 +17,6 @@
 
 namespace caf_gossip {
 
-/// Returns the position of the place that a key belongs to: the one with the highest weight, alike
-/// on every node. `places` must not be empty; `hash_of` returns the hash of a place. When a place
-/// goes, only its keys move, and they spread over all others (Thaler, Ravishankar 1998, 3.1).
-template <class Places, class HashOf>
-[[nodiscard]] std::size_t rendezvous(std::uint64_t key, const Places& places, HashOf hash_of) {
-  std::size_t best = 0;
-  std::uint64_t best_weight = 0;
-  for (std::size_t i = 0; i < places.size(); ++i) {
-    const auto weight = mix(hash_of(places[i]), key);
-    if (i == 0 || weight > best_weight) {
-      best = i;
-      best_weight = weight;
-    }
-  }
-  return best;
-}
-
 /// Thread-safe.
 class chooser {
 public:

@@ -41,6 +41,26 @@ BOOST_AUTO_TEST_CASE(takes_in_what_has_changed) {
   BOOST_TEST(*sut.snapshot() == membership_snapshot{});
 }
 
+BOOST_AUTO_TEST_CASE(names_an_owner_while_another_thread_changes_the_members) {
+  caf_gossip::shared_view sut;
+  BOOST_TEST(!sut.owner_of("key", {}));
+  sut.update(joined(1), {member("a")});
+  std::jthread writer{[&sut] {
+    for (std::uint64_t version = 2; version <= 1001; ++version)
+      sut.update(joined(version),
+                 {member("b", version % 2 == 0 ? member_status::up : member_status::dead)});
+  }};
+  int owned = 0;
+  for (int key = 0; key < 1000; ++key)
+    owned += sut.owner_of(std::to_string(key), {}).has_value() ? 1 : 0;
+  writer.join();
+  BOOST_TEST(owned == 1000);
+  for (int key = 0; key < 20; ++key)
+    BOOST_TEST(sut.owner_of(std::to_string(key), {}).value().id == "a");
+  sut.update({}, {});
+  BOOST_TEST(!sut.owner_of("key", {}));
+}
+
 BOOST_AUTO_TEST_CASE(lets_others_wait_for_as_long_as_they_want) {
   caf_gossip::shared_view sut;
   std::jthread later{[&sut] { sut.update(joined(1), {}); }};

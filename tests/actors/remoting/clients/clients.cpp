@@ -132,6 +132,14 @@ BOOST_AUTO_TEST_CASE(see_members_state_and_actors_and_are_not_seen) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(know_the_owners_of_keys_and_own_none) {
+  for (int number = 0; number < 100; ++number) {
+    const auto key = std::to_string(number);
+    BOOST_TEST(front().owner_of(key).value() == facade(0).owner_of(key).value());
+    BOOST_TEST(front().owner_of(key).value().id != "front");
+  }
+}
+
 BOOST_AUTO_TEST_CASE(learn_of_changes_at_once) {
   BOOST_REQUIRE(facade(guide).set_state("size", bytes_of("large")));
   world.settle();

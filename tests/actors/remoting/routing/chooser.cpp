@@ -7,6 +7,7 @@
 #include <boost/test/data/test_case.hpp>
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/base/gossip/rendezvous.hpp"
 #include "caf_gossip/base/random.hpp"
 
 namespace caf_gossip::test {
