@@ -39,6 +39,7 @@
 #include "caf_gossip/net/text_file.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/views.hpp"
+#include "seam/admin/program_metrics.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -49,6 +50,7 @@ using namespace route_support;
 
 /// What the answers are made of.
 struct admin_context : admin_sources {
+  caf::actor_system& system;
   member_access node;
   const config cfg;
   const access_policy access;
@@ -450,7 +452,8 @@ http_response metrics(admin_context& at, const admin_request&) {
   const process_counters more{at.counter->uncounted(), at.server->refused(),
                               at.canary->are_workers_stuck()};
   return {200, "text/plain; version=0.0.4",
-          metrics_text(at.node, more, at.extensions) + at.durations->text()};
+          metrics_text(at.node, more, at.extensions) + at.durations->text()
+              + compat::program_metrics_text(at.system)};
 }
 
 http_response live(admin_context& at, const admin_request&) {
@@ -646,7 +649,7 @@ open_admin_endpoint(caf::actor_system& sys, const config& cfg, const admin_sourc
     return fail(loaded.error().code, "gossip.admin-certificate-file: " + loaded.error().text);
   const access_policy access{*token, cfg.admin_insecure, cfg.admin_public_metrics};
   const auto at = std::make_shared<admin_context>(admin_context{
-      sources, member_access::of(sys), cfg, access, std::make_shared<worker_canary>(sys)});
+      sources, sys, member_access::of(sys), cfg, access, std::make_shared<worker_canary>(sys)});
   at->routes = cluster_routes(*at);
   for (const auto& layer : at->extensions)
     std::ranges::move(layer->routes(), std::back_inserter(at->routes));
