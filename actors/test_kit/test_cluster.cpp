@@ -208,6 +208,23 @@ node_id test_cluster::add_host() {
   return host.name;
 }
 
+std::filesystem::path test_cluster::disk(const node_id& host) const {
+  const auto* process = impl_->host(host).process;
+  auto directory = process != nullptr ? process->state_dir() : impl_->disks().path(host);
+  if (directory.empty())
+    throw test_failure{in_quotes(host) + " has no disk, because its settings have no state-dir"};
+  return directory;
+}
+
+void test_cluster::lose_disk(const node_id& host) {
+  if (const auto directory = disk(host); directory != impl_->disks().path(host))
+    throw test_failure{in_quotes(host) + " has the test's own gossip.state-dir "
+                       + in_quotes(directory.string()) + "; crash the host, and empty it yourself"};
+  if (impl_->host(host).is_running())
+    crash(host);
+  impl_->disks().format(host);
+}
+
 // -- store and network ----------------------------------------------------------------------------
 
 void test_cluster::fail_store(store_fault fault) {

@@ -5,11 +5,15 @@
 #include <map>
 #include <utility>
 
+#include <caf/settings.hpp>
+
 #include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/module/options.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/published_share.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/membership/member_roster.hpp"
 
 namespace caf_gossip::detail {
 
@@ -33,6 +37,17 @@ time_point start_time(const test_options& options) {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   const std::chrono::seconds unit = options.seed ? std::chrono::days{1} : std::chrono::seconds{1};
   return time_point{now - now % unit - virtual_epoch};
+}
+
+void add_caller_role(caf::actor_system_config& cfg) {
+  constexpr std::size_t roles_max = 8; // That of the setting.
+  auto settings = read_config(cfg);
+  if (!settings) // The node's start reports the error.
+    return;
+  auto& roles = settings->roles;
+  roles.resize(std::min(roles.size(), roles_max - 1));
+  roles.emplace_back(test_caller_role);
+  caf::put(cfg.content, "gossip.roles", roles);
 }
 
 class scoped_flag {
@@ -108,10 +123,23 @@ std::vector<test_deployment::machine*> test_deployment::hosts() {
 
 test_deployment::machine& test_deployment::add_host() {
   const auto number = machines_.size();
-  machines_.push_back(
-      {"host-" + std::to_string(number), at(number), &setups_.front(), nullptr, caller().fault});
+  const auto name = "host-" + std::to_string(number);
+  disks_.format(name);
+  machines_.push_back({name, at(number), &setups_.front(), nullptr, caller().fault});
   apply_partitions();
   return machines_.back();
+}
+
+void test_deployment::configure(const machine& target, caf::actor_system_config& cfg) const {
+  const bool is_host = target.setup != nullptr;
+  if (is_host)
+    caf::put(cfg.content, "gossip.state-dir", disks_.path(target.name).string());
+  if (options_.configure)
+    options_.configure(cfg);
+  if (options_.configure_host)
+    options_.configure_host(target.name, cfg);
+  if (!is_host)
+    add_caller_role(cfg);
 }
 
 void test_deployment::launch(machine& target) {
@@ -120,13 +148,9 @@ void test_deployment::launch(machine& target) {
                          [this](const std::string& text) { strict_.report(text); },
                          [&](const std::string& text) { count_step(target.name, text); },
                          [this](const span_record& span) { spans_.add(span); }};
-  const auto configure = [&](caf::actor_system_config& cfg) {
-    if (options_.configure)
-      options_.configure(cfg);
-    if (options_.configure_host)
-      options_.configure_host(target.name, cfg);
-  };
-  auto& process = processes_.emplace_back(*this, target.name, target.address, configure, hooks);
+  auto& process = processes_.emplace_back(
+      *this, target.name, target.address,
+      [&](caf::actor_system_config& cfg) { configure(target, cfg); }, hooks);
   target.process = &process;
   const auto fault = [&] {
     needs_check_ = true;

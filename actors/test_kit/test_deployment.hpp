@@ -13,6 +13,7 @@
 #include "actors/test_kit/recorded_spans.hpp"
 #include "actors/test_kit/strict_mode.hpp"
 #include "actors/test_kit/test_database.hpp"
+#include "actors/test_kit/test_disks.hpp"
 #include "actors/test_kit/test_process.hpp"
 #include "actors/test_kit/time_skipper.hpp"
 #include "actors/test_kit/virtual_world.hpp"
@@ -41,6 +42,7 @@ public:
 
   [[nodiscard]] const test_options& options() const { return options_; }
   [[nodiscard]] test_database& database() { return database_; }
+  [[nodiscard]] const test_disks& disks() const { return disks_; }
   [[nodiscard]] fault_plan& plan() { return plan_; }
   [[nodiscard]] recorded_spans& spans() { return spans_; }
   [[nodiscard]] std::chrono::system_clock::time_point time_of_day() const;
@@ -77,10 +79,13 @@ private:
   void count_step(const node_id& node, std::string action, bool is_unacknowledged = false);
   void inject(const planned_fault& fault);
   void check_messages();
+  void configure(const machine& target, caf::actor_system_config& cfg) const;
   void launch(machine& target);
   void apply_partitions();
   [[nodiscard]] bool is_stable();
 
+  /// Outlives the processes, which may write while they terminate.
+  test_disks disks_;
   /// New hosts get the first. Replaced ones stay, because actors may refer to their captures.
   std::deque<host_setup> setups_;
   test_options options_;

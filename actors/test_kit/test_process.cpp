@@ -5,11 +5,13 @@
 #include <chrono>
 #include <set>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include <caf/local_actor.hpp>
 #include <caf/settings.hpp>
 
+#include "actors/cluster/membership/saved_state/saved_state.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
@@ -26,8 +28,9 @@ namespace {
 
 /// The actors whose timers repeat in an idle cluster. All other timers fire at their time.
 std::set<caf::actor_id> polling_actors(const cluster_module& node) {
-  constexpr std::array<std::string_view, 3> names{
-      "caf_gossip.region_manager", "caf_gossip.storage_worker", "caf_gossip.singleton_manager"};
+  const std::array<std::string_view, 4> names{
+      "caf_gossip.region_manager", "caf_gossip.storage_worker", "caf_gossip.singleton_manager",
+      state_saver_name::name};
   std::set ids{node.gossiper().id(), node.membership().id(), node.delegate().id()};
   for (const auto& actor : node.actors())
     if (const auto* local = dynamic_cast<const caf::local_actor*>(actor->get());
@@ -95,6 +98,10 @@ std::vector<std::shared_ptr<shard_region>> test_process::regions() {
   return result;
 }
 
+std::filesystem::path test_process::state_dir() const {
+  return caf::get_or(config_.content, "gossip.state-dir", std::string{});
+}
+
 time_point test_process::next_work() {
   const auto& owner = *cluster_module::of(*system_);
   auto next =
@@ -114,6 +121,10 @@ void test_process::kill() {
   if (std::exchange(config_.is_killed, true))
     return;
   world_.detach(*system_);
+  // This process keeps its lock until the test ends, so the next one has to lock a new file.
+  // After an error, the lock may belong to another node.
+  if (std::error_code ignored; cluster_module::of(*system_)->status() && !state_dir().empty())
+    std::filesystem::remove(state_dir() / lock_file_name, ignored);
   if (const auto& transport = cluster_module::of(*system_)->network())
     transport->stop();
   if (const auto found = world_.wires->systems.find(system_->node());

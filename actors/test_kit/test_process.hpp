@@ -1,6 +1,7 @@
 /// One incarnation of a node of a `test_cluster`.
 #pragma once
 
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -28,11 +29,13 @@ public:
   [[nodiscard]] cluster facade() { return cluster::of(*system_); }
   [[nodiscard]] bool is_running() const { return !config_.is_killed; }
   [[nodiscard]] std::vector<std::shared_ptr<shard_region>> regions();
+  /// Empty if the process has none.
+  [[nodiscard]] std::filesystem::path state_dir() const;
 
   /// Returns when this process has more to do than heartbeats and polls that find nothing.
   [[nodiscard]] time_point next_work();
 
-  /// Closes its connections, and runs none of its actors any more.
+  /// Closes its connections, unlocks its state directory, and runs none of its actors any more.
   void kill();
   void terminate();
 

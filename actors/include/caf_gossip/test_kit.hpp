@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -139,7 +140,8 @@ private:
 };
 
 /// Hosts that share an SQLite store in memory, and the member "caller", which hosts nothing, never
-/// fails, and sends the test's requests. Actors run only inside the calls of this class.
+/// fails, and sends the test's requests. The caller is never the `oldest` member, nor the
+/// `owner_of` a key. Actors run only inside the calls of this class.
 ///
 /// Not thread-safe. Calls throw `test_failure`. No actor handle may outlive the cluster.
 class test_cluster {
@@ -234,12 +236,20 @@ public:
   void crash_all();
   /// The host leaves gracefully.
   void stop(const node_id& host);
-  /// Starts a host again with empty memory. A running host crashes first.
+  /// Starts a host again with empty memory and its old disk. A running host crashes first.
   void restart(const node_id& host);
   /// The same with other code from now on, as in an upgrade.
   void restart(const node_id& host, host_setup setup);
   void restart_all();
+  /// The new host has an empty disk.
   node_id add_host();
+
+  /// The host's `gossip.state-dir`. Unless the test configures another, that is a temporary
+  /// directory, which is removed with the cluster. Change the node's files only while it is down.
+  [[nodiscard]] std::filesystem::path disk(const node_id& host) const;
+  /// Empties the disk. A running host crashes first, and stays down. Throws for a directory that
+  /// the test has configured.
+  void lose_disk(const node_id& host);
 
   // -- store and network --------------------------------------------------------------------------
 

@@ -1,6 +1,7 @@
 // The test kit for programs that use membership, shared state and published actors.
 #include <chrono>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -84,6 +85,53 @@ BOOST_AUTO_TEST_CASE(each_host_has_its_settings_after_each_start) {
   nodes.add_host();
   nodes.restart_all();
   check(4);
+}
+
+BOOST_AUTO_TEST_CASE(the_oldest_member_is_a_host_although_the_caller_has_its_roles) {
+  const auto for_all = [](auto& cfg) { cfg.set("gossip.roles", "web,api"); };
+  test_cluster nodes{test_options{.configure = for_all}};
+  listener<oldest_changed> subscriber{nodes.system()};
+  nodes.node().subscribe<oldest_changed>(subscriber.handle, start_with::snapshot);
+  const auto check = [&](const node_id& wanted) {
+    nodes.run();
+    for (const auto& member : nodes.node().members())
+      for (const auto* role : {"", "web"})
+        BOOST_TEST(nodes.node(member.id).oldest(role).value().id == wanted);
+    const auto events = subscriber.take();
+    BOOST_REQUIRE(!events.empty());
+    BOOST_TEST(events.back().member.value().id == wanted);
+    for (const auto& event : events)
+      BOOST_TEST(event.member.value_or(member_ref{}).id != "caller");
+  };
+  check("host-1");
+  BOOST_TEST(nodes.node().members("api").size() == 3U);
+  nodes.restart("host-1");
+  check("host-2");
+  nodes.restart_all();
+  check("host-1");
+  nodes.crash_all();
+  BOOST_TEST(!nodes.node().oldest());
+}
+
+BOOST_AUTO_TEST_CASE(only_hosts_own_keys_although_the_caller_has_their_labels) {
+  const auto for_all = [](auto& cfg) {
+    cfg.set("gossip.labels", texts{"cache=yes"});
+    cfg.set("gossip.roles", texts{"a", "b", "c", "d", "e", "f", "g", "h"}); // The most possible.
+  };
+  test_cluster nodes{test_options{.configure = for_all}};
+  const auto owners = [&](const node_id& reader, const label_map& labels) {
+    texts result;
+    for (int key = 0; key < 100; ++key)
+      result.push_back(nodes.node(reader).owner_of(std::to_string(key), labels).value().id);
+    return result;
+  };
+  const auto before = owners("caller", {});
+  BOOST_CHECK((std::set(before.begin(), before.end()) == std::set<node_id>{"host-1", "host-2"}));
+  nodes.restart_all();
+  for (const auto* reader : {"caller", "host-1", "host-2"})
+    BOOST_TEST(owners(reader, {{"cache", "yes"}}) == before);
+  nodes.crash_all();
+  BOOST_TEST(!nodes.node().owner_of("key"));
 }
 
 BOOST_AUTO_TEST_CASE(values_and_map_entries_expire_on_time) {

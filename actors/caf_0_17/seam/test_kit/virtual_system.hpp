@@ -66,9 +66,15 @@ private:
 [[nodiscard]] inline time_point first_timer_except(virtual_scheduler& scheduler,
                                                    const std::set<caf::actor_id>& actors) {
   using clock = caf::detail::simple_actor_clock;
+  const auto owner_of = [](const clock::delayed_event& event) -> caf::actor_id {
+    if (event.subtype == clock::actor_msg_type)
+      return static_cast<const clock::actor_msg&>(event).receiver->id();
+    if (event.subtype == clock::ordinary_timeout_type)
+      return static_cast<const clock::ordinary_timeout&>(event).self->id();
+    return 0;
+  };
   for (const auto& [due, event] : scheduler.clock().schedule())
-    if (event->subtype != clock::actor_msg_type
-        || !actors.contains(static_cast<const clock::actor_msg&>(*event).receiver->id()))
+    if (const auto owner = owner_of(*event); owner == 0 || !actors.contains(owner))
       return due;
   return never;
 }

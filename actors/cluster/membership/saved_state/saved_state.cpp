@@ -223,7 +223,8 @@ caf::behavior duplicate_watch(caf::event_based_actor* self,
   }};
 }
 
-caf::behavior state_saver(caf::event_based_actor* self, const std::shared_ptr<saved_state>& to,
+caf::behavior state_saver(caf::stateful_actor<state_saver_name>* self,
+                          const std::shared_ptr<saved_state>& to,
                           const std::shared_ptr<const shared_view>& view,
                           event_stream_actor_handle events,
                           const std::shared_ptr<const net::node_keys>& keys) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <caf/event_based_actor.hpp>
+#include <caf/stateful_actor.hpp>
 
 #include "actors/cluster/common/events/event_stream_actor.hpp"
 #include "actors/cluster/membership/saved_state/saved_node.hpp"
@@ -83,10 +84,15 @@ caf::behavior duplicate_watch(caf::event_based_actor* self,
                               const std::shared_ptr<saved_state>& saved,
                               const std::shared_ptr<const shared_view>& view);
 
+struct state_saver_name {
+  static inline const char* name = "caf_gossip.state_saver";
+};
+
 /// Looks every second whether there is something new to save. What cannot be saved is a
 /// security_warning, repeated every minute. Blocks while it writes, so it needs a thread of its
 /// own. `keys` is null if the members do not sign.
-caf::behavior state_saver(caf::event_based_actor* self, const std::shared_ptr<saved_state>& to,
+caf::behavior state_saver(caf::stateful_actor<state_saver_name>* self,
+                          const std::shared_ptr<saved_state>& to,
                           const std::shared_ptr<const shared_view>& view,
                           event_stream_actor_handle events,
                           const std::shared_ptr<const net::node_keys>& keys);

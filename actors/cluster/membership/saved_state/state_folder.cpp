@@ -41,7 +41,7 @@ bool write_all(int to, std::string_view text) {
 expected<state_folder> state_folder::open(const fs::path& where) {
   if (::mkdir(where.c_str(), S_IRWXU) != 0 && errno != EEXIST)
     return refuse(errc::invalid_config, where, "made", errno);
-  const auto name = where / "lock";
+  const auto name = where / lock_file_name;
   const int lock = ::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, owner_only);
   if (lock < 0)
     return refuse(errc::invalid_config, name, "opened", errno);

@@ -12,6 +12,8 @@ namespace caf_gossip {
 
 /// The secret of a node that signs.
 inline constexpr std::string_view key_file_name = "identity.key";
+/// The process that uses the folder holds an `flock` on this file.
+inline constexpr std::string_view lock_file_name = "lock";
 
 class state_folder {
 public:
