@@ -14,7 +14,7 @@ target_link_libraries(caf_gossip_cluster PUBLIC caf_gossip_net CAF::core
 # Turns a message type of ours without an id into a compile error. Not for users: CAF 0.17 lets them
 # do without ids.
 target_compile_definitions(caf_gossip_cluster PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
-caf_gossip_unity_groups(caf_gossip_cluster "cluster/admin/" "(caf_[0-9_]+/)?cluster/(module|facade)/")
+caf_gossip_unity_groups(caf_gossip_cluster "cluster/admin/" "cluster/tables/" "(caf_[0-9_]+/)?cluster/(module|facade)/")
 # Most of this layer dispatches to the core, or runs once. Its size decides the resident memory of a member.
 target_compile_options(caf_gossip_cluster PRIVATE $<$<CONFIG:Release>:-Os>)
 # Each request to an actor or entity passes through these; benchmarks/counts measures them.

@@ -23,7 +23,7 @@ if(CAF_GOSSIP_CORE_ONLY)
   list(REMOVE_ITEM CAF_GOSSIP_LAYERS entity_core) # None of its headers is installed.
 else()
   set(cluster_public member_access cluster_main program_end messages transport_actor portable caf_error flows version
-                     wire/codec net/asio_transport net/memory_transport)
+                     replicated_data wire/codec net/asio_transport net/memory_transport)
 endif()
 list(TRANSFORM cluster_public REPLACE ".+" "caf_gossip/\\0.hpp")
 caf_gossip_install_headers(cluster_development "${cluster_public}" "")

@@ -16,6 +16,9 @@ std::optional<std::string> load_obstacle(const load_census& census, std::size_t 
   if (census.members < members_min)
     return "the cluster has " + std::to_string(census.members) + " of the "
            + std::to_string(members_min) + " expected members";
+  if (census.restored == 0 && census.is_damaged)
+    return "its journal is damaged, and no other member has its rows; start such a member, restore "
+           "the file, or force the load";
   if (census.restored == 0 && census.inaccessible > 0)
     return "other members have a journal of it that is not open, or a table of another kind";
   // A majority of the disks has each write that a majority has stored. Once all replicas are back,

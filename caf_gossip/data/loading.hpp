@@ -10,7 +10,7 @@ namespace caf_gossip::data {
 
 /// Each number includes this node.
 struct load_census {
-  /// Includes the members whose release has no tables.
+  /// Includes the members that have announced no tables.
   std::size_t members = 1;
   /// Members that have not yet reported whether they have the table.
   std::size_t silent = 0;
@@ -24,13 +24,15 @@ struct load_census {
   std::size_t remembered = 0;
   /// Members with rows that this node cannot pull: in an unopened journal, or of another kind.
   std::size_t inaccessible = 0;
+  /// This node's journal could not be read.
+  bool is_damaged = false;
 };
 
 /// Returns what the table waits for, or nothing if it may load.
 [[nodiscard]] std::optional<std::string> load_obstacle(const load_census& census,
                                                        std::size_t members_min);
 
-/// Returns `bootstrap_expect` if it is set, and otherwise a majority of the seeds' addresses. So a
+/// Returns `bootstrap_expect` if it is set, and otherwise a majority of the configured seeds. So a
 /// node that has lost its disk and starts first does not take the table for empty. With fewer than
 /// two seeds that node cannot be told from a new cluster.
 [[nodiscard]] constexpr std::size_t default_members_min(std::size_t bootstrap_expect,

@@ -23,16 +23,11 @@ struct moment {
 struct table_options {
   std::string name;
   table_kind kind = table_kind::map;
-  /// The type of the values that this node reads from a map, and writes to it.
-  type_tag type = 0;
   bool is_durable = true;
   /// If no replica is loaded and none has a journal, the table loads only among so many members,
   /// including this node. See `default_members_min`.
   std::size_t members_min = 1;
   table_limits limits;
-  /// Until then the table loads only from a loaded replica, because the members of an older cluster
-  /// may not have found this node yet.
-  time_point survivors_deadline{};
 };
 
 struct outgoing {
@@ -79,8 +74,8 @@ enum class problem : std::uint8_t {
   early_expiry,
   /// A member has a table of the same name and another kind.
   other_kind,
-  /// The map has values of another type.
-  other_type,
+  /// The journal was damaged when the table was opened.
+  damaged,
 };
 
 struct finding {

@@ -50,8 +50,6 @@ expected<std::optional<std::string>> replica::get(moment at, std::string_view ke
   const auto* found = state().rows().find(key);
   if (found == nullptr || found->form == row_form::tombstone)
     return std::optional<std::string>{};
-  if (found->tag != options().type)
-    return other_type_error(*found, options().type);
   return std::optional<std::string>{found->value()};
 }
 
@@ -95,15 +93,15 @@ expected<void> replica::write(moment at, table_kind kind, const Write& perform) 
   return result;
 }
 
-expected<void> replica::put(moment at, std::string_view key, std::string_view value) {
-  return write(at, table_kind::map, [&](table_state& table) {
-    return write_value(table, key, value, options().type, at.wall);
-  });
+expected<void> replica::put(moment at, std::string_view key, std::string_view value,
+                            type_tag type) {
+  return write(at, table_kind::map,
+               [&](table_state& table) { return write_value(table, key, value, type, at.wall); });
 }
 
 expected<void> replica::erase(moment at, std::string_view key) {
   return write(at, table_kind::map, [&](table_state& table) {
-    return write_value(table, key, std::nullopt, options().type, at.wall);
+    return write_value(table, key, std::nullopt, 0, at.wall);
   });
 }
 
@@ -167,9 +165,9 @@ expected<void> replica::restore(const journal_record& record) {
 }
 
 void replica::set_members(moment at, const std::vector<member_ref>& others,
-                          std::size_t older_members) {
+                          std::size_t bystanders) {
   advance(at);
-  older_members_ = older_members;
+  bystanders_ = bystanders;
   if (!std::exchange(has_members_, true))
     round_at_ = context_.at.now + round_interval;
   for (const auto& id : context_.peers.assign(others)) {
@@ -309,8 +307,8 @@ void replica::settle() {
   journal_.flush();
   settle_at_ = inbound_.run();
   settle_at_ = std::min(settle_at_, waiters_.run());
-  if (!is_loaded() && context_.at.now < options().survivors_deadline)
-    settle_at_ = std::min(settle_at_, options().survivors_deadline);
+  if (!is_loaded() && context_.at.now < survivors_deadline_)
+    settle_at_ = std::min(settle_at_, survivors_deadline_);
   context_.effects.has_batches =
       subscriptions_.has_batches() && check_read(context_.at, options().kind);
 }
@@ -348,7 +346,8 @@ void replica::count_replicas() {
 
 load_census replica::census() const {
   load_census result;
-  result.members += older_members_;
+  result.members += bystanders_;
+  result.is_damaged = damage_.has_value();
   result.restored = context_.replicas > 0 ? 1 : 0;
   result.remembered = context_.replicas;
   for (const auto& [id, other] : context_.peers.all()) {
@@ -369,7 +368,7 @@ load_census replica::census() const {
 std::optional<std::string> replica::obstacle() const {
   if (!has_members_)
     return "the node has not joined a cluster";
-  if (context_.at.now < options().survivors_deadline)
+  if (context_.at.now < survivors_deadline_)
     return "the node waits for the members of an older cluster";
   return load_obstacle(census(), options().members_min);
 }
@@ -419,9 +418,8 @@ std::vector<finding> replica::findings(moment at) const {
         {problem::early_expiry, in_quotes(id) + " has dropped rows before their expiry"});
   for (const auto& other : context_.peers.select(&peer::has_other_kind))
     result.push_back({problem::other_kind, in_quotes(other.id) + " has a table of another kind"});
-  if (const auto values = state().values_not_of(options().type); values > 0)
-    result.push_back(
-        {problem::other_type, std::to_string(values) + " of the values have another type"});
+  if (damage_)
+    result.push_back({problem::damaged, *damage_});
   return result;
 }
 

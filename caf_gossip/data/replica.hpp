@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "caf_gossip/data/inbound.hpp"
@@ -43,13 +44,13 @@ public:
 
   // -- reads --------------------------------------------------------------------------------------
 
-  /// Of a map. Also fails with invalid_state if the value has another type than the table.
+  /// Of a map.
   [[nodiscard]] expected<std::optional<std::string>> get(moment at, std::string_view key) const;
   /// Of a set.
   [[nodiscard]] expected<bool> contains(moment at, std::string_view key) const;
   /// Of counters. The total falls only when increments expire.
   [[nodiscard]] expected<std::uint64_t> total(moment at, std::string_view key) const;
-  /// Of any kind, and of any type.
+  /// Of any kind.
   [[nodiscard]] expected<std::optional<entry>> find(moment at, std::string_view key) const;
   /// Starts at 0. The table may change between two pages.
   [[nodiscard]] expected<entry_page> list(moment at, scan_cursor from) const;
@@ -57,8 +58,8 @@ public:
   // -- writes -------------------------------------------------------------------------------------
   // These change no outcome, but may make `next_deadline` earlier.
 
-  /// Also fails with invalid_state if the key has a value of another type.
-  [[nodiscard]] expected<void> put(moment at, std::string_view key, std::string_view value);
+  [[nodiscard]] expected<void> put(moment at, std::string_view key, std::string_view value,
+                                   type_tag type = 0);
   /// Needs no room in the table.
   [[nodiscard]] expected<void> erase(moment at, std::string_view key);
   /// Never shortens the life of an element.
@@ -78,6 +79,8 @@ public:
   /// Refuses further writes, and waits until another replica has stored this node's writes. The
   /// last replica waits for its own disk.
   [[nodiscard]] expected<wait_id> hand_over(moment at, std::chrono::milliseconds timeout);
+  /// Accepts writes again after `hand_over`, because the node has started anew.
+  void resume() { is_leaving_ = false; }
 
   // -- subscriptions ------------------------------------------------------------------------------
 
@@ -93,9 +96,15 @@ public:
   /// Call it for each record of the journal, before all other inputs. Errors: invalid_argument for
   /// a table of another kind or a record out of sequence. The replica must then be discarded.
   [[nodiscard]] expected<void> restore(const journal_record& record);
-  /// Names the other members that know the protocol, whether or not they have the table. Call it
-  /// once the node has joined, and after each change. `older_members` counts the remaining members.
-  void set_members(moment at, const std::vector<member_ref>& others, std::size_t older_members = 0);
+  /// The journal has a torn tail, or was too damaged for `restore`. So the table is not new.
+  void report_damage(std::string reason) { damage_ = std::move(reason); }
+  /// Call it before `set_members`. Until `deadline` the table loads only from a loaded replica,
+  /// because the members of an older cluster may not have found this node yet.
+  void await_survivors(time_point deadline) { survivors_deadline_ = deadline; }
+  /// Names the other members that have announced tables, whether or not they have this table.
+  /// `bystanders` counts the remaining members, which get no messages. Call it once the node has
+  /// joined, and after each change.
+  void set_members(moment at, const std::vector<member_ref>& others, std::size_t bystanders = 0);
   /// `msg` must satisfy the checks of the decoder.
   void receive(moment at, const member_ref& sender, message msg);
   void tick(moment at);
@@ -148,7 +157,9 @@ private:
   page_server page_server_{context_};
   journal_queue journal_{context_};
   waiters waiters_{context_, journal_};
-  std::size_t older_members_ = 0;
+  std::optional<std::string> damage_;
+  std::size_t bystanders_ = 0;
+  time_point survivors_deadline_{};
   bool has_members_ = false;
   bool is_leaving_ = false;
   bool has_reloaded_ = false;

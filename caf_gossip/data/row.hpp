@@ -19,7 +19,8 @@ enum class table_kind : std::uint8_t { map, expiring_set, counters };
 /// A random number that a replica draws each time it starts.
 using writer_id = std::uint64_t;
 
-/// Identifies the type of a map's value, for example as a hash of the type's name.
+/// The fingerprint of a map's value. The core only carries it; the shell compares it when it
+/// decodes.
 using type_tag = std::uint64_t;
 
 /// Identifies one write (Preguiça et al. 2010: dotted version vectors). A writer counts from 1.

@@ -8,8 +8,6 @@
 #include <tuple>
 #include <utility>
 
-#include "caf_gossip/base/text/printable.hpp"
-
 namespace caf_gossip::data {
 
 namespace {
@@ -198,13 +196,6 @@ std::uint64_t to_stamp(unix_time time) {
       std::clamp<std::int64_t>(time.time_since_epoch().count(), 0, row_number_max));
 }
 
-tl::unexpected<error> other_type_error(const stored_row& found, type_tag wanted) {
-  return fail(errc::invalid_state, "the value of " + in_quotes(found.key()) + " has the type tag "
-                                       + std::to_string(found.tag) + "; expected "
-                                       + std::to_string(wanted)
-                                       + "; erase the key to change its type");
-}
-
 // -- reads ----------------------------------------------------------------------------------------
 
 bool has_element(const table_state& state, std::string_view key, unix_time wall) {
@@ -273,8 +264,6 @@ expected<void> write_value(table_state& state, std::string_view key,
   if (version > row_number_max)
     return table_is_full(row_number_max, "versions");
   const auto* old = state.rows().find(key);
-  if (value && old != nullptr && old->form == row_form::value && old->tag != type)
-    return other_type_error(*old, type);
   const auto form = value ? row_form::value : row_form::tombstone;
   return write_checked(state, {{}, form, version, type, key, value.value_or("")}, old);
 }

@@ -42,9 +42,6 @@ inline constexpr std::size_t entry_page_bytes = std::size_t{256} << 10U;
 /// Returns milliseconds since 1970, within the bounds of a stamp.
 [[nodiscard]] std::uint64_t to_stamp(unix_time time);
 
-/// Returns the error for a value that lacks the type `wanted`.
-[[nodiscard]] tl::unexpected<error> other_type_error(const stored_row& found, type_tag wanted);
-
 // -- reads ----------------------------------------------------------------------------------------
 
 [[nodiscard]] bool has_element(const table_state& state, std::string_view key, unix_time wall);

@@ -21,9 +21,8 @@ expected<bool> table_catalog::open(const table_options& options) {
     if (known.kind != options.kind)
       return fail(errc::invalid_argument,
                   table + " is already open with the kind " + std::string{to_string(known.kind)});
-    if (known.type != options.type || known.is_durable != options.is_durable)
-      return fail(errc::invalid_argument,
-                  table + " is already open with another type or durability");
+    if (known.is_durable != options.is_durable)
+      return fail(errc::invalid_argument, table + " is already open with another durability");
     return false;
   }
   if (options.is_durable && !journals_)
@@ -32,7 +31,7 @@ expected<bool> table_catalog::open(const table_options& options) {
   if (tables_.size() >= limits_.tables_max)
     return fail(errc::limit_reached, "the node has reached its limit of "
                                          + std::to_string(limits_.tables_max) + " tables");
-  tables_.emplace(options.name, open_table{options.kind, options.type, options.is_durable, 0});
+  tables_.emplace(options.name, open_table{options.kind, options.is_durable, 0});
   return true;
 }
 

@@ -26,7 +26,7 @@ public:
   explicit table_catalog(std::optional<std::set<std::string>> journals, catalog_limits limits = {});
 
   /// Returns true if the table is new, so the shell constructs its replica. Errors:
-  /// invalid_argument for a bad name, or if the table is open with another kind, type or
+  /// invalid_argument for a bad name, or if the table is open with another kind or
   /// durability; invalid_config for a durable table without a state directory; limit_reached.
   [[nodiscard]] expected<bool> open(const table_options& options);
   /// Notes the bytes of an open table, and returns the most that it may have now. The shell passes
@@ -38,7 +38,6 @@ public:
 private:
   struct open_table {
     table_kind kind;
-    type_tag type;
     bool is_durable;
     std::size_t bytes;
   };

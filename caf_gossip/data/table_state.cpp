@@ -117,8 +117,6 @@ void table_state::insert(const row& item) {
   rows_.insert(item);
   if (kind_ == table_kind::map)
     highest_version_ = std::max(highest_version_, item.stamp);
-  if (item.form == row_form::value)
-    ++values_by_type_[item.tag];
   if (observer_)
     observer_(item.key);
 }
@@ -130,8 +128,6 @@ void table_state::erase(const stored_row& target) {
     if (number <= (found == recorded_.end() ? vector_.at(writer) : found->second))
       removed_.push_back({writer, number - 1, number});
   }
-  if (target.form == row_form::value && --values_by_type_[target.tag] == 0)
-    values_by_type_.erase(target.tag);
   if (observer_ && target.form != row_form::tombstone)
     observer_(target.key());
   rows_.erase(target);
@@ -231,13 +227,6 @@ expected<void> table_state::replay(const delta& content) {
 std::uint64_t table_state::digest() const {
   // In the other kinds, replicas prune their vectors at different times.
   return hash_of({kind_ == table_kind::map ? vector_.digest() : 0, rows_.dots().digest()});
-}
-
-std::size_t table_state::values_not_of(type_tag type) const {
-  std::size_t result = 0;
-  for (const auto& [other, count] : values_by_type_)
-    result += other == type ? 0 : count;
-  return result;
 }
 
 std::vector<const stored_row*> table_state::rows_in(const dot_range& range) const {

@@ -88,8 +88,6 @@ public:
   [[nodiscard]] std::uint64_t expired_through() const { return expired_through_; }
   /// Equal on replicas that have converged.
   [[nodiscard]] std::uint64_t digest() const;
-  /// Returns the number of a map's values that have another type than `type`.
-  [[nodiscard]] std::size_t values_not_of(type_tag type) const;
 
 private:
   [[nodiscard]] std::vector<const stored_row*> rows_in(const dot_range& range) const;
@@ -108,7 +106,6 @@ private:
   version_vector vector_;
   std::uint64_t highest_version_ = 0;
   std::uint64_t expired_through_ = 0;
-  std::map<type_tag, std::size_t> values_by_type_;
 
   /// The own writes above this number form the open batch.
   std::uint64_t sealed_through_ = 0;

@@ -329,21 +329,30 @@ expected<void> membership_coordinator::change_labels(const label_map& set,
     labels[key] = value;
   return detail::format_labels(labels).map([&](std::vector<std::string>&& texts) {
     node_.cfg.labels = std::move(texts);
-    has_unpublished_labels_ = true;
+    has_unpublished_attributes_ = true;
     if (proceed(now))
-      publish_labels();
+      publish_attributes();
   });
+}
+
+void membership_coordinator::announce_tables(time_point now) {
+  node_.has_tables = true;
+  has_unpublished_attributes_ = true;
+  if (proceed(now))
+    publish_attributes();
 }
 
 /// Waits until this node is up, because the record of its admission replaces each version of a
 /// joining record.
-void membership_coordinator::publish_labels() {
-  const auto* own = has_unpublished_labels_ ? table().find(node_.self.id) : nullptr;
+void membership_coordinator::publish_attributes() {
+  const auto* own = has_unpublished_attributes_ ? table().find(node_.self.id) : nullptr;
   if (own == nullptr || own->rec->status != member_status::up || node_.is_declared_dead())
     return;
-  has_unpublished_labels_ = false;
+  has_unpublished_attributes_ = false;
   auto next = *own->rec;
   detail::write_labels(next, node_.cfg.labels);
+  if (node_.has_tables)
+    next.attrs.try_emplace(tables_attribute);
   if (next.attrs == own->rec->attrs)
     return;
   ++next.version;
@@ -1038,7 +1047,7 @@ void membership_coordinator::tick_member() {
   parts_->leaving.tick();
   parts_->seed_beacons.tick();
   parts_->voting.tick();
-  publish_labels();
+  publish_attributes();
 }
 
 void membership_coordinator::tick_probes() {

@@ -91,6 +91,8 @@ public:
   void enable_voting(time_point now);
   /// For a shell that publishes actors, before the first start: makes this node's votes say so.
   void announce_actors();
+  /// Adds `tables_attribute` to this node's record, from now on and in later incarnations.
+  void announce_tables(time_point now);
 
   /// For a shell with durable storage, before the first start: continues with the voters that were
   /// saved last, and reports each change in `membership_outcome::voters_to_save`.
@@ -285,7 +287,7 @@ private:
   void advance(time_point now);
   void tick_member();
   void tick_probes();
-  void publish_labels();
+  void publish_attributes();
   void poll();
   /// Has this node received the roster, or formed a cluster? Clients know what they have polled.
   [[nodiscard]] bool knows_cluster() const { return node_.is<life::client>() || node_.has_roster; }
@@ -301,7 +303,7 @@ private:
   sender_limit newcomers_;
   /// Of the questions that begin or continue one.
   sender_limit comparisons_;
-  bool has_unpublished_labels_ = false;
+  bool has_unpublished_attributes_ = false;
 };
 
 } // namespace caf_gossip

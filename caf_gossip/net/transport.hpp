@@ -35,9 +35,11 @@ enum class inbox : std::uint8_t {
   requests = 2,
   /// Whoever opens streams for actors. Without a reader this node accepts none.
   links = 3,
+  /// The replicated tables.
+  tables = 4,
 };
 
-inline constexpr std::size_t inbox_count = 4;
+inline constexpr std::size_t inbox_count = 5;
 
 /// A frame with its target.
 struct outbound {

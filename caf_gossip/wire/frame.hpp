@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "caf_gossip/base/envelope.hpp"
 #include "caf_gossip/base/errc.hpp"
@@ -42,7 +43,14 @@ struct link_hello {
   friend bool operator==(const link_hello&, const link_hello&) = default;
 };
 
-using payload = std::variant<membership_payload, state_payload, reject, link_hello>;
+/// Carries a message of a replicated table, which the tables' own thread decodes.
+struct table_message {
+  std::vector<std::uint8_t> content;
+
+  friend bool operator==(const table_message&, const table_message&) = default;
+};
+
+using payload = std::variant<membership_payload, state_payload, reject, link_hello, table_message>;
 
 struct frame {
   envelope head;

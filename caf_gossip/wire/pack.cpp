@@ -268,6 +268,10 @@ offset<schema::link_hello> pack(builder& out, const link_hello& what) {
   return schema::Createlink_hello(out, key, what.is_client, introduction, what.features);
 }
 
+offset<schema::table_message> pack(builder& out, const table_message& msg) {
+  return schema::Createtable_message(out, out.CreateVector(msg.content));
+}
+
 // -- frame -----------------------------------------------------------------------------------
 
 struct packed_payload {

@@ -105,6 +105,8 @@ room room_of_parts(const Message& what) {
     result += room_of(what.scope);
   if constexpr (requires { what.wanted; })
     result += room_of(what.wanted);
+  if constexpr (requires { what.content; })
+    result += room_of(what.content);
   return result;
 }
 

@@ -347,6 +347,12 @@ private:
     return read(from.introduction(), attribute_bytes_max, to.introduction);
   }
 
+  static bool read(const schema::table_message& from, table_message& to) {
+    if (const auto* content = from.content())
+      to.content.assign(content->data(), content->data() + content->size());
+    return true;
+  }
+
   // -- frame -------------------------------------------------------------------------------
 
   template <class Plane, class Message, class Table>
@@ -406,6 +412,8 @@ private:
         return read_as<membership_payload, range_response, schema::range_response>(body, to);
       case type::link_hello:
         return read_as<link_hello, link_hello, schema::link_hello>(body, to);
+      case type::table_message:
+        return read_as<table_message, table_message, schema::table_message>(body, to);
     }
     return false;
   }

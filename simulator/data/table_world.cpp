@@ -52,6 +52,7 @@ void table_world::open_table(std::size_t node) {
   for (const auto& record : host.disk)
     if (const auto restored = host.table->restore(record); !restored)
       throw std::logic_error{"a journal cannot be restored: " + restored.error().text};
+  host.table->await_survivors(host.survivors_deadline);
   host.table->set_members(at(node), members_of(node));
   drain(node);
 }

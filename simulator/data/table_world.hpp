@@ -28,6 +28,7 @@ struct table_formats {
 struct table_node {
   member_ref self;
   data::table_options options;
+  time_point survivors_deadline{};
   bool is_running = false;
   /// Null until the table is opened.
   std::unique_ptr<data::replica> table;

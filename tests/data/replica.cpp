@@ -242,20 +242,11 @@ BOOST_AUTO_TEST_CASE(a_slow_disk_refuses_writes_and_a_long_journal_is_compacted)
   BOOST_TEST(put(0, "k") == errc::none);
 }
 
-BOOST_AUTO_TEST_CASE(a_value_of_another_type_is_an_error_and_stays) {
-  world.nodes[1].options.type = 7;
+BOOST_AUTO_TEST_CASE(a_value_keeps_its_type_tag) {
   world.start_all();
-  put(1, "k");
+  BOOST_TEST(code_of(world[1].put(world.at(1), "k", "v", 7)) == errc::none);
   world.run(1s);
-  BOOST_TEST(code_of(world[0].get(world.at(0), "k")) == errc::invalid_state);
   BOOST_TEST(world[0].find(world.at(0), "k").value()->type == 7U);
-  BOOST_TEST(has_finding(world, 0, problem::other_type));
-  BOOST_TEST(put(0, "k", "mine") == errc::invalid_state);
-  world.run(1s);
-  BOOST_TEST(get(1, "k") == "v");
-  BOOST_TEST(world[0].erase(world.at(0), "k").has_value());
-  BOOST_TEST(put(0, "k") == errc::none);
-  BOOST_TEST(world[0].findings(world.at(0)).empty());
 }
 
 BOOST_AUTO_TEST_CASE(a_map_with_a_wrong_clock_reads_but_does_not_write) {

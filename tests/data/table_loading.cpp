@@ -131,7 +131,7 @@ BOOST_AUTO_TEST_CASE(a_sole_seed_without_its_disk_waits_for_survivors) {
   seed.disk.clear();
   seed.side = 1;
   seed.options.members_min = 1;
-  seed.options.survivors_deadline = world.at(0).now + 1250ms;
+  seed.survivors_deadline = world.at(0).now + 1250ms;
   world.start(0);
   world.run(1s);
   BOOST_TEST(code_of(is_revoked(0)) == errc::invalid_state);
@@ -143,7 +143,7 @@ BOOST_AUTO_TEST_CASE(a_sole_seed_without_its_disk_waits_for_survivors) {
 
 BOOST_AUTO_TEST_CASE(a_founder_loads_when_the_wait_for_survivors_ends) {
   world.nodes[0].options.members_min = 1;
-  world.nodes[0].options.survivors_deadline = world.at(0).now + 500ms;
+  world.nodes[0].survivors_deadline = world.at(0).now + 500ms;
   world.start(0);
   world.run(500ms);
   BOOST_TEST(world[0].is_loaded());
@@ -205,13 +205,22 @@ BOOST_AUTO_TEST_CASE(a_table_of_another_kind_is_reported_and_left_alone) {
   BOOST_TEST(code_of(map.restore(world.nodes[0].disk.at(0))) == errc::invalid_argument);
 }
 
+BOOST_AUTO_TEST_CASE(a_lone_replica_with_a_damaged_journal_loads_only_by_force) {
+  data::replica table{options_of(data::table_kind::map), 1};
+  table.report_damage("a wrong checksum");
+  table.set_members({}, {});
+  BOOST_TEST(!table.is_loaded());
+  table.force_load({});
+  BOOST_TEST(table.is_loaded());
+}
+
 BOOST_AUTO_TEST_CASE(the_catalog_refuses_conflicts_and_too_many_tables) {
   auto options = options_of(data::table_kind::map);
   BOOST_TEST(code_of(data::table_catalog{std::nullopt}.open(options)) == errc::invalid_config);
   data::table_catalog catalog{std::set<std::string>{}, {.tables_max = 1}};
   BOOST_TEST(catalog.open(options).value());
   BOOST_TEST(!catalog.open(options).value());
-  options.type = 7;
+  options.is_durable = false;
   BOOST_TEST(code_of(catalog.open(options)) == errc::invalid_argument);
   BOOST_TEST(code_of(catalog.open(options_of(data::table_kind::counters)))
              == errc::invalid_argument);

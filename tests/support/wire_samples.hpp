@@ -234,7 +234,7 @@ inline std::vector<wire_sample> state_samples() {
 inline std::vector<wire_sample> wire_samples() {
   static_assert(std::variant_size_v<membership_payload> == 16, "add samples for the new payload");
   static_assert(std::variant_size_v<state_payload> == 2, "add samples for the new payload");
-  static_assert(std::variant_size_v<wire::payload> == 4, "add samples for the new payload");
+  static_assert(std::variant_size_v<wire::payload> == 5, "add samples for the new payload");
   auto result = membership_samples();
   for (auto& sample : probing_samples())
     result.push_back(std::move(sample));
@@ -253,6 +253,7 @@ inline std::vector<wire_sample> wire_samples() {
   result.push_back({"link_hello_of_client", {sample_head(), hello}});
   hello.features = 0xff;
   result.push_back({"link_hello_features", {sample_head(), hello}});
+  result.push_back({"table_message", {sample_head(), wire::table_message{{0, 1, 0xff}}}});
   return result;
 }
 

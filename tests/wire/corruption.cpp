@@ -93,6 +93,7 @@ struct within_bounds {
   bool operator()(const wire::link_hello& what) const {
     return what.introduction.size() <= attribute_bytes_max;
   }
+  bool operator()(const wire::table_message&) const { return true; }
   bool operator()(const wire::reject& what) const {
     return (*this)(what.reason) && what.text.size() <= 1024;
   }

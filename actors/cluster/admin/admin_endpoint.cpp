@@ -558,7 +558,7 @@ http_response answer_by_route(admin_context& at, const net::http_request& what) 
     result.fields = {{"Allow", std::move(other_methods)}};
     return result;
   }
-  if (at.extensions.empty() && needs_full_library(path))
+  if (!at.has_full_library && needs_full_library(path))
     return error_response(missing_full_library("the route " + std::string{path}).value());
   return problem(404, "unknown path " + std::string{path} + "; see /v1/openapi.json");
 }

@@ -42,6 +42,8 @@ struct admin_sources {
   std::shared_ptr<const supervisor> supervision;
   /// They must outlive the server.
   const extension_list& extensions;
+  /// The node has remote actors and entities.
+  bool has_full_library = false;
 };
 
 /// Returns null if the endpoint has no TLS. Reads no file.

@@ -45,11 +45,17 @@ void run_as_caf_thread(caf::actor_system& sys, const std::function<void()>& body
   sys.thread_terminates();
 }
 
-actor_thread::actor_thread(caf::actor_system& sys)
-    : system_(sys),
-      entrance_(&sys, *this),
-      inside_(&sys),
-      thread_([this] { run_as_caf_thread(system_, [this] { run(); }); }) {}
+actor_thread::actor_thread(caf::actor_system& sys, start_time when)
+    : system_(sys), entrance_(&sys, *this), inside_(&sys) {
+  const std::lock_guard guard{mutex_};
+  if (when == start_time::now)
+    start();
+}
+
+void actor_thread::start() {
+  has_started_ = true;
+  thread_ = std::thread{[this] { run_as_caf_thread(system_, [this] { run(); }); }};
+}
 
 actor_thread::~actor_thread() {
   stop();
@@ -63,6 +69,7 @@ void actor_thread::stop() {
   {
     const std::lock_guard guard{mutex_};
     is_stopped_ = true;
+    has_ended_ |= !has_started_;
     wake();
   }
   if (thread_.joinable())
@@ -74,7 +81,7 @@ void actor_thread::add(caf::resumable* job) {
     const std::lock_guard guard{mutex_};
     if (!has_ended_) {
       jobs_.push_back(job);
-      return wake();
+      return has_started_ ? wake() : start();
     }
   }
   compat::schedule(system_, job);

@@ -6,6 +6,7 @@
 
 #include <condition_variable>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -45,7 +46,10 @@ void run_as_caf_thread(caf::actor_system& sys, const std::function<void()>& body
 /// Thread-safe.
 class actor_thread final : public net::loop_runner {
 public:
-  explicit actor_thread(caf::actor_system& sys);
+  /// A thread that starts with its first job runs no network.
+  enum class start_time : std::uint8_t { now, first_job };
+
+  explicit actor_thread(caf::actor_system& sys, start_time when = start_time::now);
   ~actor_thread() override;
   actor_thread(const actor_thread&) = delete;
   actor_thread& operator=(const actor_thread&) = delete;
@@ -80,6 +84,7 @@ private:
     std::function<void()> what;
   };
 
+  void start();
   void add(caf::resumable* job);
   void run();
   /// Waits for a change, or lets the network work, until then.
@@ -101,6 +106,7 @@ private:
   std::map<caf::actor_id, alarm> alarms_;
   net::event_loop* network_ = nullptr;
   bool is_in_network_ = false;
+  bool has_started_ = false;
   bool is_stopped_ = false;
   bool has_ended_ = false;
   std::thread thread_;

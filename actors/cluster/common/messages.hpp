@@ -63,6 +63,9 @@ struct shut_down_membership {};
 /// Calls `membership_coordinator::enable_voting`.
 struct enable_voting {};
 
+/// Calls `membership_coordinator::announce_tables`.
+struct announce_tables {};
+
 /// Publishes the pending topology now.
 struct flush_topology {};
 
@@ -152,8 +155,8 @@ struct directory_call {
   std::function<void()> what;
 };
 
-/// To the delegate of this node (`cluster_module::set_delegate`). Answered when nothing is lost if
-/// the node leaves, after `stall` without progress, or after about `limit`.
+/// To the node's delegate (`cluster_module::set_delegate`) and table actor. Answered when nothing
+/// is lost if the node leaves, after `stall` without progress, or after about `limit`.
 struct prepare_leave {
   std::chrono::milliseconds limit{};
   std::chrono::milliseconds stall{};
@@ -170,6 +173,7 @@ CAF_GOSSIP_FIELDS(start_membership, self, seeds, mode, members, answers)
 CAF_GOSSIP_FIELDS(shut_down_membership)
 CAF_GOSSIP_FIELDS(enable_voting)
 CAF_GOSSIP_FIELDS(flush_topology)
+CAF_GOSSIP_FIELDS(announce_tables)
 CAF_GOSSIP_FIELDS(leave_cluster)
 CAF_GOSSIP_FIELDS(leave_finished, acknowledged, asked)
 CAF_GOSSIP_FIELDS(run_round)

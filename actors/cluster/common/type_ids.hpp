@@ -6,6 +6,7 @@
 
 #include "actors/cluster/common/messages.hpp"
 #include "caf_gossip/detail/type_ids.hpp"
+#include "caf_gossip/table_messages.hpp"
 #include "caf_gossip/transport_actor.hpp"
 
 namespace caf_gossip {
@@ -34,6 +35,7 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::prepare_leave))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::dismiss_subscribers))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::enable_voting))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::flush_topology))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::announce_tables))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_internal)
 

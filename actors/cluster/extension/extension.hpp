@@ -1,4 +1,4 @@
-/// How remoting and entities attach to the cluster module. Docs: internals/architecture.md.
+/// How tables, remoting and entities attach to the cluster module. Docs: internals/architecture.md.
 #pragma once
 
 #include <chrono>

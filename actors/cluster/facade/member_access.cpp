@@ -6,10 +6,10 @@
 
 #include <caf/actor_system.hpp>
 
+#include "actors/cluster/common/blocking_request.hpp"
 #include "actors/cluster/common/clocks.hpp"
 #include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/facade/blocking_request.hpp"
 #include "actors/cluster/module/config_file.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"

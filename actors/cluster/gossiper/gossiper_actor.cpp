@@ -1,5 +1,6 @@
 #include "actors/cluster/gossiper/gossiper_actor.hpp"
 
+#include <algorithm>
 #include <iostream>
 #include <string>
 #include <utility>
@@ -11,7 +12,6 @@
 
 #include "actors/cluster/common/ending.hpp"
 #include "actors/cluster/common/notify.hpp"
-#include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/net/driver.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 #include "seam/runtime.hpp"
@@ -62,6 +62,7 @@ void gossiper_actor::on_exit() {
   context_.membership = nullptr;
   context_.events = nullptr;
   context_.directory = nullptr;
+  context_.tables = nullptr;
   const auto why = to_caf({errc::network_error, "the gossiper has terminated"});
   for (auto& answer : std::exchange(starting_, {}))
     answer.deliver(why);
@@ -287,14 +288,36 @@ caf::result<void> gossiper_actor::stop() {
 }
 
 template <class... Answer, class Handle, class Message>
-void gossiper_actor::have_done(stop_step step, const Handle& by, milliseconds limit, Message what) {
+void gossiper_actor::request_then(const Handle& by, milliseconds limit, Message what,
+                                  const std::function<void()>& next) {
   compat::request(this, by, limit + answer_grace, what)
-      .then([this, step](const Answer&...) { done(step); },
-            [this, step](caf::error& failure) {
+      .then([next](const Answer&...) { next(); },
+            [this, next](caf::error& failure) {
               if (!stop_error_) // The first error may name lost entity states.
                 stop_error_ = failure;
-              done(step);
+              next();
             });
+}
+
+template <class... Answer, class Handle, class Message>
+void gossiper_actor::have_done(stop_step step, const Handle& by, milliseconds limit, Message what) {
+  request_then<Answer...>(by, limit, std::move(what), [this, step] { done(step); });
+}
+
+/// The tables share the budget of the drain. If that is used up, they get as long as a flush.
+void gossiper_actor::hand_over(const shutdown_budget& budget) {
+  const auto stall = context_.state->node().may_await_peers() ? budget.stall : milliseconds{};
+  const auto hand_over_tables = [=, this, drain_end = clock().now() + budget.drain] {
+    if (!context_.tables)
+      return done(stop_step::hand_over);
+    const auto rest = std::chrono::floor<milliseconds>(drain_end - clock().now());
+    const auto limit = std::max(budget.flush, std::min(stall, rest));
+    have_done(stop_step::hand_over, context_.tables, limit, prepare_leave{limit, limit});
+  };
+  if (!context_.directory)
+    return hand_over_tables();
+  request_then(context_.directory, budget.drain, prepare_leave{budget.drain, stall},
+               hand_over_tables);
 }
 
 void gossiper_actor::take(stop_step step) {
@@ -304,12 +327,8 @@ void gossiper_actor::take(stop_step step) {
     case stop_step::none:
     case stop_step::announce:
       return;
-    case stop_step::hand_over: {
-      if (!context_.directory)
-        return done(step);
-      const auto stall = context_.state->node().may_await_peers() ? budget.stall : milliseconds{};
-      return have_done(step, context_.directory, budget.drain, prepare_leave{budget.drain, stall});
-    }
+    case stop_step::hand_over:
+      return hand_over(budget);
     case stop_step::leave:
       return have_done<leave_finished>(step, context_.membership, budget.leave, leave_cluster{});
     case stop_step::shut_down:

@@ -34,6 +34,7 @@
 #include "actors/cluster/membership/membership_coordinator_actor.hpp"
 #include "actors/cluster/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/config.hpp"
+#include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/planes/node_core.hpp"
 
@@ -62,6 +63,8 @@ struct gossiper_context {
   caf::actor directory;
   std::shared_ptr<actor_thread> thread = nullptr;
   std::shared_ptr<supervisor> supervision = std::make_shared<supervisor>();
+  /// Gets `prepare_leave` after `directory`, whose drain may still write. May be nobody.
+  caf::actor tables = nullptr;
 };
 
 class gossiper_actor : public in_turn<gossiper_actor_handle::base> {
@@ -85,9 +88,14 @@ private:
   void start_failed(const caf::error& why);
   caf::result<void> stop();
   void take(stop_step step);
+  void hand_over(const shutdown_budget& budget);
   /// Has another actor do a step. The stop goes on if that fails, and reports it in the end.
   template <class... Answer, class Handle, class Message>
   void have_done(stop_step step, const Handle& by, milliseconds limit, Message what);
+  /// The same for a part of a step, after which it calls `next`.
+  template <class... Answer, class Handle, class Message>
+  void request_then(const Handle& by, milliseconds limit, Message what,
+                    const std::function<void()>& next);
   void done(stop_step step);
   void stopped();
   void report_leave(const expected<void>& result);

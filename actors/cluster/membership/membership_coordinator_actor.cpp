@@ -113,6 +113,7 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
         });
       },
       [](const directory_call& call) { call.what(); },
+      [this](announce_tables) { drive_after(&membership_coordinator::announce_tables); },
   };
 }
 

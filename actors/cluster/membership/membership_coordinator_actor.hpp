@@ -32,7 +32,7 @@ using membership_actor_handle = membership_coordinator_handle::extend<
     compat::signature<frames_arrived>, compat::signature<run_round>, compat::signature<core_tick>,
     compat::signature<enable_voting>, compat::signature<flush_topology>,
     compat::signature<remove_voter>, compat::signature<change_labels>,
-    compat::signature<directory_call>>;
+    compat::signature<directory_call>, compat::signature<announce_tables>>;
 
 /// How the voters get into the state directory.
 struct voter_storage {

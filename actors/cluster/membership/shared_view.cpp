@@ -8,6 +8,7 @@
 namespace caf_gossip {
 
 void shared_view::update(membership_snapshot now, const std::vector<member_view>& changed) {
+  const auto mode = now.mode;
   {
     const std::lock_guard guard{mutex_};
     if (changed.empty() && now == summary_)
@@ -22,6 +23,8 @@ void shared_view::update(membership_snapshot now, const std::vector<member_view>
     summary_ = std::move(now);
     snapshot_.reset();
   }
+  if (listener_)
+    listener_(mode);
   changed_.notify_all();
 }
 

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
@@ -30,6 +31,10 @@ namespace caf_gossip {
 class shared_view {
 public:
   using snapshot_ptr = std::shared_ptr<const membership_snapshot>;
+
+  /// Before the node starts. The membership actor calls `listener` after each change of the summary
+  /// or a member, outside the lock.
+  void on_change(std::function<void(node_mode)> listener) { listener_ = std::move(listener); }
 
   // -- for the membership actor -----------------------------------------------------------------
 
@@ -92,6 +97,7 @@ public:
             std::chrono::milliseconds limit) const;
 
 private:
+  std::function<void(node_mode)> listener_;
   mutable std::mutex mutex_;
   mutable std::condition_variable changed_;
   membership_snapshot summary_;

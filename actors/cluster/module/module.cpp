@@ -27,6 +27,7 @@
 #include "actors/cluster/module/node_actor.hpp"
 #include "actors/cluster/module/options.hpp"
 #include "actors/cluster/module/settings_audit.hpp"
+#include "actors/cluster/tables/table_extension.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/incarnation.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
@@ -171,6 +172,7 @@ cluster_module::cluster_module(caf::actor_system& sys, module_factory made_by)
       counter_(std::make_shared<actor_counter>()) {
   if (factory_.add_extensions)
     factory_.add_extensions(*this, extensions_);
+  has_full_library_ = !extensions_.empty();
 }
 
 cluster_module* cluster_module::of(caf::actor_system& sys) {
@@ -178,7 +180,7 @@ cluster_module* cluster_module::of(caf::actor_system& sys) {
 }
 
 void cluster_module::init(caf::actor_system_config& cfg) {
-  auto audited = audit_settings(cfg, process_command_line(), !extensions_.empty());
+  auto audited = audit_settings(cfg, process_command_line(), has_full_library_);
   settings_ = std::move(audited.settings);
   bind(cfg, settings_ ? settings_->gossip_actor_name : gossiper_factory_name);
   for (const auto& warning : audited.warnings)
@@ -264,6 +266,7 @@ void cluster_module::spawn_actors(const config& cfg) {
                             membership_, view_, network_);
     add(finder);
   }
+  auto table_actor = add_tables(cfg);
   for (const auto& layer : extensions_)
     layer->start();
   if (!delegate_)
@@ -271,7 +274,7 @@ void cluster_module::spawn_actors(const config& cfg) {
   gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
       gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
                        incarnations(last.incarnation), last.members, state_, counter_, delegate_,
-                       node_thread_, supervisor_});
+                       node_thread_, supervisor_, std::move(table_actor)});
   supervise_core_actors();
   if (saved_)
     add(spawn_blocking(system_, state_saver, saved_, view_, stream_, keys_));
@@ -285,6 +288,17 @@ void cluster_module::spawn_actors(const config& cfg) {
   if (!risks.empty() || !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty()
       || !cfg.security_nodes_file.empty() || admin_certificate_)
     add(system_.spawn<caf::hidden>(security_watch, std::move(risks), reload, stream_));
+}
+
+caf::actor cluster_module::add_tables(const config& cfg) {
+  auto folder = saved_ ? std::shared_ptr<const state_folder>{saved_, &saved_->folder()} : nullptr;
+  auto tables = std::make_unique<table_extension>(
+      system_, table_extension::node_parts{cfg, network_, view_, membership_, std::move(folder)});
+  const auto actors = tables->take_actors();
+  for (const auto& actor : actors)
+    add(actor);
+  extensions_.insert(extensions_.begin(), std::move(tables));
+  return actors.front();
 }
 
 /// A node stops as a whole: gracefully while its gossiper runs, and otherwise like a crash.
@@ -316,8 +330,9 @@ void cluster_module::supervise_core_actors() {
 }
 
 void cluster_module::open_admin(const config& cfg) {
-  admin_ = open_admin_endpoint(system_, cfg, {state_, counter_, view_, supervisor_, extensions_},
-                               admin_certificate_, service_thread_);
+  admin_ = open_admin_endpoint(
+      system_, cfg, {state_, counter_, view_, supervisor_, extensions_, has_full_library_},
+      admin_certificate_, service_thread_);
   if (!admin_ && cfg.log_file.empty())
     std::cerr << "caf_gossip: running without the admin endpoint: " << admin_.error().text << '\n';
   if (!admin_)

@@ -160,6 +160,8 @@ private:
   void recall_last_run();
   void open_keys();
   void spawn_actors(const config& cfg);
+  /// Returns the table actor.
+  caf::actor add_tables(const config& cfg);
   void supervise_core_actors();
   void open_admin(const config& cfg);
   void open_log(const config& cfg);
@@ -205,7 +207,9 @@ private:
   gossiper_actor_handle gossiper_;
   node_actor_handle node_actor_;
   const std::shared_ptr<supervisor> supervisor_ = std::make_shared<supervisor>();
+  /// With valid settings, the replicated tables come first.
   extension_list extensions_;
+  bool has_full_library_ = false;
   caf::actor delegate_;
   std::shared_ptr<net::https_certificate> admin_certificate_;
   expected<admin_endpoint> admin_;

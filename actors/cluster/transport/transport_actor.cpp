@@ -17,9 +17,11 @@ namespace {
 /// A receiver drops an invalid frame without telling the sender.
 expected<void> check_frame(const wire::frame& frame) {
   constexpr std::size_t flatbuffer_bytes_max = INT32_MAX;
-  if (std::holds_alternative<wire::link_hello>(frame.body))
-    return fail(errc::invalid_argument, "link_hello is reserved for actor connections; expected a "
-                                        "membership payload, a state payload or a reject");
+  if (std::holds_alternative<wire::link_hello>(frame.body)
+      || std::holds_alternative<wire::table_message>(frame.body))
+    return fail(errc::invalid_argument,
+                "link_hello and table_message are reserved for the library; expected a "
+                "membership payload, a state payload or a reject");
   const auto bytes = wire::encode(frame, flatbuffer_bytes_max);
   if (!bytes)
     return fail(errc::send_failed, bytes.error().text);

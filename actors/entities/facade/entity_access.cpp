@@ -4,7 +4,7 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/facade/blocking_request.hpp"
+#include "actors/cluster/common/blocking_request.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/loss_command.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"

@@ -419,6 +419,8 @@ constexpr setting settings_table[] = {
      from_to(1024, 4'000'000'000), limits},
     {"state-message-bytes-max", &config::state_message_bytes_max, "State size per gossip message",
      from_to(2176, 768.0 * kibibyte), limits},
+    {"table-bytes-max", &config::table_bytes_max, "Size of all replicated tables",
+     from_to(1024, 768U << 20U), limits},
     {"quarantine-max", &config::quarantine_max, "Quarantine entries", from_to(1, 1'000'000),
      limits},
     {"tombstones-max", &config::tombstones_max, "Tombstones of dead and removed members",

@@ -25,6 +25,8 @@ namespace caf_gossip {
 inline constexpr const char* roles_attribute = "roles";
 /// The attribute with the zone of a member (`gossip.zone`).
 inline constexpr const char* zone_attribute = "zone";
+/// The empty attribute of a member that has opened a replicated table, or has a journal of one.
+inline constexpr const char* tables_attribute = "tables";
 
 /// Free texts that a node says about itself (role, zone, version, ...).
 using attributes = std::map<std::string, std::string>;

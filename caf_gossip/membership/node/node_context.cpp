@@ -81,6 +81,8 @@ record node_context::new_record() const {
   if (!cfg.zone.empty())
     result.attrs.emplace(zone_attribute, cfg.zone);
   detail::write_labels(result, cfg.labels);
+  if (has_tables)
+    result.attrs.try_emplace(tables_attribute);
   if (cfg.bootstrap_expect > 1)
     result.attrs.emplace(detail::bootstrap_stage::attribute,
                          detail::bootstrap_stage::awaits_members);

@@ -121,6 +121,8 @@ struct node_context : plane_context<membership_outcome, membership_metrics> {
   node_life life;
   /// Does this node know the whole cluster? If not, it admits nobody.
   bool has_roster = false;
+  /// This node's record has `tables_attribute`.
+  bool has_tables = false;
   member_registry members;
   member_trust trust;
 

@@ -36,16 +36,18 @@ void bootstrap::observe(const membership_message& message) {
 }
 
 duration bootstrap::survivor_wait() const {
-  const auto& cfg = node_.cfg;
+  return survivor_wait_of(node_.cfg, node_.self.address, joins_.has_seeds());
+}
+
+duration survivor_wait_of(const config& cfg, const authority& self, bool has_seeds) {
   // No survivor knows a port that the kernel has just chosen.
-  const bool is_unknown = cfg.port == 0 && cfg.advertise.empty() && !joins_.has_seeds();
+  const bool is_unknown = cfg.port == 0 && cfg.advertise.empty() && !has_seeds;
   if (is_unknown || cfg.bootstrap_expect == 1)
     return {};
   const duration two_beacons = cfg.join_retry_min * 5 / 2;
   // On a network, the first packet to a new host can wait a second for the next ARP request.
-  return is_loopback(node_.self.address.host)
-             ? two_beacons
-             : std::max<duration>(two_beacons, cfg.reconnect_interval * 5 / 4);
+  return is_loopback(self.host) ? two_beacons
+                                : std::max<duration>(two_beacons, cfg.reconnect_interval * 5 / 4);
 }
 
 time_point bootstrap::survivor_deadline(std::uint64_t oldest_incarnation) const {

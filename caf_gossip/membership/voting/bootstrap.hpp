@@ -17,6 +17,9 @@
 
 namespace caf_gossip::detail {
 
+/// How long a node that has formed a cluster waits for the members of an older one to find it.
+[[nodiscard]] duration survivor_wait_of(const config& cfg, const authority& self, bool has_seeds);
+
 class bootstrap final : public protocol {
 public:
   bootstrap(node_context& node, joining& joins, seed_beacons& beacons)

@@ -28,7 +28,8 @@ bool needs_proof(const wire::frame& what) {
   if (const auto* membership = std::get_if<membership_payload>(&what.body))
     return !kind_of(*membership).is_for_joining
            && !is_leave_announcement(*membership, what.head.sender.id);
-  return std::holds_alternative<state_payload>(what.body);
+  return std::holds_alternative<state_payload>(what.body)
+         || std::holds_alternative<wire::table_message>(what.body);
 }
 
 } // namespace

@@ -17,12 +17,13 @@
 namespace caf_gossip::net {
 
 /// Which of the two cores has sent a frame, or gets it. Refusals belong to the membership, because
-/// joining nodes wait for them. Streams for actors must not take the places of its probes.
+/// joining nodes wait for them. Streams for actors and tables must not displace its probes.
 enum class plane : std::uint8_t { membership, state };
 
 [[nodiscard]] inline plane plane_of(const wire::frame& what) {
   const bool can_wait = std::holds_alternative<state_payload>(what.body)
-                        || std::holds_alternative<wire::link_hello>(what.body);
+                        || std::holds_alternative<wire::link_hello>(what.body)
+                        || std::holds_alternative<wire::table_message>(what.body);
   return can_wait ? plane::state : plane::membership;
 }
 

@@ -81,6 +81,8 @@ reception queue_accounting::classify(const wire::frame& what, const std::string&
     whose = inbox::state;
   else if (std::holds_alternative<wire::link_hello>(what.body))
     whose = inbox::links;
+  else if (std::holds_alternative<wire::table_message>(what.body))
+    whose = inbox::tables;
   return {is_ours ? action::deliver : action::ignore, whose};
 }
 

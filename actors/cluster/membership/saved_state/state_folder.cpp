@@ -19,9 +19,6 @@ namespace fs = std::filesystem;
 
 constexpr mode_t owner_only = 0600;
 
-/// Nobody writes more than this here, so a larger file is not ours.
-constexpr std::size_t file_bytes_max = 1U << 20U;
-
 auto refuse(errc code, const fs::path& what, const char* action, int why) {
   return fail(code, "'" + what.string() + "' cannot be " + action + ": " + std::strerror(why));
 }
@@ -59,14 +56,14 @@ state_folder::file::~file() {
     ::close(number);
 }
 
-expected<std::string> state_folder::read(std::string_view name) const {
+expected<std::string> state_folder::read(std::string_view name, std::size_t bytes_max) const {
   const auto path = path_ / name;
   const file from{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (from.number < 0 && errno == ENOENT)
     return std::string{};
   std::string result;
   std::array<char, 4096> part{};
-  while (from.number >= 0 && result.size() <= file_bytes_max) {
+  while (from.number >= 0 && result.size() <= bytes_max) {
     const auto size = ::read(from.number, part.data(), part.size());
     if (size == 0)
       return result;
@@ -74,7 +71,7 @@ expected<std::string> state_folder::read(std::string_view name) const {
       break;
     result.append(part.data(), size < 0 ? 0 : static_cast<std::size_t>(size));
   }
-  return refuse(errc::invalid_state, path, "read", result.size() > file_bytes_max ? EFBIG : errno);
+  return refuse(errc::invalid_state, path, "read", result.size() > bytes_max ? EFBIG : errno);
 }
 
 expected<void> state_folder::write(std::string_view name, std::string_view text) const {
@@ -82,8 +79,11 @@ expected<void> state_folder::write(std::string_view name, std::string_view text)
   const auto next = path_ / std::string{name}.append(".new");
   {
     const file to{::open(next.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, owner_only)};
-    if (to.number < 0 || !write_all(to.number, text) || ::fsync(to.number) != 0)
-      return refuse(errc::invalid_state, next, "written", errno);
+    if (to.number < 0 || !write_all(to.number, text) || ::fsync(to.number) != 0) {
+      const int failure = errno;
+      ::unlink(next.c_str()); // A partial file would keep a full disk full.
+      return refuse(errc::invalid_state, next, "written", failure);
+    }
   }
   if (::rename(next.c_str(), path.c_str()) != 0)
     return refuse(errc::invalid_state, path, "replaced", errno);
@@ -91,6 +91,14 @@ expected<void> state_folder::write(std::string_view name, std::string_view text)
   const file folder{::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (folder.number < 0 || ::fsync(folder.number) != 0)
     return refuse(errc::invalid_state, path_, "written", errno);
+  return {};
+}
+
+expected<void> state_folder::append(std::string_view name, std::string_view text) const {
+  const auto path = path_ / name;
+  const file to{::open(path.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC)};
+  if (to.number < 0 || !write_all(to.number, text) || ::fdatasync(to.number) != 0)
+    return refuse(errc::invalid_state, path, "written", errno);
   return {};
 }
 

@@ -1,6 +1,7 @@
 /// A folder that belongs to one process at a time, with files that are either old or new.
 #pragma once
 
+#include <cstddef>
 #include <filesystem>
 #include <string>
 #include <string_view>
@@ -18,17 +19,24 @@ inline constexpr std::string_view lock_file_name = "lock";
 class state_folder {
 public:
   static constexpr int set_aside_max = 100;
+  /// Only journals are larger.
+  static constexpr std::size_t file_bytes_max = 1U << 20U;
 
   /// Makes the folder if there is none, for its owner only, and keeps it for this object. Errors:
   /// invalid_state if another one has it; invalid_config if it cannot be used, with the reason.
   static expected<state_folder> open(const std::filesystem::path& where);
 
   /// Returns the text of a file, an empty one if there is none. Errors: invalid_state.
-  [[nodiscard]] expected<std::string> read(std::string_view name) const;
+  [[nodiscard]] expected<std::string> read(std::string_view name,
+                                           std::size_t bytes_max = file_bytes_max) const;
 
   /// Replaces a file. After a crash at any moment it has the old text or the new one. Errors:
   /// invalid_state; the old text stands then.
   expected<void> write(std::string_view name, std::string_view text) const;
+
+  /// Appends to a file that exists, and syncs it. Errors: invalid_state; the file may then end with
+  /// a part of the text.
+  expected<void> append(std::string_view name, std::string_view text) const;
 
   /// Gives a file that is of no use the ending ".unusable", so that nothing is lost. Earlier ones
   /// get numbers; the last number is used again.

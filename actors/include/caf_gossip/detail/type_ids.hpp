@@ -26,6 +26,7 @@ inline constexpr caf::type_id_t end_type_id = first_type_id + 256;
 struct actor_down;
 struct actor_statistics;
 struct actor_up;
+struct add_count;
 struct agreement_changed;
 struct apply_topology;
 struct authority;
@@ -33,6 +34,8 @@ struct await_actor;
 struct await_agreement;
 struct await_converged;
 struct await_joined;
+struct await_loaded;
+struct await_stored;
 struct bind_transport;
 struct block_member;
 struct blocked_view;
@@ -53,9 +56,11 @@ struct entity_key_page;
 struct entity_state_unreadable;
 struct entity_states_lost;
 struct entries_changed;
+struct erase_row;
 struct event_page;
 struct event_stats;
 struct found_member;
+struct found_rows;
 struct get_actor_statistics;
 struct get_blocked;
 struct get_event_stats;
@@ -72,6 +77,7 @@ struct get_merged_map_entry;
 struct get_node_status;
 struct get_oldest;
 struct get_quarantine;
+struct get_rows;
 struct get_settings;
 struct get_state;
 struct get_state_metrics;
@@ -81,6 +87,7 @@ struct gossip_send_failed;
 struct gossip_update;
 struct gossiper_status;
 struct heard_member;
+struct insert_until;
 struct join_member;
 struct join_refused;
 struct join_through;
@@ -104,6 +111,7 @@ struct node_down;
 struct node_status;
 struct oldest_changed;
 struct publish_actor;
+struct put_row;
 struct quarantine_cleared;
 struct quarantine_member;
 struct quarantine_view;
@@ -117,6 +125,7 @@ struct remove_voter;
 struct replay_events;
 struct retry_after;
 struct returned_message;
+struct rows_changed;
 struct security_warning;
 struct seen_changed;
 struct self_declared_dead;
@@ -138,6 +147,7 @@ struct stop_gossip;
 struct stop_transport;
 struct subscribe_batches;
 struct subscribe_events;
+struct subscribe_rows;
 struct subscribe_state;
 struct tombstones_forgotten;
 struct topology_apply_failed;
@@ -146,6 +156,7 @@ struct transition_refused;
 struct unblock_member;
 struct unsubscribe_events;
 struct unsubscribe_key;
+struct unsubscribe_rows;
 struct unsubscribe_state;
 struct unwatch_agreement;
 struct unwatch_names;
@@ -266,6 +277,17 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::await_agreement))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::agreement_changed))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::found_member))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::member_state_value))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::put_row))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::erase_row))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::insert_until))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::add_count))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::get_rows))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::found_rows))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::await_loaded))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::await_stored))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::subscribe_rows))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::unsubscribe_rows))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::rows_changed))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::labels_changed))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::oldest_changed))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::member_list))
