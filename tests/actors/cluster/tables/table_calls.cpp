@@ -225,7 +225,7 @@ BOOST_AUTO_TEST_CASE(values_convert_to_text_and_back) {
 BOOST_AUTO_TEST_CASE(the_format_of_values_never_changes) {
   const auto value = table_value::of(std::pair{std::string{"on"}, std::vector<std::int16_t>{7}});
   BOOST_TEST(value.value().bytes == std::string("\2on\1\0\7", 6));
-  BOOST_TEST(value.value().fingerprint == 0U);
+  BOOST_TEST(value.value().fingerprint == 7381399800906297085U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
