@@ -23,6 +23,7 @@ gossiper::gossiper(const config& cfg, std::uint64_t seed, unix_clock clock,
       broadcasts_(node_, exchange_),
       transfer_(node_, exchange_, seed + 1),
       resume_(node_, exchange_),
+      removal_(node_, resume_, transfer_),
       retry_(node_, exchange_),
       repair_(node_, exchange_),
       host_repair_(node_, exchange_),
@@ -34,8 +35,8 @@ gossiper::gossiper(const config& cfg, std::uint64_t seed, unix_clock clock,
 template <class Self, class Call>
 void gossiper::each_protocol(Self& of, const Call& call) {
   const auto each = [&call](auto&... all) { (call(all), ...); };
-  each(of.liveness_, of.exchange_, of.broadcasts_, of.transfer_, of.resume_, of.retry_, of.repair_,
-       of.host_repair_, of.zones_, of.mirror_, of.pending_);
+  each(of.liveness_, of.exchange_, of.broadcasts_, of.transfer_, of.resume_, of.removal_, of.retry_,
+       of.repair_, of.host_repair_, of.zones_, of.mirror_, of.pending_);
 }
 
 // -- lifecycle ------------------------------------------------------------------------------------
@@ -61,8 +62,7 @@ void gossiper::set_self(const member_ref& self, time_point now) {
     return;
   // What the old incarnation has received may have been removed meanwhile: it is received again.
   for (const auto& who : peers()) {
-    resume_.retain(who.id);
-    transfer_.await_again(node_.store.forget(who.id));
+    removal_.remove(who.id, member_removal::reason::rejoin);
     node_.store.admit(who.id, who.incarnation);
   }
   node_.store.set_incarnation(self.incarnation);
@@ -130,7 +130,9 @@ void gossiper::tick(time_point now) {
     if (is_running() && !is_client())
       retry_.round_sent();
   }
+  removal_.tick();
   resume_.tick();
+  merge_resumed();
   retry_.tick();
   transfer_.tick();
 }
@@ -190,7 +192,7 @@ void gossiper::changed(const peer_change& what) {
   each_protocol(*this, [&](auto& one) { one.changed(what); });
   const auto& [id, incarnation, address] = what.who;
   if (what.how == peer_change::removed) {
-    node_.forget(id);
+    removal_.remove(id, member_removal::reason::member_gone);
   } else if (what.how == peer_change::added) {
     node_.store.admit(id, incarnation);
     if (const auto early = pending_.take(id, incarnation))
@@ -463,14 +465,21 @@ void gossiper::answered(std::uint64_t token, const gossip_response& what, time_p
   continue_leave();
 }
 
+void gossiper::merge_resumed() {
+  if (const auto slice = resume_.take_slice()) {
+    const auto& [owner, entries, prefix] = *slice;
+    merge_member(owner, entries, exchange_.source_of(owner).source, forwarding::none);
+    if (prefix > 0)
+      node_.store.add_held(node_.store.owner_hash(owner), {0, prefix});
+  }
+}
+
 void gossiper::merge_response(const delta_exchange::ended_request& ended,
                               const gossip_response& response) {
   const auto& [peer, source, watermark] = ended.to;
   if (ended.asked == question::resume) {
-    if (const auto resumed = resume_.answered(peer.id, response)) {
-      merge_member(peer.id, resumed->entries, source, forwarding::none);
-      node_.store.add_held(node_.store.owner_hash(peer.id), {0, resumed->prefix});
-    }
+    resume_.answered(peer.id, response);
+    merge_resumed();
   } else if (response.state) {
     const bool is_page = ended.asked == question::page || ended.asked == question::retry;
     const auto accepted = merge(*response.state, source,
@@ -551,6 +560,7 @@ std::uint64_t gossiper::merge(const gossip_state& remote, std::uint32_t source,
 
 void gossiper::merge_member(const node_id& id, const gossip_member_state& remote,
                             std::uint32_t source, forwarding forwarded) {
+  removal_.entries_received(id, remote);
   broadcasts_.entries_received(id, remote);
   std::vector<gossip_update> updates;
   const auto* last = node_.store.find(id, heartbeat_key);
@@ -561,7 +571,8 @@ void gossiper::merge_member(const node_id& id, const gossip_member_state& remote
     if (update.key == heartbeat_key && update.value == heartbeat)
       continue; // it only says that its member lives
     const auto stored = stored_key_of(update);
-    update.was_absent = update.was_absent && !transfer_.awaits(id, stored);
+    if (transfer_.entry_accepted(id, stored)) // No update has reported its removal.
+      update.was_absent = false;
     host_repair_.entry_changed(stored);
     if (forwarded == forwarding::of_library && is_user_entry(stored))
       broadcasts_.direct_entry_received();

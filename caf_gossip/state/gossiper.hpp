@@ -7,6 +7,7 @@
 /// - exchange: deltas to peers in rounds, until they have acknowledged everything
 /// - transfer: the state of all members to a node that has just come
 /// - resume: only the difference to the entries that a node had before a rejoin
+/// - removal: the entries of a member that is gone, in slices
 /// - retry: the entries that this node has refused, when it may have room for them
 /// - repair: comparison with peers whose stores stay different
 /// - zones: digests instead of deltas to peers in other zones
@@ -37,6 +38,7 @@
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/state/exchange/delta_exchange.hpp"
 #include "caf_gossip/state/exchange/first_transfer.hpp"
+#include "caf_gossip/state/exchange/member_removal.hpp"
 #include "caf_gossip/state/exchange/pending_states.hpp"
 #include "caf_gossip/state/exchange/state_broadcaster.hpp"
 #include "caf_gossip/state/exchange/state_resume.hpp"
@@ -303,6 +305,7 @@ private:
   std::uint64_t merge(const gossip_state& remote, std::uint32_t source, forwarding forwarded);
   void merge_member(const node_id& id, const gossip_member_state& remote, std::uint32_t source,
                     forwarding forwarded);
+  void merge_resumed();
   void merge_response(const delta_exchange::ended_request& ended, const gossip_response& response);
 
   state_context node_;
@@ -311,6 +314,7 @@ private:
   state_broadcaster broadcasts_;
   first_transfer transfer_;
   state_resume resume_;
+  member_removal removal_;
   refusal_retry retry_;
   state_repair repair_;
   detail::host_entry_repair host_repair_;

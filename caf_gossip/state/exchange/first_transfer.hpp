@@ -46,13 +46,13 @@ public:
   /// The peers are those of the whole cluster now.
   void members_known();
   void changed(const peer_change& what) override;
-  /// The incarnation before had received this, as `state_store::forget` has returned it. After 10
+  /// The incarnation before had received this, as `state_store::sweep` has returned it. After 10
   /// s, and not while the transfer runs, the part of it that has not come again is reported as
   /// removed.
   void await_again(std::vector<gossip_update> had);
-  /// Is this one of these entries? No update has reported its removal.
-  [[nodiscard]] bool awaits(const node_id& owner, const std::string& stored_key) const {
-    return !had_.empty() && had_.contains({owner, stored_key});
+  /// An entry was accepted. Returns whether it was awaited again.
+  [[nodiscard]] bool entry_accepted(const node_id& owner, const std::string& stored_key) {
+    return !had_.empty() && had_.erase({owner, stored_key}) > 0;
   }
   void restart() override;
   void clear() override;

@@ -26,16 +26,24 @@ void state_resume::retain(const node_id& id) {
     bytes += retained.bytes;
   const auto prefix = prefix_of(store.held_of(store.owner_hash(id)).ranges);
   if (prefix > 0 && bytes <= node_.cfg.state_bytes_max / share)
-    copies_.emplace(id, copy{store.incarnation_of(id),
-                             {store.entries_of(id), prefix},
-                             store.bytes_of(id),
-                             node_.now + retention});
+    copies_.emplace(
+        id, copy{store.incarnation_of(id), {}, prefix, store.bytes_of(id), node_.now + retention});
+  update_context();
+}
+
+/// An entry that a page has brought is newer, and stays.
+void state_resume::fill(const node_id& id, gossip_member_state entries, bool is_last) {
+  const auto found = copies_.find(id);
+  if (found == copies_.end() || !found->second.is_filling)
+    return;
+  auto& retained = found->second;
+  while (!entries.empty())
+    retained.entries.insert(retained.entries.end(), entries.extract(entries.begin()));
+  retained.is_filling = !is_last;
 }
 
 void state_resume::changed(const peer_change& change) {
   const auto& id = change.who.id;
-  if (change.how == peer_change::removed)
-    retain(id);
   const auto found = copies_.find(id);
   if (found != copies_.end() && change.how == peer_change::added)
     start(found->second);
@@ -49,6 +57,7 @@ void state_resume::restart() {
   incarnations_.push_back(node_.self.incarnation);
   if (incarnations_.size() > incarnations_max)
     incarnations_.pop_front();
+  std::erase_if(copies_, [](const auto& item) { return item.second.is_merging; });
   for (auto& [id, retained] : copies_)
     if (node_.store.has_member(id))
       start(retained);
@@ -88,7 +97,7 @@ void state_resume::tick() {
     return;
   std::erase_if(copies_, [this](const auto& item) { return item.second.expires_at <= node_.now; });
   for (auto& [id, retained] : copies_)
-    if (retained.due <= node_.now)
+    if (retained.due <= node_.now && !retained.is_merging)
       ask(id, retained);
   update_context();
 }
@@ -97,7 +106,7 @@ void state_resume::ask(const node_id& id, copy& retained) {
   if (!exchange_.is_free(id))
     return failed(id);
   retained.due = never;
-  state_summary summary{{{node_.store.owner_hash(id), 0, ranges_up_to(retained.state.prefix)}}};
+  state_summary summary{{{node_.store.owner_hash(id), 0, ranges_up_to(retained.prefix)}}};
   summary.retained_incarnation = retained.incarnation;
   exchange_.send_fetch(id, retained.after, std::move(summary), delta_exchange::question::resume);
 }
@@ -111,31 +120,52 @@ void state_resume::failed(const node_id& id) {
   retained.pause = back_off{.most = duration{node_.cfg.gossip_interval} / 2}.after(retained.pause);
 }
 
-std::optional<state_resume::resumed_state> state_resume::answered(const node_id& id,
-                                                                  const gossip_response& response) {
+void state_resume::answered(const node_id& id, const gossip_response& response) {
   auto item = copies_.extract(id);
   update_context();
   if (item.empty() || !response.page || !response.summary
       || response.summary->retained_incarnation != item.mapped().incarnation)
-    return std::nullopt;
+    return;
   auto& retained = item.mapped();
   if (!retained.owner_prefix)
     retained.owner_prefix = prefix_of(response.summary->held, node_.store.owner_hash(id));
   if (response.state && response.state->members.contains(id))
     for (const auto& [key, entry] : response.state->members.at(id).entries) {
       retained.bytes += entry_bytes(key, entry.value);
-      retained.state.entries.insert_or_assign(key, entry);
+      retained.entries.insert_or_assign(key, entry);
     }
-  const auto& next = response.page->next;
-  if (!next)
-    return resumed_state{std::move(retained.state.entries), *retained.owner_prefix};
-  // The owner may have replaced each retained entry.
-  if (next->key > retained.after.key && retained.bytes / 2 <= node_.cfg.state_member_bytes_max) {
+  if (const auto& next = response.page->next; !next) {
+    retained.is_merging = true;
+    retained.due = node_.now;
+    retained.expires_at = node_.now + retention;
+    copies_.insert(std::move(item));
+  } else if (next->key > retained.after.key
+             // The owner may have replaced each retained entry.
+             && retained.bytes / 2 <= node_.cfg.state_member_bytes_max) {
     retained.after = *next;
     ask(id, copies_.insert(std::move(item)).position->second);
+  }
+  update_context();
+}
+
+std::optional<state_resume::resumed_slice> state_resume::take_slice() {
+  std::optional<resumed_slice> slice;
+  for (auto& [id, retained] : copies_) {
+    if (!retained.is_merging || retained.due > node_.now)
+      continue;
+    retained.due = node_.now + slice_pause;
+    if (slice || retained.is_filling)
+      continue;
+    slice = {id, {}};
+    while (!retained.entries.empty() && slice->entries.size() < entries_per_slice)
+      slice->entries.insert(slice->entries.end(),
+                            retained.entries.extract(retained.entries.begin()));
+  }
+  if (slice && copies_.at(slice->owner).entries.empty()) {
+    slice->prefix = *copies_.extract(slice->owner).mapped().owner_prefix;
     update_context();
   }
-  return std::nullopt;
+  return slice;
 }
 
 gossip_response state_resume::answer(const node_id& id, const gossip_request& request) const {

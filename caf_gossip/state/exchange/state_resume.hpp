@@ -3,7 +3,7 @@
 /// When a node deletes the many entries of a member, it retains a copy that no reader or peer sees.
 /// If that member becomes a peer again, the node asks it for the writes after the retained prefix.
 /// The owner agrees if it is still the same process, and still has the tombstones since then.
-/// The entries enter the store after the last page, so a removed key does not return.
+/// The entries enter the store in slices after the last page, so a removed key does not return.
 ///
 /// A copy is *resuming* while its owner is a peer. Invariant: `state_context::is_resuming` is true
 /// exactly while some copy is resuming. Each copy is dropped within `retention`.
@@ -36,23 +36,26 @@ public:
 
   state_resume(state_context& node, delta_exchange& exchange) : node_(node), exchange_(exchange) {}
 
-  /// Call it before the store forgets a member.
+  /// Call it before the store detaches a member, and then `fill` with each swept part.
   void retain(const node_id& id);
+  void fill(const node_id& id, gossip_member_state entries, bool is_last);
   void changed(const peer_change& change) override;
   void restart() override;
   void clear() override;
   void tick();
   [[nodiscard]] time_point next_deadline() const override;
 
-  /// The entries of an owner, and the sequence number up to which they are complete.
-  struct resumed_state {
+  struct resumed_slice {
+    node_id owner;
     gossip_member_state entries;
+    /// In the last slice, the sequence number up to which the entries are complete; else 0.
     std::uint64_t prefix = 0;
   };
 
-  /// Takes a response whose entries were not merged. Returns the result after the last page.
-  [[nodiscard]] std::optional<resumed_state> answered(const node_id& id,
-                                                      const gossip_response& response);
+  /// Takes a response whose entries were not merged.
+  void answered(const node_id& id, const gossip_response& response);
+  /// Returns the next entries to merge, if any are due.
+  [[nodiscard]] std::optional<resumed_slice> take_slice();
   void failed(const node_id& id);
   /// Responds to a request with `retained_incarnation`.
   [[nodiscard]] gossip_response answer(const node_id& id, const gossip_request& request) const;
@@ -60,11 +63,17 @@ public:
 private:
   struct copy {
     std::uint64_t incarnation = 0;
-    resumed_state state;
+    gossip_member_state entries;
+    /// The entries are complete up to this sequence number.
+    std::uint64_t prefix = 0;
     std::size_t bytes = 0;
     time_point expires_at{};
     bool is_resuming = false;
-    /// Of the next request; `never` while one is pending, and unless it is resuming.
+    /// The store has not swept all entries yet.
+    bool is_filling = true;
+    /// The last page has arrived.
+    bool is_merging = false;
+    /// Of the next request or slice; `never` while a request is pending, and unless it is resuming.
     time_point due = never;
     duration pause{};
     state_position after{};

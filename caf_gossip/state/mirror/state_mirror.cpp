@@ -36,7 +36,8 @@ void state_mirror::set_members(const std::vector<member_ref>& members) {
       kept.insert(who.id);
   for (const auto& id : node_.store.members())
     if (!kept.contains(id))
-      node_.forget(id);
+      for (auto& removal : node_.store.forget(id))
+        node_.emit(std::move(removal));
   for (const auto& who : members)
     if (!node_.store.has_member(who.id))
       node_.store.admit(who.id, who.incarnation);

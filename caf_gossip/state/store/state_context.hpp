@@ -1,6 +1,8 @@
 /// What the protocols of the key/value plane have in common: the store, and where their effects go.
 #pragma once
 
+#include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -18,6 +20,10 @@
 #include "caf_gossip/state/store/state_store.hpp"
 
 namespace caf_gossip {
+
+/// Work on all entries of a member proceeds in slices of some milliseconds, with this pause.
+inline constexpr std::size_t entries_per_slice = 4096;
+inline constexpr duration slice_pause = std::chrono::milliseconds{1};
 
 /// A request to send. The shell reports the answer, or the failure, with its token.
 struct state_outbound {
@@ -62,12 +68,6 @@ struct state_context : plane_context<gossiper_outcome, state_metrics> {
   bool is_paging = false;
   /// Retained entries are being brought up to date (state_resume.hpp).
   bool is_resuming = false;
-
-  /// Deletes what a member has published, and reports it as removed.
-  void forget(const node_id& id) {
-    for (auto& gone : store.forget(id))
-      emit(std::move(gone));
-  }
 };
 
 /// What has changed about one peer. An incarnation is removed before the next one is added.

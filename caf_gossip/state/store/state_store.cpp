@@ -45,6 +45,7 @@ void state_store::set_incarnation(std::uint64_t incarnation) {
 
 void state_store::clear() {
   members_.clear();
+  detached_.clear();
   by_hash_.clear();
   self_ = nullptr;
   own_log_.clear();
@@ -71,21 +72,77 @@ std::vector<gossip_update> state_store::forget(const node_id& id) {
   const auto found = members_.find(id);
   if (found == members_.end() || &found->second == self_)
     return {};
-  std::vector<gossip_update> gone;
-  read_updates(found->second, {}, true, gone);
-  auto& entries = found->second.entries;
-  for (auto i = entries.begin(); i != entries.end();)
-    i = erase(i);
-  drop_hash(found->second);
+  detach(id);
+  return sweep(id, std::numeric_limits<std::size_t>::max()).removals;
+}
+
+void state_store::detach(const node_id& id) {
+  assert(has_member(id) && id != self() && !detached_.contains(id));
+  auto& owner = detached_.insert(members_.extract(id)).position->second;
+  auto others = owner.entries.size();
+  for (const auto key : {heartbeat_key, gracefully_left_key}) // `owner.bytes` may omit these.
+    if (const auto found = owner.entries.find(key); found != owner.entries.end()) {
+      account(*found, false);
+      --others;
+    }
+  all_.entries -= others;
+  all_.bytes -= owner.bytes;
+  all_.hash -= owner.sum;
+  drop_hash(owner);
   refusals_.erase(id);
-  members_.erase(found);
-  ++revision_;
-  for (auto& what : gone) {
-    what.value.clear();
-    what.removed = true;
-    what.revision = revision_;
+  owner.detached_at = ++revision_;
+}
+
+swept_entries state_store::sweep(const node_id& id, std::size_t count) {
+  auto& owner = detached_.at(id);
+  swept_entries result;
+  result.removals.reserve(std::min(count, owner.entries.size()));
+  for (auto next = owner.entries.begin(); next != owner.entries.end() && count > 0; --count)
+    next = sweep_entry(next, result);
+  finish_sweep(owner, result);
+  return result;
+}
+
+/// A plain key goes before the entries of its map, on which its liveness depends.
+swept_entries state_store::sweep_keys(const node_id& id, const gossip_member_state& later) {
+  auto& owner = detached_.at(id);
+  swept_entries result;
+  for (const auto& [key, entry] : later) {
+    if (const auto plain = owner.entries.find(split(key).key); plain != owner.entries.end())
+      (void)sweep_entry(plain, result);
+    for (auto next = owner.entries.lower_bound(key);
+         next != owner.entries.end() && is_under(next->first, key, false);)
+      next = sweep_entry(next, result);
   }
-  return gone;
+  finish_sweep(owner, result);
+  return result;
+}
+
+state_store::entry_map::iterator state_store::sweep_entry(entry_map::iterator entry,
+                                                          swept_entries& result) {
+  auto& owner = *entry->second.owner;
+  auto& kv = entry->second.kv;
+  auto value = std::exchange(kv.value, {});
+  if (is_live(*entry)) {
+    const milliseconds accepted_at{kv.local_timestamp_unix_milliseconds};
+    auto& removal = result.removals.emplace_back(update_of(*entry, unix_time{accepted_at}));
+    removal.removed = true;
+    removal.revision = owner.detached_at;
+    record_change(*entry, true);
+  }
+  unlist(*entry);
+  kv.value = std::move(value);
+  const auto next = std::next(entry);
+  if (auto node = owner.entries.extract(entry); !node.mapped().is_heartbeat)
+    result.entries.emplace_hint(result.entries.end(), std::move(node.key()),
+                                std::move(node.mapped().kv));
+  return next;
+}
+
+void state_store::finish_sweep(const member& owner, swept_entries& result) {
+  result.is_last = owner.entries.empty();
+  if (result.is_last)
+    detached_.erase(detached_.find(owner.id));
 }
 
 void state_store::set_hash(member& of, std::uint64_t incarnation) {
@@ -335,14 +392,6 @@ std::vector<held_writes> state_store::held_of_lacking(const delta_target& target
   return result;
 }
 
-gossip_member_state state_store::entries_of(const node_id& id) const {
-  gossip_member_state result;
-  for (const auto& [key, place] : members_.at(id).entries)
-    if (!place.is_heartbeat)
-      result.emplace_hint(result.end(), key, place.kv);
-  return result;
-}
-
 std::optional<gossip_update> state_store::drop(const node_id& id, const std::string& stored_key) {
   if (find_stored(id, stored_key) == nullptr)
     return std::nullopt;
@@ -550,6 +599,8 @@ void state_store::collect(std::uint64_t acknowledged_by_all, time_point now) {
       continue;
     const auto* what = own_log_.at(number) != nullptr ? own_log_.at(number) : log_.at(number);
     auto& owner = *what->second.owner;
+    if (owner.detached_at != 0)
+      continue;
     owner.collected = std::max(owner.collected, what->second.kv.sequence_number);
     erase(owner.entries.find(what->first));
   }

@@ -224,6 +224,15 @@ struct merge_counts {
   std::uint64_t refused = 0;
 };
 
+/// Entries of a detached member that the store has deleted.
+struct swept_entries {
+  /// The live entries, as removed and without a time.
+  std::vector<gossip_update> removals;
+  /// With tombstones, and without the heartbeat.
+  gossip_member_state entries;
+  bool is_last = false;
+};
+
 class state_store {
 public:
   state_store(const state_limits& limits, unix_clock clock,
@@ -242,6 +251,14 @@ public:
   /// Removes a member with all its entries. Returns its live entries as removed, without a time.
   /// Does nothing for this node itself.
   std::vector<gossip_update> forget(const node_id& id);
+
+  /// `forget` in steps. This one hides another member's entries, whatever their number, from all
+  /// readers, peers and limits. Sweep until `is_last` before the same id is detached again.
+  void detach(const node_id& id);
+  /// Deletes up to `count` entries of a detached member.
+  [[nodiscard]] swept_entries sweep(const node_id& id, std::size_t count);
+  /// Deletes those of its entries that these later entries would replace.
+  [[nodiscard]] swept_entries sweep_keys(const node_id& id, const gossip_member_state& later);
 
   // -- entries of this node (stored keys, see key.hpp) ------------------------------------------
 
@@ -285,8 +302,6 @@ public:
   /// first, up to `count` owners.
   [[nodiscard]] std::vector<held_writes> held_of_lacking(const delta_target& target,
                                                          std::size_t count) const;
-  /// Returns the entries of a known member, with tombstones and without its heartbeat.
-  [[nodiscard]] gossip_member_state entries_of(const node_id& id) const;
   [[nodiscard]] std::size_t bytes_of(const node_id& id) const { return members_.at(id).bytes; }
   /// Returns the highest sequence number of this node's tombstones that it has forgotten.
   [[nodiscard]] std::uint64_t own_collected() const { return self_->collected; }
@@ -443,6 +458,8 @@ private:
     std::uint64_t highest = 0;
     /// Only for another member. Invariant: no range reaches beyond `highest`.
     sequence_ranges held{};
+    /// The revision of `detach`; 0 for a member. The logs list its entries until they are swept.
+    std::uint64_t detached_at = 0;
   };
 
   [[nodiscard]] static std::vector<const gossip_member_state::value_type*>
@@ -494,6 +511,8 @@ private:
                                const gossip_key_value& what) const;
   /// `is_visible` is false if the entry itself stays the same for readers.
   void record_change(const item& entry, bool is_visible);
+  entry_map::iterator sweep_entry(entry_map::iterator entry, swept_entries& result);
+  void finish_sweep(const member& owner, swept_entries& result);
   void drop_map(member& owner, entry_map::iterator plain);
   entry_map::iterator erase(entry_map::iterator which);
   void account(const item& what, bool added);
@@ -524,6 +543,7 @@ private:
   unix_clock clock_;
   std::shared_ptr<const node_signatures> signatures_;
   std::map<node_id, member> members_;
+  std::map<node_id, member> detached_;
   std::multimap<std::uint64_t, const member*> by_hash_;
   member* self_ = nullptr;
   arrival_log<item> own_log_;
@@ -587,7 +607,7 @@ public:
 
   /// May the peer lack this entry of a log? False for a gap.
   [[nodiscard]] bool is_lacking(const item* what) const {
-    return what != nullptr && is_for(*what->second.owner)
+    return what != nullptr && what->second.owner->detached_at == 0 && is_for(*what->second.owner)
            && (what->second.source == 0 || what->second.source != target_.source)
            && !(target_.omits_implied_heartbeats && what->second.was_implied)
            && !(target_.omits_host_entries && !what->second.kv.removed

@@ -56,6 +56,31 @@ BOOST_AUTO_TEST_CASE(bound_a_value, *description("S5.1.4")) {
   BOOST_TEST(refused() == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(admit_100_000_entries_and_their_turnover_by_default) {
+  constexpr std::uint64_t users = 100'000;
+  const auto key_of = [](std::uint64_t user) { // 22 bytes within the map
+    return map_entry_key("online", "user-" + std::to_string(10'000'000'000'000'000U + user));
+  };
+  one_store writer{store_limits({})};
+  writer.sut.open("b");
+  writer.sut.set_incarnation(1);
+  for (std::uint64_t user = 0; user < 2 * users; ++user) {
+    if (user >= users)
+      writer.sut.remove_own(key_of(user - users), writer.now);
+    if (!writer.sut.set_own(key_of(user), byte_buffer(71), writer.now))
+      BOOST_FAIL("refused user " << user);
+  }
+  BOOST_TEST((writer.sut.own_keys() == users && writer.sut.tombstones() == users));
+  one_store reader{store_limits({})};
+  node_id cursor;
+  for (state_delta delta; delta.up_to < writer.sut.revision();) {
+    delta = writer.sut.delta_for({"a", 0, delta.up_to}, message_limits({}), cursor);
+    reader.merge("b", delta.state.members.at("b").entries);
+  }
+  BOOST_TEST(reader.sut.refusals().empty());
+  BOOST_TEST(reader.sut.entries() == 2 * users);
+}
+
 BOOST_AUTO_TEST_CASE(bound_the_keys_of_a_member) {
   BOOST_REQUIRE(sut.set_state("1", {}, now));
   BOOST_REQUIRE(sut.set_map_state("m", "x", {}, now));

@@ -106,9 +106,9 @@ BOOST_AUTO_TEST_CASE(reports_each_accepted_entry_once,
   const event_stamp stamp{0, clock.at(now)};
   const auto revision = sut.revision();
   const std::vector<gossip_update> all{
-      {stamp, "b", "map", "x", bytes("w"), 7, false, revision - 2, 1},
-      {stamp, "b", "k", {}, bytes("v"), 8, false, revision - 1, 1},
-      {stamp, "b", "x", {}, {}, 9, true, revision, 1},
+      {stamp, "b", "map", "x", bytes("w"), 7, false, revision - 2, 1, true},
+      {stamp, "b", "k", {}, bytes("v"), 8, false, revision - 1, 1, true},
+      {stamp, "b", "x", {}, {}, 9, true, revision, 1, true},
   };
   BOOST_TEST(updates == all, "in the order of the writes");
   BOOST_TEST(merge("b", remote).empty(), "idempotent");
