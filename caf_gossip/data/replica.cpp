@@ -67,8 +67,10 @@ expected<std::optional<entry>> replica::find(moment at, std::string_view key) co
   return check_read(at, options().kind).map([&] { return find_entry(state(), key, at.wall); });
 }
 
-expected<entry_page> replica::list(moment at, scan_cursor from) const {
-  return check_read(at, options().kind).map([&] { return list_entries(state(), from, at.wall); });
+expected<entry_page> replica::list(moment at, scan_cursor from, const entry_filter& filter) const {
+  return check_read(at, options().kind).map([&] {
+    return list_entries(state(), from, at.wall, filter);
+  });
 }
 
 // -- writes ---------------------------------------------------------------------------------------

@@ -53,7 +53,8 @@ public:
   /// Of any kind.
   [[nodiscard]] expected<std::optional<entry>> find(moment at, std::string_view key) const;
   /// Starts at 0. The table may change between two pages.
-  [[nodiscard]] expected<entry_page> list(moment at, scan_cursor from) const;
+  [[nodiscard]] expected<entry_page> list(moment at, scan_cursor from,
+                                          const entry_filter& filter = {}) const;
 
   // -- writes -------------------------------------------------------------------------------------
   // These change no outcome, but may make `next_deadline` earlier.

@@ -238,17 +238,19 @@ std::optional<entry> find_entry(const table_state& state, std::string_view key, 
   return result;
 }
 
-entry_page list_entries(const table_state& state, scan_cursor from, unix_time wall) {
+entry_page list_entries(const table_state& state, scan_cursor from, unix_time wall,
+                        const entry_filter& filter) {
   entry_page result{{}, std::min(from, scan_end)};
   std::size_t bytes = 0;
   const dot_index::visitor add = [&](const stored_row& item) {
     bytes += footprint(item.view());
-    if (state.rows().find(item.key()) != &item)
+    if (!item.key().starts_with(filter.prefix) || state.rows().find(item.key()) != &item)
       return;
     if (auto found = find_entry(state, item.key(), wall))
       result.entries.push_back(std::move(*found));
   };
-  while (result.next < scan_end && bytes < entry_page_bytes)
+  while (result.next < scan_end && bytes < entry_page_bytes
+         && result.entries.size() < filter.entries_max)
     result.next = state.rows().scan(result.next, add);
   return result;
 }

@@ -36,6 +36,13 @@ struct entry_page {
   scan_cursor next = scan_end;
 };
 
+/// Narrows a page of a listing.
+struct entry_filter {
+  std::string_view prefix{};
+  /// The page ends with the hash bucket that reaches this number, so it may have a few more.
+  std::size_t entries_max = SIZE_MAX;
+};
+
 /// A page of a listing or a subscription ends with the key that reaches this footprint.
 inline constexpr std::size_t entry_page_bytes = std::size_t{256} << 10U;
 
@@ -50,7 +57,8 @@ inline constexpr std::size_t entry_page_bytes = std::size_t{256} << 10U;
                                      unix_time wall);
 [[nodiscard]] std::optional<entry> find_entry(const table_state& state, std::string_view key,
                                               unix_time wall);
-[[nodiscard]] entry_page list_entries(const table_state& state, scan_cursor from, unix_time wall);
+[[nodiscard]] entry_page list_entries(const table_state& state, scan_cursor from, unix_time wall,
+                                      const entry_filter& filter = {});
 
 // -- writes ---------------------------------------------------------------------------------------
 // Errors: invalid_argument, limit_reached. Nothing has changed then.

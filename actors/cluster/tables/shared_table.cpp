@@ -110,8 +110,11 @@ expected<std::optional<table_row>> shared_table::find(std::string_view key) {
       });
 }
 
-expected<shared_table::row_page> shared_table::list(data::scan_cursor from) {
-  return call([&](data::replica& replica, data::moment at) { return replica.list(at, from); })
+expected<shared_table::row_page> shared_table::list(data::scan_cursor from,
+                                                    const data::entry_filter& filter) {
+  return call([&](data::replica& replica, data::moment at) {
+           return replica.list(at, from, filter);
+         })
       .map([](data::entry_page&& page) {
         return row_page{to_rows(std::move(page.entries)), page.next};
       });

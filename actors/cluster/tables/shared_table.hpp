@@ -57,7 +57,8 @@ public:
     std::vector<table_row> rows;
     data::scan_cursor next = data::scan_end;
   };
-  [[nodiscard]] expected<row_page> list(data::scan_cursor from);
+  [[nodiscard]] expected<row_page> list(data::scan_cursor from,
+                                        const data::entry_filter& filter = {});
 
   /// Returns what `call(replica, moment)` returns, which is an `expected`.
   template <class Call, class Result = std::invoke_result_t<Call, data::replica&, data::moment>>
