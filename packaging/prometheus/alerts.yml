@@ -43,6 +43,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} receives messages that it cannot decrypt"
           description: "A node has an outdated keyring, or an unauthenticated peer connects to the gossip port."
+      - alert: GossipTableNotReady
+        expr: caf_gossip_table_ready == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Table {{ $labels.table }} is unreadable or stale on {{ $labels.instance }}"
+          description: "The table waits for other members or lacks room, or the clock is wrong. Run `gossipctl data` on that host."
+      - alert: GossipTableUnhealthy
+        expr: caf_gossip_table_problems > 0 and caf_gossip_table_ready == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Table {{ $labels.table }} has a problem on {{ $labels.instance }}"
+          description: "The table is full, its journal has failed, or a member has a wrong clock or another kind of table. Run `gossipctl data` on that host."
+      - alert: GossipTableCallsRefused
+        expr: increase(caf_gossip_table_calls_refused_total[3m]) > 0
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "Table {{ $labels.table }} keeps refusing calls on {{ $labels.instance }}"
+          description: "Calls meet a limit, or a value of another type. `gossipctl doctor` has the last error."
       - alert: GossipStoreUnavailable
         expr: >-
           caf_gossip_entities_store_failing > 0 or caf_gossip_store_blocked_seconds > 5

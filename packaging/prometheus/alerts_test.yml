@@ -188,3 +188,20 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 11m
         exp_samples: []
+  - name: lasting faults of tables fire, and a start or a single refusal does not
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_table_ready{job="c", instance="a", table="unloaded"}', values: "0x20"}
+      - {series: 'caf_gossip_table_problems{job="c", instance="a", table="unloaded"}', values: "1x20"}
+      - {series: 'caf_gossip_table_ready{job="c", instance="a", table="full"}', values: "1x20"}
+      - {series: 'caf_gossip_table_problems{job="c", instance="a", table="full"}', values: "1x20"}
+      - {series: 'caf_gossip_table_calls_refused_total{job="c", instance="a", table="full"}', values: "0+5x20"}
+      - {series: 'caf_gossip_table_ready{job="c", instance="a", table="starting"}', values: "1x10 0"}
+      - {series: 'caf_gossip_table_calls_refused_total{job="c", instance="a", table="starting"}', values: "0x8 1x11"}
+    promql_expr_test:
+      - expr: count by (alertname, table) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="GossipTableNotReady", table="unloaded"}', value: 1}
+          - {labels: '{alertname="GossipTableUnhealthy", table="full"}', value: 1}
+          - {labels: '{alertname="GossipTableCallsRefused", table="full"}', value: 1}

@@ -29,6 +29,12 @@ const std::map<std::string, std::string> function_of{
     {"GET /v1/state/", "get_state"},
     {"PUT /v1/state/", "set_state"},
     {"DELETE /v1/state/", "remove_state"},
+    {"GET /v1/data", ""},
+    {"GET /v1/data/", "rows"},
+    {"PUT /v1/data/", "put"}, // or insert
+    {"POST /v1/data/", "add"},
+    {"DELETE /v1/data/", "erase"},
+    {"POST /v1/force-load/", ""},
     {"GET /v1/actors", "get_state"},
     {"GET /v1/entities", "get_merged_map_state"},
     {"GET /v1/entities/", "list_entities"},
@@ -179,13 +185,16 @@ BOOST_AUTO_TEST_CASE(each_request_has_its_function) {
   functions.merge(functions_in("member_access.hpp"));
   functions.merge(functions_in("state_access.hpp"));
   BOOST_REQUIRE(functions.size() > 40U);
+  const auto table_functions = functions_in("replicated_data.hpp");
   names used;
   host node{{{"admin-address", caf::config_value{"127.0.0.1:0"}}}};
   for (const auto& one : cluster_module::of(node.sys())->admin()->routes) {
     const auto request = std::string{one.method} + " " + std::string{one.path};
     BOOST_REQUIRE_MESSAGE(function_of.contains(request), request << " is not in this list");
     const auto& function = function_of.at(request);
-    BOOST_TEST((function.empty() || functions.contains(function)), request);
+    BOOST_TEST(
+        (function.empty() || functions.contains(function) || table_functions.contains(function)),
+        request);
     used.insert(function);
   }
   for (const auto& one : functions)

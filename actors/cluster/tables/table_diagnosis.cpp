@@ -33,12 +33,12 @@ std::optional<finding> refusal_finding(const refusal_log& log, doctor_window<std
   const auto recent = count - window.baseline_for(count, is_poll);
   if (recent == 0)
     return std::nullopt;
-  return finding{(recent == 1
-                      ? "a call of the program has failed: "
-                      : std::to_string(recent) + " calls of the program have failed, last: ")
-                     + last.text,
-                 last.code == errc::limit_reached ? "see the limits of replicated tables"
-                                                  : "correct the program or its input"};
+  return finding{
+      (recent == 1 ? "a call has failed: " : std::to_string(recent) + " calls have failed, last: ")
+          + last.text,
+      last.code == errc::limit_reached
+          ? "stay below that limit; gossip.table-bytes-max sets the size of all tables"
+          : "correct the program or its input"};
 }
 
 } // namespace
@@ -52,9 +52,9 @@ finding describe_finding(const shared_table& table, const data::finding& found) 
   switch (found.cause) {
     case data::problem::not_loaded:
       return says("is not loaded",
-                  "wait, or start the missing members; to accept the loss of their rows, run: "
-                  "gossipctl data force-load "
-                      + name);
+                  "wait, or start the missing members; to do without their rows, run `gossipctl "
+                  "data force-load "
+                      + (name.starts_with('-') ? "-- " + name : name) + "`");
     case data::problem::no_room:
       return says("lacks rows of other members", table_limit_advice);
     case data::problem::at_limit:

@@ -1,5 +1,6 @@
 #include "actors/cluster/tables/table_metrics.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 #include <vector>
@@ -15,6 +16,7 @@ struct table_sample {
   std::string table;
   data::table_statistics counted;
   bool is_ready = false;
+  std::size_t problems = 0;
   std::uint64_t calls_refused = 0;
 };
 
@@ -35,18 +37,18 @@ void write_table_metrics(std::string& text, const table_registry& registry,
   using statistics = data::table_statistics;
   std::vector<table_sample> samples;
   for (const auto& table : registry.tables())
-    samples.push_back({table->options().name, table->with([](data::replica& replica, data::moment) {
-                         return replica.statistics();
-                       }),
-                       !table->obstacle(), table->refusals().read().count});
-  if (samples.empty())
-    return;
+    samples.push_back(table->with([&](data::replica& replica, data::moment at) {
+      return table_sample{replica.options().name, replica.statistics(), replica.is_ready(at),
+                          replica.findings(at).size(), table->refusals().read().count};
+    }));
   const auto write = [&](std::string_view field, std::string_view help, auto member) {
     write_table_family(text, samples, field, help,
                        [&](const table_sample& sample) { return sample.counted.*member; });
   };
   write_table_family(text, samples, "ready", "whether the table is loaded and up to date",
                      [](const table_sample& sample) { return sample.is_ready ? 1 : 0; });
+  write_table_family(text, samples, "problems", "lasting problems, which gossipctl doctor explains",
+                     [](const table_sample& sample) { return sample.problems; });
   write("rows", "rows, with tombstones and counter cells", &statistics::rows);
   write("bytes", "size that counts against table-bytes-max", &statistics::bytes);
   write("replicas", "members that have the table", &statistics::replicas);

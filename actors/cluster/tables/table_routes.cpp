@@ -28,6 +28,7 @@ using namespace route_support;
 constexpr std::uint32_t default_timeout_seconds = 5;
 /// A waiting request occupies one of the endpoint's threads.
 constexpr std::uint32_t timeout_seconds_max = 60;
+constexpr std::uint32_t page_rows_max = 5000;
 /// The last millisecond of the year 9999, which every client can show.
 constexpr std::uint64_t expiry_max = 253'402'300'799'999;
 
@@ -121,108 +122,147 @@ json describe_table(shared_table& table) {
 }
 
 expected<http_response> get_one(const table_request& request, const std::string& key) {
-  return request.table.find(key).and_then([&](const auto& row) -> expected<http_response> {
+  auto& table = request.table;
+  return table.find(key).and_then([&](const auto& row) -> expected<http_response> {
     if (!row)
-      return fail(errc::state_not_found, "the table " + in_quotes(request.table.options().name)
-                                             + " has no key " + in_quotes(key));
-    return json_answer(describe_row(request.table, *row));
+      return fail(errc::state_not_found,
+                  "the table " + in_quotes(table.options().name) + " has no key " + in_quotes(key));
+    const auto result = describe_row(table, *row);
+    if (result.contains("error")) // `doctor` itself decodes only a part of a large table.
+      (void)table.refused(
+          {errc::invalid_argument, "key " + in_quotes(key) + ": " + result.value("error", "")});
+    return json_answer(result);
   });
 }
 
-expected<http_response> get(const table_request& request) {
+expected<http_response> get_page(const table_request& request) {
   const auto& parameters = request.parameters;
-  if (parameters.contains("key"))
-    return parameters.size() == 1
-               ? get_one(request, parameters.at("key"))
-               : fail(errc::invalid_argument, "'key' selects one row; expected no other parameter");
+  const auto limit = request.number("limit", 1, page_rows_max);
+  if (!limit)
+    return tl::unexpected{limit.error()};
   data::scan_cursor cursor = 0;
   if (const auto after = parameters.find("after");
-      after != parameters.end() && !after->second.empty() && !parse_whole(after->second, cursor))
+      after != parameters.end() && !after->second.empty()
+      && (!parse_whole(after->second, cursor) || cursor >= data::scan_end))
     return invalid_parameter(parameters, "after", "the 'next' of the previous page");
   const auto prefix = parameters.contains("prefix") ? parameters.at("prefix") : "";
+  const std::size_t rows_max = limit->value_or(page_rows_max);
   json rows = json::array();
-  // The table's lock is free between pages, so a search for a rare prefix holds up no call.
-  for (std::size_t bytes = 0; cursor < data::scan_end && bytes < data::entry_page_bytes / 2;) {
-    const auto page = request.table.list(cursor);
+  // The table's lock is free between its pages, so a search for a rare prefix holds up no call.
+  for (std::size_t bytes = 0;
+       cursor < data::scan_end && rows.size() < rows_max && bytes < data::entry_page_bytes;) {
+    const auto page = request.table.list(cursor, {prefix, rows_max - rows.size()});
     if (!page)
       return tl::unexpected{page.error()};
-    for (const auto& row : page->rows)
-      if (row.key.starts_with(prefix)) {
-        rows.push_back(describe_row(request.table, row));
-        bytes += data::row_overhead_bytes + row.key.size() + row.value.bytes.size();
-      }
+    for (const auto& row : page->rows) {
+      rows.push_back(describe_row(request.table, row));
+      bytes += row.key.size() + row.value.bytes.size();
+    }
     cursor = page->next;
   }
-  return json_answer(
-      {{"rows", std::move(rows)}, {"next", cursor < data::scan_end ? std::to_string(cursor) : ""}});
+  return json_answer({{"rows", std::move(rows)},
+                      {"next", cursor < data::scan_end ? json(std::to_string(cursor)) : json{}}});
 }
 
-expected<void> put(const table_request& request, const std::string& key) {
-  auto& table = request.table;
-  const auto expiry = request.expiry();
-  if (!expiry)
-    return tl::unexpected{expiry.error()};
-  const auto refuse = [&](const std::string& reason) {
-    return tl::unexpected{table.named({errc::invalid_argument, reason})};
-  };
-  switch (table.options().kind) {
+expected<http_response> get(const table_request& request) {
+  if (!request.parameters.contains("key"))
+    return get_page(request);
+  if (request.parameters.size() > 1)
+    return fail(errc::invalid_argument, "'key' selects one row; expected no other parameter");
+  return get_one(request, request.parameters.at("key"));
+}
+
+/// A mistaken request is no finding, so it does not reach the table.
+tl::unexpected<error> refuse(const table_request& request, const std::string& reason) {
+  return tl::unexpected{request.table.named({errc::invalid_argument, reason})};
+}
+
+tl::unexpected<error> refuse_for_kind(const table_request& request) {
+  switch (request.table.options().kind) {
     case data::table_kind::map:
-      if (*expiry)
-        return refuse("the rows of a map do not expire; expected no 'ttl' or 'expires'");
-      if (const auto value = table.format().parse(request.body))
-        return table.put(key, *value);
-      else
-        return refuse("invalid value " + in_quotes(request.body) + "; " + value.error().text);
+      return refuse(request, "it is a map; expected a value to put, without an expiry, or a key "
+                             "to erase");
     case data::table_kind::expiring_set:
-      if (!*expiry || !request.body.empty())
-        return refuse("an expiring set has no values; expected 'ttl' or 'expires', and no body");
-      return table.insert(key, **expiry);
+      return refuse(request, "it is an expiring set, whose keys only time removes; expected a key "
+                             "to insert, with an expiry and without a value");
     case data::table_kind::counters:
       break;
   }
-  return refuse("counters cannot be set; expected an addition");
+  return refuse(request, "it has counters, which only time lowers; expected an amount to add");
 }
 
-expected<void> add(const table_request& request, const std::string& key) {
+expected<http_response> no_content(const expected<void>& result) {
+  return result.map([] { return done({}); });
+}
+
+expected<http_response> put(const table_request& request, const std::string& key) {
+  auto& table = request.table;
+  const auto kind = table.options().kind;
+  const auto expiry = request.expiry();
+  if (!expiry)
+    return tl::unexpected{expiry.error()};
+  if (kind == data::table_kind::expiring_set && *expiry && request.body.empty())
+    return no_content(table.insert(key, **expiry));
+  if (kind != data::table_kind::map || *expiry)
+    return refuse_for_kind(request);
+  const auto value = table.format().parse(request.body);
+  if (!value)
+    return refuse(request, "invalid value " + in_quotes(request.body) + "; " + value.error().text);
+  return no_content(table.put(key, *value));
+}
+
+expected<http_response> add(const table_request& request, const std::string& key) {
+  if (request.table.options().kind != data::table_kind::counters)
+    return refuse_for_kind(request);
+  // An amount in the body would otherwise count as 1.
+  if (!request.body.empty())
+    return refuse(request, "expected the amount in the parameter 'amount', and no body");
   return request.number("amount", 1, UINT64_MAX).and_then([&](const auto& amount) {
     return request.expiry().and_then([&](const auto& expiry) {
-      return request.table.add(key, amount.value_or(1), expiry).map([](std::uint64_t) {});
+      return request.table.add(key, amount.value_or(1), expiry).map([&](std::uint64_t total) {
+        return json_answer(describe_row(request.table, {.key = key, .total = total}));
+      });
     });
   });
 }
 
-expected<void> erase(const table_request& request, const std::string& key) {
+expected<http_response> erase(const table_request& request, const std::string& key) {
   if (request.table.options().kind != data::table_kind::map)
-    return tl::unexpected{request.table.named(
-        {errc::invalid_argument, "only the rows of a map can be erased; the others only expire"})};
-  return request.table.erase(key);
+    return refuse_for_kind(request);
+  return no_content(request.table.erase(key));
 }
 
 /// Checks all parameters before it writes, and then waits until the write is stored.
-template <expected<void> (&Write)(const table_request&, const std::string&)>
+template <expected<http_response> (&Write)(const table_request&, const std::string&)>
 expected<http_response> write_and_wait(const table_request& request) {
   const auto members = request.number("members", 0, UINT32_MAX);
   const auto timeout = request.number("timeout", 1, timeout_seconds_max);
   if (!members || !timeout)
     return tl::unexpected{members ? timeout.error() : members.error()};
-  if (auto written = request.key().and_then([&](const auto& key) { return Write(request, key); });
-      !written || *members == 0U)
-    return done(written);
-  const await_stored wait{request.table.options().name,
-                          static_cast<std::uint32_t>(members->value_or(0)),
-                          std::chrono::seconds(timeout->value_or(default_timeout_seconds))};
-  return done(request.registry.wait(wait).map_error([](const error& reason) {
-    return error{reason.code, reason.text + "; the write has taken effect, and keeps spreading"};
-  }));
+  auto response = request.key().and_then([&](const auto& key) { return Write(request, key); });
+  if (!response || *members == 0U)
+    return response;
+  const auto stored = request.registry.wait(
+      await_stored{request.table.options().name, static_cast<std::uint32_t>(members->value_or(0)),
+                   std::chrono::seconds(timeout->value_or(default_timeout_seconds))});
+  if (stored)
+    return response;
+  // The other errors can mean that the write is lost.
+  if (stored.error().code != errc::timeout)
+    return fail(stored.error().code,
+                "the write was applied, but not confirmed: " + stored.error().text);
+  return fail(errc::timeout,
+              stored.error().text
+                  + "; the write has taken effect on this node, and keeps spreading");
 }
 
 expected<http_response> force_load(const table_request& request) {
-  return done(request.table
-                  .call([](data::replica& replica, data::moment at) {
-                    replica.force_load(at);
-                    return expected<void>{};
-                  })
-                  .map([&] { request.registry.wake()->request(); }));
+  return no_content(request.table
+                        .call([](data::replica& replica, data::moment at) {
+                          replica.force_load(at);
+                          return expected<void>{};
+                        })
+                        .map([&] { request.registry.wake()->request(); }));
 }
 
 http_response on_table(table_registry& registry, const admin_request& request,
@@ -253,10 +293,10 @@ std::vector<admin_route> table_routes(table_registry& registry) {
   using answers::on_table, answers::write_and_wait;
   return {
       {"GET", "/v1/data", "", [&registry](const admin_request&) { return answers::list(registry); },
-       "list this node's replicated tables", route_kind::slow_read},
+       "list this node's replicated tables"},
       {"GET", "/v1/data/", "table",
        [&registry](const admin_request& request) {
-         return on_table(registry, request, {"key", "prefix", "after"}, answers::get);
+         return on_table(registry, request, {"key", "prefix", "after", "limit"}, answers::get);
        },
        "get the row `?key=`, or a page of rows by `?prefix=` and `?after=`", route_kind::slow_read},
       {"PUT", "/v1/data/", "table",
