@@ -19,9 +19,6 @@ namespace caf_gossip::tools {
 
 namespace {
 
-/// A node answers at once, and while nothing happens it says so every ten seconds.
-constexpr std::chrono::seconds patience{15};
-
 /// Judges by the text, because a name can resolve to another address the next time. A connection
 /// to the unspecified address, which gossipd may print, goes to loopback.
 bool stays_on_this_host(const std::string& host) {
@@ -31,7 +28,7 @@ bool stays_on_this_host(const std::string& host) {
 } // namespace
 
 client::client(const connection_options& connection, std::string token)
-    : address_(connection.address), token_(std::move(token)) {
+    : address_(connection.address), patience_(connection.patience), token_(std::move(token)) {
   if (constexpr std::string_view prefix = "unix:"; address_.starts_with(prefix)) {
     options_.unix_socket = address_.substr(prefix.size());
     origin_.address = "localhost";
@@ -63,7 +60,7 @@ reply client::send(detail::http_call call) const {
   if (!token_.empty())
     call.fields.emplace_back("Authorization", "Bearer " + token_);
   call.response_bytes_max = std::uint64_t{1} << 30U;
-  auto response = detail::http_client{origin_, patience, options_}.send(call);
+  auto response = detail::http_client{origin_, patience_, options_}.send(call);
   if (response)
     return {response->status, std::move(response->body)};
   using cause = detail::http_failure::cause;
@@ -83,7 +80,7 @@ reply client::send(detail::http_call call) const {
         + (origin_.is_https ? "; check --ca-file, and that the certificate names the host" : "")};
   if (reason == cause::timeout)
     throw std::runtime_error{"the node accepts connections, but did not respond within "
-                             + std::to_string(patience.count()) + " s"};
+                             + std::to_string(patience_.count()) + " s"};
   throw no_answer{"the node closed the connection and may be shutting down: " + text};
 }
 

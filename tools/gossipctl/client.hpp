@@ -1,6 +1,7 @@
 /// Requests to the admin endpoint of a node.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <stdexcept>
 #include <string>
@@ -36,6 +37,8 @@ struct connection_options {
   std::string ca_file{};
   /// Allows the token in plain text beyond loopback, and makes HOST:PORT mean http.
   bool is_insecure = false;
+  /// A node answers at once, and while nothing happens it says so every ten seconds.
+  std::chrono::seconds patience{15};
 };
 
 class client {
@@ -43,7 +46,7 @@ public:
   /// `token` may be empty. Throws std::runtime_error if it would cross a network unencrypted.
   client(const connection_options& connection, std::string token);
 
-  /// Throws `no_answer`, or std::runtime_error when there is no answer within 15 s.
+  /// Throws `no_answer`, or std::runtime_error when there is no answer within the patience.
   [[nodiscard]] reply ask(const std::string& method, const std::string& path,
                           const std::string& body = {}) const;
 
@@ -58,6 +61,7 @@ private:
 
   /// For messages.
   std::string address_;
+  std::chrono::seconds patience_;
   detail::http_origin origin_;
   detail::http_options options_;
   std::string token_;

@@ -145,6 +145,10 @@ std::string event_line(const json& event) {
   return text.str();
 }
 
+std::string finding_text(const json& finding) {
+  return "* " + text_of(finding.at("what")) + "\n  -> " + text_of(finding.at("advice")) + '\n';
+}
+
 std::string why_not_ready(const json& self) {
   return text_of(self.value("why_not_ready", ""));
 }

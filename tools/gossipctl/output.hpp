@@ -29,6 +29,9 @@ namespace caf_gossip::tools {
 /// events that people need not see.
 [[nodiscard]] std::string event_line(const nlohmann::json& event);
 
+/// Returns the two lines of a finding of `doctor`.
+[[nodiscard]] std::string finding_text(const nlohmann::json& finding);
+
 /// Returns why a node should get no work, from what it says of itself; empty if it is ready.
 [[nodiscard]] std::string why_not_ready(const nlohmann::json& self);
 

@@ -1,0 +1,11 @@
+# Replicated tables as an operator sees them, in real processes.
+add_executable(table_node table_node.cpp)
+target_link_libraries(table_node PRIVATE caf_gossip_cluster)
+caf_gossip_options(table_node)
+
+if(CAF_GOSSIP_TOOLS)
+  foreach(suite commands faults)
+    caf_gossip_test(integration.table_${suite} integration "${CMAKE_CURRENT_SOURCE_DIR}/${suite}_test.py"
+                    $<TARGET_FILE:table_node> $<TARGET_FILE:gossipctl>)
+  endforeach()
+endif()
