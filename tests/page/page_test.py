@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The dashboard in a real browser: page_test.py GOSSIPD DURABILITY_NODE FAULTY_NODE MEMBERS [--screenshots DIRECTORY] [TEST...]."""
+"""The dashboard in a real browser: page_test.py GOSSIPD DURABILITY_NODE FAULTY_NODE MEMBERS TABLE_NODE [--screenshots DIRECTORY] [TEST...]."""
 
 import argparse
 import contextlib
@@ -20,6 +20,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from entity_host import ClusterMember, EntityHost, FaultyHost
 from gossipd import PATIENCE, Node
 from skipping import require_programs, skip_script
+from table_node import TableNode
 from timing import patient_options
 
 try:
@@ -36,6 +37,7 @@ parser.add_argument("gossipd")
 parser.add_argument("durability_node")
 parser.add_argument("faulty_node")
 parser.add_argument("members", help="the program of examples/members")
+parser.add_argument("table_node")
 parser.add_argument("--screenshots")
 ARGUMENTS, TESTS = parser.parse_known_args()
 ANY_PORTS = ("--gossip.port=0", "--gossip.admin-address=127.0.0.1:0")
@@ -539,7 +541,7 @@ class PageTest(unittest.TestCase):
 
         def check_view(name, headings):
             self.assertEqual(headings, visible("h2"))
-            self.assertEqual(["Overview", "Cluster", "Traffic", "Shared state"], visible("#tabs a"))
+            self.assertEqual(["Overview", "Cluster", "Traffic", "Shared state", "Data"], visible("#tabs a"))
             self.assertEqual([], [text for text in visible(".status") if text and not text.startswith("waiting for the node")])
             self.save_screenshot(f"cluster-only-{name}")
 
@@ -552,15 +554,79 @@ class PageTest(unittest.TestCase):
         check_view("overview", ["Findings"])
         for view, selector, headings in (("cluster", "[data-view=cluster]:not([hidden]) #members tr", ["Members", "Events"]),
                                          ("network", "#traffic canvas", ["Gossip traffic of this node"]),
-                                         ("shared-state", "#state tr", ["Shared state"])):
+                                         ("shared-state", "#state tr", ["Shared state"]),
+                                         ("data", "#tables .hint", ["Replicated tables"])):
             self.go(view)
             self.find(selector)
             check_view(view, headings)
+        self.wait_for_text("#tables", "This node has opened no replicated table.")
         for view in ("type", "entities", "entity", "messages", "services", "calls", "dead-letters"):
             self.browser.get("about:blank")
             self.browser.get(f"{member.url}#{view}?type=order&id=1")
             self.wait_for_text("#view", "needs a node that links caf_gossip::actors")
         self.check_console()  # It lists each request that the node has refused.
+
+    def start_table_node(self, name, seeds, *options):
+        node = TableNode(ARGUMENTS.table_node, name, self.folder, seeds)
+        self.addCleanup(node.stop)
+        return node.start(*options).wait_until_ready()
+
+    def test_pages_and_searches_the_rows_of_a_table(self):
+        node = self.start_table_node("a", [], "--rows=250")
+        self.browser.get(node.url + "#data")
+        tables = self.wait_for_rows("#tables tbody tr", lambda rows: len(rows) == 5)
+        size = f"{round(node.ask('/v1/data')[0]['bytes'] / 1024)} KiB"
+        self.assertEqual(["flags", "map", "ready", "250", size, "1", "0", "0"], tables[0])
+        self.press("#tables a", "flags")
+        keys = []
+        for page in range(3):
+            if page > 0:
+                self.press("#rows .pager a", "Next page")
+            rows = self.wait_for_rows("#rows tbody tr", lambda rows: rows and rows[0][0] not in keys)
+            self.assertLess(len(rows), 120)
+            keys += [key for key, _ in rows]
+        self.assertCountEqual([f"flag-{index}" for index in range(250)], keys)
+        self.assertEqual("First page", self.find("#rows .pager").text)
+        self.find("#row-search").send_keys("flag-24", Keys.ENTER)
+        self.wait_for_rows("#rows tbody tr", lambda rows: len(rows) == 11 and all(key.startswith("flag-24") for key, _ in rows))
+        self.save_screenshot("data-rows")
+        self.press("#rows button", "Find key")
+        self.wait_for_rows("#rows tbody tr", lambda rows: rows == [["flag-24", "24"]])
+        self.check_console()
+        self.go("data", table="flags", key="flag-")
+        self.wait_for_text("#rows", "No key matches.")
+        self.go("data", table="other")
+        self.wait_for_text("#tables", "This node has not opened this table.")
+
+    def test_shows_rows_exactly_and_the_problems_of_tables(self):
+        a = self.start_table_node("a", [])
+        b = self.start_table_node("b", [a], "--limits=strings")
+        markup = "<img src=x> <b>a+b&c</b>"
+        a.ask(f"/v1/data/flags?key={urllib.parse.quote(markup)}", "PUT", (markup + "\x1b\u202e").encode())
+        a.ask("/v1/data/flags?key=%FF", "PUT", b"\xfe")
+        a.ask("/v1/data/flags?key=" + "k" * 1000, "PUT", b"v" * 60_000)
+        a.ask(f"/v1/data/usage?key=acme&amount={2**64 - 1}", "POST")
+        a.ask("/v1/data/revoked?key=token&expires=16740864000000", "PUT")
+        b.ask("/v1/data/limits?key=acme&members=2", "PUT", b"many")
+        self.browser.get(a.url + "#data")
+        self.wait_for_text("#tables .findings", "'limits' has values of another type")
+        self.assertEqual(["limits", "1"], self.rows("#tables tbody tr")[0][::7])
+        self.save_screenshot("data")
+        self.resize(360, 800)
+        self.save_screenshot("data-phone")
+        self.assertEqual(360, self.page_size()[0])
+        for table, text in (("usage", "18,446,744,073,709,551,615"), ("revoked", "2500"), ("limits", "has a different type"), ("flags", markup)):
+            self.go("data", table=table)
+            self.wait_for_text("#rows", text)
+            self.save_screenshot(f"data-phone-{table}")
+            self.assertEqual(360, self.page_size()[0])
+        self.assertLess(self.page_size()[1], 1600)
+        self.assertIn([markup, markup + r"\u001b\u202e"], self.rows("#rows tbody tr"))
+        self.assertIn(["bytes ff", "bytes fe"], self.rows("#rows tbody tr"))
+        self.assertEqual([], self.browser.find_elements(By.CSS_SELECTOR, "#rows :is(b, img)"))
+        self.find("#row-search").send_keys(markup, Keys.ENTER)
+        self.wait_for_rows("#rows tbody tr", lambda rows: [key for key, _ in rows] == [markup])
+        self.check_console()
 
     def test_wants_the_right_token(self):
         token = "z\u0142oty-0123456789"

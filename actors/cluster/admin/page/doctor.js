@@ -11,8 +11,8 @@ const links_max = 6;
 // Findings quote commands in backticks.
 const with_code = (text) => text.split("`").map((part, i) => (i % 2 === 1 ? make("code", {}, part) : part));
 
-const finding_list = (all, has_links) => [
-  element("ul", "findings", all.slice(0, findings_max).map(({ what, advice, types }) => element("li", "",
+export const finding_list = (all, has_links) => [
+  element("ul", "findings", all.slice(0, findings_max).map(({ what, advice, types = [] }) => element("li", "",
     element("strong", "", name_of(what)), hint(with_code(advice), has_links && types.slice(0, links_max).map((type) => [" → ", type_link(type)]))))),
   all.length > findings_max && hint(`Showing the first ${findings_max} of ${all.length}.`)];
 

@@ -1,6 +1,7 @@
 // The dashboard of a node. It uses the public HTTP API. The fragment of the URL selects a view: #entity?type=order&id=17
 
 import { refresh_actors } from "./actors.js";
+import { data_view } from "./data.js";
 import { findings_view } from "./doctor.js";
 import { at, set_text } from "./elements.js";
 import { entity_view } from "./entity.js";
@@ -45,6 +46,7 @@ const views = new Map(Object.entries({
   cluster: fixed_view({ members: membership, events: membership, actors: new source(refresh_actors) }),
   network: fixed_view({ peers: new source(refresh_peers), messages: counters, traffic: counters }),
   "shared-state": fixed_view({ state: new source(refresh_state) }),
+  data: data_view,
 }));
 
 const unknown_view = () => ({ trail: ["Not found"], panels: [hint("This address names no view of the dashboard.")] });
