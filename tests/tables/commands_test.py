@@ -193,6 +193,15 @@ class CommandsTest(TableTest):
         )
         self.data(a, "put", "flags", "key", "3", "--seconds", "60")
 
+    def test_a_shutdown_ends_a_waiting_write(self):
+        node = self.single()
+        command = [self.gossipctl, "--address", node.url, *"data put flags key value --members 2 --seconds 60".split()]
+        with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as write:
+            eventually("the write waits", lambda: 'table_waiters{table="flags"} 1' in node.read("/metrics"))
+            node.process.terminate()
+            self.assertRegex(write.stderr.read(), "applied, but not confirmed: .*has stopped|closed the connection")
+        self.assertEqual((1, 0), (write.returncode, node.process.wait(PATIENCE)))
+
     def test_metrics(self):
         node = self.single("--rows=3")
         self.expect_refusal(node, ["put", "flags", "k" * 1025, "value"], "the key has 1025 bytes", exit_code=2)

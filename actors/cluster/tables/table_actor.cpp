@@ -52,9 +52,8 @@ public:
   [[nodiscard]] const char* name() const override { return "caf_gossip.table_actor"; }
 
   void on_exit() override {
-    for (auto& [name, table] : std::exchange(tables_, {}))
-      for (auto& [id, respond] : table.waiters)
-        respond(fail(errc::already_stopped, "the table actor has terminated"));
+    fail_waiters("the table actor has terminated");
+    tables_.clear();
     context_ = {};
   }
 
@@ -205,7 +204,16 @@ private:
     auto deadline = never;
     for (auto& [name, table] : tables_)
       deadline = std::min(deadline, drive(table));
+    // No member can respond any more, and the shutdown waits for the admin endpoint's requests.
+    if (registry().host().is_stopped)
+      fail_waiters("the node has stopped");
     wake_at(network().is_running() || has_waiters() ? deadline : never, outcome_ready{});
+  }
+
+  void fail_waiters(const char* reason) {
+    for (auto& [name, table] : tables_)
+      for (auto& [id, waiter] : std::exchange(table.waiters, {}))
+        waiter(tl::unexpected{table.shared->named({errc::already_stopped, reason})});
   }
 
   [[nodiscard]] bool has_waiters() const {
@@ -236,8 +244,9 @@ private:
     for (auto& [id, result] : effects.completions) {
       if (const auto obstacle = result ? std::nullopt : shared.obstacle())
         result.error().text += "; " + obstacle->text;
-      table.waiters.extract(id).mapped()(
-          result.map_error([&](const error& reason) { return shared.named(reason); }));
+      if (const auto waiter = table.waiters.extract(id))
+        waiter.mapped()(
+            result.map_error([&](const error& reason) { return shared.named(reason); }));
     }
     return deadline;
   }
