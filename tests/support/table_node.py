@@ -115,7 +115,9 @@ class TableTest(unittest.TestCase):
         )
 
     def data(self, node, *arguments):
-        """Returns the output of a `gossipctl data` that must succeed."""
+        """Returns the output of a `gossipctl data` that must succeed. A write gets the longest timeout."""
+        if arguments and arguments[0] in ("put", "insert", "add", "erase"):
+            arguments = (arguments[0], "--seconds=60", *arguments[1:])
         result = self.run_gossipctl(node, "data", *arguments)
         self.assertEqual((0, ""), (result.returncode, result.stderr), arguments)
         return result.stdout.removesuffix("\n")

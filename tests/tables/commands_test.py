@@ -172,7 +172,7 @@ class CommandsTest(TableTest):
     def test_a_write_waits_for_a_majority(self):
         a, b, c = self.cluster("abc")
         c.process.send_signal(signal.SIGSTOP)
-        self.data(a, "put", "flags", "key", "1", "--seconds", "60")
+        self.data(a, "put", "flags", "key", "1")
         self.assertEqual("1", self.data(b, "get", "flags", "key"))
         self.expect_refusal(
             a, ["put", "flags", "key", "2", "--members", "3", "--seconds", "1"], "of 3 members have stored"
@@ -191,7 +191,7 @@ class CommandsTest(TableTest):
             ["insert", "revoked", "key", "1h", "--members", "3", "--seconds", "1"],
             "of 3 members .* has taken effect",
         )
-        self.data(a, "put", "flags", "key", "3", "--seconds", "60")
+        self.data(a, "put", "flags", "key", "3")
 
     def test_a_shutdown_ends_a_waiting_write(self):
         node = self.single()
