@@ -58,6 +58,7 @@ caf_gossip_benchmark_program(first_transfer actors/first_transfer.cpp caf_gossip
 caf_gossip_benchmark_program(many_names actors/many_names.cpp caf_gossip_test_support)
 caf_gossip_benchmark_program(vs_erlang_node vs_erlang/node.cpp caf_gossip_actors)
 caf_gossip_benchmark_program(vs_erlang_tcp_node vs_erlang/tcp_node.cpp "")
+caf_gossip_benchmark_program(vs_mnesia_node vs_mnesia/node.cpp caf_gossip_cluster)
 find_path(CALLGRIND_INCLUDE_DIR valgrind/callgrind.h)
 if(CALLGRIND_INCLUDE_DIR)
   caf_gossip_benchmark(counts_node SOURCES request_cost/node.cpp request_cost/slow_clock.cpp

@@ -70,6 +70,23 @@ START = Section(
      *start_rows(16), *start_rows(100), *start_rows(100, ", from the first start")],
     MEMBERSHIP_SETUP)
 
+
+def beside_mnesia(label: str, load: str, unit: str) -> Row:
+    return [label, *(Figure(f"^{load}: {side}:#", "{}" + unit) for side in ("caf_gossip", "Mnesia", "tuned Mnesia")),
+            with_range(f"^{load}: ratio:")]
+
+
+TABLES = Section(
+    ["benchmarks/vs_mnesia_node"],
+    ["benchmarks/vs_mnesia/run --build $build --rounds 5|1 --rows 100000|100"],
+    [["load", "caf_gossip", "Mnesia", "tuned Mnesia", "ratio"],
+     beside_mnesia("one writer", "one writer, writes/s", "/s"),
+     beside_mnesia("five writers overwrite", "five writers overwrite, writes/s", "/s"),
+     beside_mnesia("five writers, values of 1 kB", "values of 1 kB, writes/s", "/s"),
+     beside_mnesia("a sixth node joins", "join, ms", " ms"),
+     beside_mnesia("local reads", "local reads/s", "/s")],
+    MEMBERSHIP_SETUP)
+
 ERLANG_LOADS = ("1 in flight", "256 in flight", "one way", "1 000 requests a second", "1 MiB, unencrypted",
                 "1 MiB, encrypted", "1 000 entities", "1 000 entities, one replica")
 
@@ -244,7 +261,7 @@ FEED = Section(
      ["a new follower catches up", Figure(r"^rebuild from \d+ events: #/s", "{} events/s")],
      ["`read_events`", Figure("^read_events: #/s", "{} events/s")]])
 
-SECTIONS = {"membership": MEMBERSHIP, "start": START, "actors": ACTORS, "counts": COUNTS, "recovery": RECOVERY,
-            "memory": MEMORY, "writes": WRITES, "store-json": STORE_JSON, "transactions": TRANSACTIONS,
-            "large-states": LARGE_STATES, "messages": MESSAGES, "backlog": BACKLOG, "sagas": SAGAS, "pooler": POOLER,
-            "feed": FEED}
+SECTIONS = {"membership": MEMBERSHIP, "start": START, "tables": TABLES, "actors": ACTORS, "counts": COUNTS,
+            "recovery": RECOVERY, "memory": MEMORY, "writes": WRITES, "store-json": STORE_JSON,
+            "transactions": TRANSACTIONS, "large-states": LARGE_STATES, "messages": MESSAGES, "backlog": BACKLOG,
+            "sagas": SAGAS, "pooler": POOLER, "feed": FEED}

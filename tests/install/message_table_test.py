@@ -25,6 +25,7 @@ PROLOGUE = """
 #include <type_traits>
 
 #include <caf_gossip/messages.hpp>
+#include <caf_gossip/replicated_data.hpp>
 #include <caf_gossip/transport_actor.hpp>
 
 using namespace std;

@@ -116,7 +116,7 @@ class Command(CheckoutTest):
         def blocks(*names):
             return [read_block((self.root / PAGE).read_text(), name) for name in names]
 
-        membership = "membership-setup", "membership", "start"
+        membership = "membership-setup", "membership", "start", "tables"
         rest = "setup", *(name for name in SECTIONS if name not in membership)
         before = blocks(*membership)
         self.run_command("--write", "memory")

@@ -3,6 +3,7 @@
 
 The directories name fixed ports, so the test runs in a network namespace of its own."""
 import argparse
+import concurrent.futures
 import contextlib
 import json
 import pathlib
@@ -18,6 +19,7 @@ from skipping import require_programs  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parent
 PORTS = {"a": 7001, "b": 7002, "c": 7003}
+TABLE_ROWS = "anna=[1, -2];token;12"
 
 
 def start(program, root, name, *options):
@@ -44,8 +46,13 @@ def has_saved_cluster(directory):
 def write(program, saved, root):
     """Copies the directories of running members, which a crash would leave."""
     with contextlib.ExitStack() as nodes:
+        members = []
         for name in PORTS:
-            nodes.enter_context(start(program, root, name, '--gossip.seeds=["127.0.0.1:7001"]')).await_ready()
+            members.append(nodes.enter_context(start(program, root, name, '--gossip.seeds=["127.0.0.1:7001"]')))
+            members[-1].await_ready()
+        for member in members:
+            member.run("tables read")
+        members[0].run("tables write")
         wait_for("all members have saved the cluster", lambda: all(has_saved_cluster(root / name) for name in PORTS))
         for name in "ab":
             shutil.copytree(root / name, saved / name)
@@ -72,6 +79,10 @@ def check(program, saved, root):
             expect((root / name / "identity.pub").read_text(), (saved / name / "identity.pub").read_text())
             expect(list((root / name).glob("*.unusable*")), [])
         expect(nodes["a"].call("account anna show"), "2;a;b")
+        if (saved / "a/limits.table").exists():
+            with concurrent.futures.ThreadPoolExecutor() as pool:  # A table loads once both have opened it.
+                expect(list(pool.map(lambda node: node.run("tables read"), nodes.values())), [TABLE_ROWS] * 2)
+            expect(list(root.glob("*/*.unusable*")), [])
 
 
 def main():
@@ -87,10 +98,13 @@ def main():
         return
     releases = sorted(HERE.glob("*/state"))
     assert releases, "no release has a state directory"
-    for saved in releases:
-        with tempfile.TemporaryDirectory() as root:
-            check(arguments.program, saved, pathlib.Path(root))
-        print(f"{saved.relative_to(HERE)}: ok", flush=True)
+    with tempfile.TemporaryDirectory() as scratch:
+        today = pathlib.Path(scratch, "today/state")
+        write(arguments.program, today, pathlib.Path(scratch))
+        for saved in *releases, today:
+            with tempfile.TemporaryDirectory() as root:
+                check(arguments.program, saved, pathlib.Path(root))
+            print(f"{saved.parent.name}: ok", flush=True)
 
 
 if __name__ == "__main__":

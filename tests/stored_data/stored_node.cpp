@@ -28,6 +28,7 @@
 #include "caf_gossip/once.hpp"
 #include "caf_gossip/portable.hpp"
 #include "caf_gossip/reminders.hpp"
+#include "caf_gossip/replicated_data.hpp"
 #include "caf_gossip/service.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/stored_map.hpp"
@@ -323,6 +324,33 @@ std::string purge(const std::shared_ptr<cg::entity_store>& store) {
   return text;
 }
 
+/// With `write`, stores a row of each form first. Returns the rows.
+std::string use_tables(caf::actor_system& sys, bool write) {
+  const auto data = cg::replicated_data::of(sys);
+  const auto limits = or_throw(data.map<std::vector<std::int64_t>>("limits"));
+  const auto revoked = or_throw(data.expiring_set("revoked"));
+  const auto usage = or_throw(data.counters("usage"));
+  const std::vector<cg::replicated_table> tables{limits, revoked, usage};
+  for (const auto& table : tables)
+    or_throw(table.await_loaded(patience));
+  if (write) {
+    constexpr std::chrono::sys_days distant{std::chrono::year{2200} / 1 / 1};
+    or_throw(limits.put("anna", {1, -2}));
+    or_throw(limits.put("erased", {3}));
+    or_throw(limits.erase("erased"));
+    or_throw(revoked.insert("token", distant));
+    or_throw(usage.add("anna", 5));
+    or_throw(usage.add("anna", 7, distant));
+  }
+  for (const auto& table : tables)
+    or_throw(table.await_stored(3, patience));
+  std::string text;
+  for (const auto& [key, numbers] : or_throw(limits.values()))
+    text += key + '=' + caf::deep_to_string(numbers) + ';';
+  return text + (or_throw(revoked.contains("token")) ? "token;" : "")
+         + std::to_string(or_throw(usage.total("anna")));
+}
+
 cg::expected<std::string> execute(const caf::scoped_actor& self,
                                   const std::shared_ptr<cg::entity_store>& store,
                                   const std::string& line) {
@@ -334,6 +362,8 @@ cg::expected<std::string> execute(const caf::scoped_actor& self,
   if (action == "call" || action == "begin")
     return request(node, self, words, action == "call");
   words >> argument;
+  if (action == "tables")
+    return use_tables(self->system(), argument == "write");
   if (action == "purge")
     return purge(store);
   if (action == "events")

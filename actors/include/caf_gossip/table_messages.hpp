@@ -77,7 +77,7 @@ struct rows_changed {
   /// With this batch the subscriber has the whole table.
   bool is_loaded = false;
   std::vector<table_row> changed{};
-  /// An expired key is listed only minutes later, so compare `table_row::expiry` with the time.
+  /// An expired key is listed up to a minute late, so compare `table_row::expiry` with the time.
   std::vector<std::string> removed{};
 };
 
