@@ -10,6 +10,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/common/virtual_time.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -64,13 +65,22 @@ public:
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.journal_writer"; }
 
-  void on_exit() override { std::exchange(queue_, nullptr)->write_all(); }
+  void on_exit() override {
+    write_all();
+    queue_ = nullptr;
+  }
 
   caf::behavior make_behavior() override {
-    return {[this](const outcome_ready&) { queue_->write_all(); }};
+    return {[this](const outcome_ready&) { write_all(); }};
   }
 
 private:
+  /// A crashed host of the test kit runs until the test ends, while its successor has the disk.
+  void write_all() {
+    if (const auto* kit = detail::test_kit_of(system()); kit == nullptr || !kit->is_killed)
+      queue_->write_all();
+  }
+
   std::shared_ptr<queue> queue_;
 };
 
