@@ -53,8 +53,6 @@ struct outcome {
   std::vector<outgoing> messages;
   std::vector<numbered_record> records;
   std::vector<completion> completions;
-  /// `next_batch` has a batch for at least one subscription.
-  bool has_batches = false;
 };
 
 enum class problem : std::uint8_t {

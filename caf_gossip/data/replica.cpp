@@ -311,8 +311,6 @@ void replica::settle() {
   settle_at_ = std::min(settle_at_, waiters_.run());
   if (!is_loaded() && context_.at.now < survivors_deadline_)
     settle_at_ = std::min(settle_at_, survivors_deadline_);
-  context_.effects.has_batches =
-      subscriptions_.has_batches() && check_read(context_.at, options().kind);
 }
 
 void replica::maybe_reload() {

@@ -88,7 +88,7 @@ public:
   /// Before the table is loaded, each subscription gets a snapshot. Errors: limit_reached.
   [[nodiscard]] expected<subscription_id> subscribe(bool with_snapshot);
   void unsubscribe(subscription_id id) { subscriptions_.remove(id); }
-  /// Call it after `outcome::has_batches`, and whenever the subscriber has processed a batch.
+  /// Call it after each outcome, and whenever the subscriber has processed a batch.
   /// Returns nothing if the subscriber is up to date, or while reads fail.
   [[nodiscard]] std::optional<change_batch> next_batch(moment at, subscription_id id);
 

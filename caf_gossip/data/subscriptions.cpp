@@ -1,6 +1,5 @@
 #include "caf_gossip/data/subscriptions.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace caf_gossip::data {
@@ -50,10 +49,6 @@ std::optional<change_batch> subscriptions::next_batch(subscription_id id, const 
     }
   }
   return batch;
-}
-
-bool subscriptions::has_batches() const {
-  return std::ranges::any_of(all_, [](const auto& item) { return item.second.has_batch(); });
 }
 
 } // namespace caf_gossip::data

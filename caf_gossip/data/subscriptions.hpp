@@ -42,7 +42,6 @@ public:
   [[nodiscard]] std::optional<change_batch> next_batch(subscription_id id, const table_state& state,
                                                        unix_time wall);
 
-  [[nodiscard]] bool has_batches() const;
   [[nodiscard]] std::size_t size() const { return all_.size(); }
   [[nodiscard]] std::uint64_t restarts() const { return restarts_; }
 

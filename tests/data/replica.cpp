@@ -365,8 +365,7 @@ BOOST_AUTO_TEST_CASE(a_subscriber_gets_a_snapshot_and_then_coalesced_changes) {
   fill(1, 4000);
   world.run(1s);
   const auto id = world[0].subscribe(true).value();
-  world[0].tick(world.at(0));
-  BOOST_TEST(world[0].take_outcome().has_batches);
+  BOOST_TEST((world[0].next_deadline() <= world.at(0).now));
   const auto first = world[0].next_batch(world.at(0), id).value();
   const auto second = world[0].next_batch(world.at(0), id).value();
   BOOST_TEST((first.starts_snapshot && !first.is_loaded));
