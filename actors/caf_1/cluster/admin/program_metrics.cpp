@@ -91,9 +91,12 @@ public:
 private:
   /// Returns null for a family that is left out.
   const telemetry::metric_family* admit(const telemetry::metric_family& family) {
+    // CAF also ends the name of a gauge in "_total", which Prometheus reserves for counters.
+    const bool is_gauge = family.type() == telemetry::metric_type::int_gauge
+                          || family.type() == telemetry::metric_type::dbl_gauge;
     const auto name = prometheus_name(family.prefix() + '_' + family.name()
                                       + (family.unit() == "1" ? "" : '_' + family.unit())
-                                      + (family.is_sum() ? "_total" : ""));
+                                      + (family.is_sum() && !is_gauge ? "_total" : ""));
     if (name.starts_with("caf_gossip_")) // The copies of `metrics_export`.
       return nullptr;
     std::vector series{name};
