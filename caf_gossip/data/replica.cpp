@@ -280,12 +280,17 @@ void replica::send_pushes() {
 }
 
 void replica::run_round() {
+  const auto missed_rounds = (context_.at.now - round_at_) / round_interval;
   round_at_ = context_.at.now + round_interval;
   const bool is_settled = is_loaded() && context_.peers.has_clock_majority(context_.at);
-  sweep(context_.state, sweep_part_, is_settled ? std::optional{context_.at.wall} : std::nullopt);
-  sweep_part_ = (sweep_part_ + 1) % rounds_per_sweep;
-  if (sweep_part_ == 0)
-    context_.prune_writers();
+  // After a pause, such as a jump of a test's clock, expiries are no later than usual.
+  for (auto parts = std::min<std::int64_t>(missed_rounds + 1, rounds_per_sweep); parts > 0;
+       --parts) {
+    sweep(context_.state, sweep_part_, is_settled ? std::optional{context_.at.wall} : std::nullopt);
+    sweep_part_ = (sweep_part_ + 1) % rounds_per_sweep;
+    if (sweep_part_ == 0)
+      context_.prune_writers();
+  }
   // A peer would otherwise pull what the next push brings.
   send_pushes();
   send_status(context_.peers.select([&](const peer& other) {
