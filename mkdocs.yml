@@ -48,6 +48,7 @@ nav:
       - The cluster:
           - guide/membership.md
           - guide/sharing-state.md
+          - guide/tables.md
           - guide/node-actors.md
           - guide/actors.md
       - Entities:

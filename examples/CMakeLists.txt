@@ -1,7 +1,7 @@
 # Each directory is a project of its own. This file builds them as a part of caf_gossip.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 
-set(directories bank device_twins least_loaded members sessions shop trip without_caf worker_pool)
+set(directories bank device_twins gateway least_loaded members sessions shop trip without_caf worker_pool)
 if(TARGET caf_gossip_postgres)
   list(APPEND directories cells counter_service)
 endif()
@@ -14,7 +14,7 @@ foreach(directory IN LISTS directories)
   foreach(program IN LISTS programs)
     caf_gossip_options(${program})
     # The precompiled header belongs to caf_gossip::actors.
-    if(NOT directory MATCHES "^(members|without_caf)$")
+    if(NOT directory MATCHES "^(gateway|members|without_caf)$")
       caf_gossip_use_precompiled(${program} programs)
     endif()
   endforeach()

@@ -42,6 +42,57 @@ def members(cluster):
     show("remaining members", nodes["anna"].expect("(?s)dan is dead\n.*?members: (.*?)\n")[1], "anna ben")
 
 
+def show_response(node, label, command, expected):
+    """Repeats a read until the write of another node has arrived."""
+    deadline = time.monotonic() + TIMEOUT
+    while (response := node.execute(command)) != expected and time.monotonic() < deadline:
+        time.sleep(0.05)
+    show(label, response, expected)
+
+
+def gateway(cluster):
+    def start(name):
+        # The ports are not known in advance, so bootstrap-expect stands in for a list of all seeds.
+        return cluster.start(f"--gossip.node-id={name}", f"--gossip.state-dir={name}", "--gossip.bootstrap-expect=3",
+                             banner="listening at")
+
+    def await_ready(*nodes):
+        wait_until("all gateways are ready", lambda: all(node.execute("status") == "ready" for node in nodes),
+                   interval=0.05)
+
+    a, b, c = map(start, "abc")
+    await_ready(a, b, c)
+    for malformed in ("", "revoke x", "quota acme -1"):
+        check(a.execute(malformed).startswith("error: expected"), True)
+    print("Gateway a sets a flag and a quota of 3, revokes a token, and has a user. b and c admit three requests.")
+    for command in ("flag beta on", "quota acme 3", "revoke stolen 3600"):
+        check(a.execute(command), "stored")
+    a.execute("connect anna phone")
+    for node in b, b, c:
+        check(node.execute("request valid acme"), "admitted")
+    show_response(a, "requests of the tenant, as a sees them", "usage acme", "3")
+    show("a fourth request, at a", a.execute("request valid acme"), "over quota")
+    show_response(c, "where the user is, as c sees it", "where anna", "phone at a")
+    show("gateways that cache /logo", sum(node.execute("fetch /logo") == "content of /logo" for node in (a, b, c)), 1)
+    print("a is killed, and loses its disk.")
+    a.kill()
+    shutil.rmtree(pathlib.Path(cluster.directory, "a"))
+    show_response(c, "the user", "where anna", "offline")
+    show_response(c, "the flag", "flag beta", "on")
+    print("b and c leave. a starts first, and then the others.")
+    for node in b, c:
+        node.process.stdin.close()
+        check(node.process.wait(TIMEOUT), 0)
+    cluster.seeds = []
+    a = start("a")
+    wait_until("a misses the others", lambda: "expected members" in a.execute("status"), interval=0.05)
+    show("the revoked token, while a is alone", a.execute("request stolen acme").split(":")[0], "error")
+    await_ready(a, start("b"), start("c"))
+    show("the revoked token, once the others are back", a.execute("request stolen acme"), "revoked")
+    show("requests of the tenant", a.execute("usage acme"), "3")
+    show("the flag", a.execute("flag beta"), "on")
+
+
 def least_loaded(cluster):
     nodes = [cluster.start(f"--jobs={jobs}", f"--gossip.node-id=node-{number}")
              for number, jobs in enumerate((7, 2, 5), 1)]
@@ -264,7 +315,7 @@ def observables(cluster):
 
 def main(program="", *options):
     scenarios = {scenario.__name__: scenario for scenario in (
-        bank, device_twins, least_loaded, members, observables, sessions, shop, trip, worker_pool)}
+        bank, device_twins, gateway, least_loaded, members, observables, sessions, shop, trip, worker_pool)}
     name = pathlib.Path(program).name
     if name not in scenarios:
         sys.exit(f"{__doc__}\nPROGRAM is the path of one of: {', '.join(scenarios)}")

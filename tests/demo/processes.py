@@ -114,9 +114,9 @@ class Cluster(contextlib.ExitStack):
         self.directory = self.enter_context(tempfile.TemporaryDirectory())
         self.seeds = []
 
-    def start(self, *options):
+    def start(self, *options, banner="ready at"):
         node = Node([*self.command, *self.seeds, *options], self.directory)
         self.callback(node.kill)
-        address = node.expect(r"ready at (\S+)")[1]
+        address = node.expect(banner + r" (\S+)")[1]
         self.seeds = self.seeds or [f"--gossip.seeds={address}"]
         return node

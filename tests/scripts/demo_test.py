@@ -19,7 +19,7 @@ class Demo(CheckoutTest):
         output = self.output("scripts/demo")
         self.assertRegex(output, "(?s)Linking members.*ran members.*Linking shop.*ran shop.*ran bank.*ran two_nodes")
         self.assertEqual(output.index("Linking"), output.index("Linking members"))
-        self.assertEqual(output.count("\nran "), 8)
+        self.assertEqual(output.count("\nran "), 9)
         self.assertIn("Linking shop", (self.root / "build/dev/demo.log").read_text())
 
     def test_fails_with_the_build_or_a_scenario(self):
