@@ -273,8 +273,9 @@ bool test_deployment::is_stable() {
   for (const auto& node : machines_) {
     if (!node.is_running())
       continue;
-    if (const auto facade = node.process->facade();
-        !facade.is_joined() || std::ssize(facade.members()) != running)
+    if (const auto facade = node.process->facade(); !facade.is_joined()
+                                                    || std::ssize(facade.members()) != running
+                                                    || !node.process->has_loaded_tables())
       return false;
     for (const auto& region : node.process->regions()) {
       if (!region->type().make)

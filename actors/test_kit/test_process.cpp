@@ -13,6 +13,7 @@
 
 #include "actors/cluster/membership/saved_state/saved_state.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/cluster/tables/table_extension.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
 #include "actors/entities/types/entity_types.hpp"
@@ -25,6 +26,13 @@
 namespace caf_gossip::detail {
 
 namespace {
+
+/// Is the next timer only that of a periodic round?
+bool is_idle_table(const std::shared_ptr<shared_table>& table) {
+  return table->with([](const data::replica& replica, data::moment) {
+    return replica.statistics().waiters == 0 && !replica.state().has_unsent_writes();
+  });
+}
 
 /// The actors whose timers repeat in an idle cluster. All other timers fire at their time.
 std::set<caf::actor_id> polling_actors(const cluster_module& node) {
@@ -40,6 +48,9 @@ std::set<caf::actor_id> polling_actors(const cluster_module& node) {
     if (const auto* feed = dynamic_cast<const feed_actor*>(actor->get());
         feed != nullptr && feed->is_idle())
       ids.insert(actor->id());
+  if (const auto& tables = *node.find<table_extension>()->registry();
+      std::ranges::all_of(tables.tables(), is_idle_table))
+    ids.insert(tables.actor().id());
   return ids;
 }
 
@@ -100,6 +111,11 @@ std::vector<std::shared_ptr<shard_region>> test_process::regions() {
 
 std::filesystem::path test_process::state_dir() const {
   return caf::get_or(config_.content, "gossip.state-dir", std::string{});
+}
+
+bool test_process::has_loaded_tables() {
+  const auto* tables = cluster_module::of(*system_)->find<table_extension>();
+  return tables->await_admission(std::chrono::milliseconds{0}).has_value();
 }
 
 time_point test_process::next_work() {

@@ -29,6 +29,7 @@ public:
   [[nodiscard]] cluster facade() { return cluster::of(*system_); }
   [[nodiscard]] bool is_running() const { return !config_.is_killed; }
   [[nodiscard]] std::vector<std::shared_ptr<shard_region>> regions();
+  [[nodiscard]] bool has_loaded_tables();
   /// Empty if the process has none.
   [[nodiscard]] std::filesystem::path state_dir() const;
 
