@@ -37,7 +37,7 @@ register release main released-samples caf-1
 
 register nightly main core-only newest-gcc newest-clang opentelemetry debian-13 deployment package
 register nightly main caf-1-release mixed-caf includes tsan tsan-actors scenarios tables long-chaos endurance
-register nightly $waiting cells
+register nightly $waiting cells fleet
 register nightly alone timing rollout durability patroni reminders network-faults zones flood long-soak
 
 # -- the steps --------------------------------------------------------------------------------------------------------
@@ -181,6 +181,12 @@ step_tables() {
   build release test_data
   CAF_GOSSIP_SEEDS=2000 build/release/tests/test_data --run_test=table_faults
   tests/data/planted_faults.py build/release
+}
+
+step_fleet() {
+  build release fleet_node
+  tests/tables/fleet_test.py build/release/tests/tables/fleet_node
+  tests/tables/fleet_test.py build/release/tests/tables/fleet_node --growth
 }
 
 step_long_chaos() {

@@ -9,3 +9,10 @@ if(CAF_GOSSIP_TOOLS)
                     $<TARGET_FILE:table_node> $<TARGET_FILE:gossipctl>)
   endforeach()
 endif()
+
+# The gateways of examples/gateway under load. The step `fleet` of .ci/run has the full size.
+add_executable(fleet_node fleet_node.cpp)
+target_link_libraries(fleet_node PRIVATE caf_gossip_cluster)
+caf_gossip_options(fleet_node)
+caf_gossip_test(integration.fleet integration "${CMAKE_CURRENT_SOURCE_DIR}/fleet_test.py" $<TARGET_FILE:fleet_node>
+                --scale 0.02)
