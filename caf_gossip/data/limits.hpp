@@ -11,7 +11,7 @@ namespace caf_gossip::data {
 struct table_limits {
   /// Tombstones, counter cells and expired rows count until they are swept.
   std::size_t rows_max = 1'000'000;
-  /// Includes the version vector.
+  /// For this table, with its version vector, and the node's other tables together.
   std::size_t bytes_max = std::size_t{256} << 20U;
   /// A request or a push names at most so many writers, however long the version vector is.
   std::size_t listed_writers_max = 4096;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace caf_gossip::data {
 
@@ -18,10 +19,8 @@ struct load_census {
   std::size_t unpulled = 0;
   /// Members that have opened the table.
   std::size_t replicas = 1;
-  /// Replicas that were loaded before, and have kept their rows.
-  std::size_t restored = 0;
-  /// The highest number of replicas that a restored replica remembers.
-  std::size_t remembered = 0;
+  /// For each replica that was loaded before and has kept its rows, the number of replicas then.
+  std::vector<std::size_t> remembered{};
   /// Members with rows that this node cannot pull: in an unopened journal, or of another kind.
   std::size_t inaccessible = 0;
   /// This node's journal could not be read.

@@ -106,7 +106,7 @@ expected<void> check_room(const table_state& state, const row_lists& lists,
                                          + "; expected at most " + std::to_string(limit));
   };
   auto rows = state.rows().size();
-  auto bytes = state.bytes();
+  auto bytes = state.node_bytes();
   for (const auto& id : vector)
     bytes += state.vector().at(id.writer) == 0 ? writer_bytes : 0;
   for (const auto* list : lists) {
@@ -136,8 +136,8 @@ expected<void> check_room(const table_state& state, const row_lists& lists,
     subtract(item->view());
   if (rows > std::max(rows_max, state.rows().size()))
     return too_many(rows, rows_max, "rows");
-  if (bytes > std::max(bytes_max, state.bytes()))
-    return too_many(bytes, bytes_max, "bytes");
+  if (bytes > std::max(bytes_max, state.node_bytes()))
+    return too_many(bytes, bytes_max, "bytes with the node's other tables");
   return {};
 }
 

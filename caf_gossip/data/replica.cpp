@@ -248,10 +248,6 @@ void replica::force_load(moment at) {
   settle();
 }
 
-void replica::set_bytes_max(std::size_t bytes) {
-  context_.state.set_bytes_max(std::min(bytes, options().limits.bytes_max));
-}
-
 outcome replica::take_outcome() {
   return std::exchange(context_.effects, {});
 }
@@ -353,15 +349,14 @@ load_census replica::census() const {
   load_census result;
   result.members += bystanders_;
   result.is_damaged = damage_.has_value();
-  result.restored = context_.replicas > 0 ? 1 : 0;
-  result.remembered = context_.replicas;
+  if (context_.replicas > 0)
+    result.remembered.push_back(context_.replicas);
   for (const auto& [id, other] : context_.peers.all()) {
     ++result.members;
     result.silent += other.is_known ? 0U : 1U;
     result.replicas += other.has_replica() ? 1U : 0U;
     if (other.has_history()) {
-      ++result.restored;
-      result.remembered = std::max<std::size_t>(result.remembered, other.replicas);
+      result.remembered.push_back(other.replicas);
       result.unpulled += other.is_loaded() || !inbound_.has_pulled(id) ? 1U : 0U;
     } else if (other.phase == replica_phase::unopened || other.replicas > 0) {
       ++result.inaccessible;
@@ -407,8 +402,8 @@ std::vector<finding> replica::findings(moment at) const {
     result.push_back({problem::no_room, *context_.lack_of_room});
   const auto& limits = state().limits();
   if (state().rows().size() >= limits.rows_max
-      || state().bytes() >= limits.bytes_max - limits.bytes_max / 100)
-    result.push_back({problem::at_limit, "the table is at its limit of rows or bytes"});
+      || state().node_bytes() >= limits.bytes_max - limits.bytes_max / 100)
+    result.push_back({problem::at_limit, "the node's tables are at their limit of rows or bytes"});
   if (journal_.failure())
     result.push_back({problem::storage, *journal_.failure()});
   if (!context_.peers.trusts_clock(at))

@@ -115,8 +115,8 @@ public:
   void on_storage_failed(moment at, std::string reason);
   /// An operator accepts the rows that this replica has, although replicas are missing.
   void force_load(moment at);
-  /// Applies the table's share of the node's memory, from `table_catalog::allowance`.
-  void set_bytes_max(std::size_t bytes);
+  /// The size of the node's other tables, from `table_catalog::bytes_of_others`.
+  void set_bytes_of_others(std::size_t bytes) { context_.state.set_bytes_of_others(bytes); }
 
   [[nodiscard]] outcome take_outcome();
   /// Takes constant time.

@@ -169,14 +169,14 @@ expected<void> write_checked(table_state& state, const row& item, const stored_r
   const auto freed = replaced == nullptr ? 0 : footprint(replaced->view());
   const bool exceeds_rows = replaced == nullptr && state.rows().size() >= limits.rows_max;
   const bool exceeds_bytes =
-      footprint(item) > freed && state.bytes() + footprint(item) - freed > limits.bytes_max;
+      footprint(item) > freed && state.node_bytes() + footprint(item) - freed > limits.bytes_max;
   // Only the tombstone of an absent key needs room, and that key has no value to delete.
   if ((exceeds_rows || exceeds_bytes) && item.form == row_form::tombstone)
     return {};
   if (exceeds_rows)
     return table_is_full(limits.rows_max, "rows");
   if (exceeds_bytes)
-    return table_is_full(limits.bytes_max, "bytes");
+    return table_is_full(limits.bytes_max, "bytes, which the node's tables share");
   if (state.unsent_bytes() >= limits.queue_bytes_max)
     return table_is_full(limits.queue_bytes_max, "unsent bytes");
   state.write(item, replaced);

@@ -1,14 +1,13 @@
 #include "caf_gossip/data/table_catalog.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::data {
 
-table_catalog::table_catalog(std::optional<std::set<std::string>> journals, catalog_limits limits)
-    : journals_(std::move(journals)), limits_(limits) {}
+table_catalog::table_catalog(std::optional<std::set<std::string>> journals, std::size_t tables_max)
+    : journals_(std::move(journals)), tables_max_(tables_max) {}
 
 expected<bool> table_catalog::open(const table_options& options) {
   const auto table = "table " + in_quotes(options.name);
@@ -28,17 +27,17 @@ expected<bool> table_catalog::open(const table_options& options) {
   if (options.is_durable && !journals_)
     return fail(errc::invalid_config,
                 table + " is durable; set gossip.state-dir, or ask for a table in memory");
-  if (tables_.size() >= limits_.tables_max)
-    return fail(errc::limit_reached, "the node has reached its limit of "
-                                         + std::to_string(limits_.tables_max) + " tables");
+  if (tables_.size() >= tables_max_)
+    return fail(errc::limit_reached,
+                "the node has reached its limit of " + std::to_string(tables_max_) + " tables");
   tables_.emplace(options.name, open_table{options.kind, options.is_durable, 0});
   return true;
 }
 
-std::size_t table_catalog::allowance(const std::string& name, std::size_t bytes) {
+std::size_t table_catalog::bytes_of_others(const std::string& name, std::size_t bytes) {
   const auto others = bytes_ - std::exchange(tables_.at(name).bytes, bytes);
   bytes_ = others + bytes;
-  return limits_.bytes_max - std::min(others, limits_.bytes_max);
+  return others;
 }
 
 std::optional<message> table_catalog::reply_to(const message_header& header, unix_time wall) const {

@@ -12,26 +12,21 @@
 
 namespace caf_gossip::data {
 
-struct catalog_limits {
-  std::size_t tables_max = 256;
-  /// The footprints of the rows of all tables.
-  std::size_t bytes_max = std::size_t{256} << 20U;
-};
-
 /// Owns no replica, so a shell never holds the catalog's lock and a table's lock together. A table
 /// stays open until the node stops.
 class table_catalog {
 public:
   /// `journals` names the tables in the state directory, and is absent without that directory.
-  explicit table_catalog(std::optional<std::set<std::string>> journals, catalog_limits limits = {});
+  explicit table_catalog(std::optional<std::set<std::string>> journals,
+                         std::size_t tables_max = 256);
 
   /// Returns true if the table is new, so the shell constructs its replica. Errors:
   /// invalid_argument for a bad name, or if the table is open with another kind or
   /// durability; invalid_config for a durable table without a state directory; limit_reached.
   [[nodiscard]] expected<bool> open(const table_options& options);
-  /// Notes the bytes of an open table, and returns the most that it may have now. The shell passes
-  /// the result to `replica::set_bytes_max` after each outcome.
-  [[nodiscard]] std::size_t allowance(const std::string& name, std::size_t bytes);
+  /// Notes the bytes of an open table, and returns those of all other tables. The shell passes the
+  /// result to `replica::set_bytes_of_others` after each outcome.
+  [[nodiscard]] std::size_t bytes_of_others(const std::string& name, std::size_t bytes);
   /// Returns the reply to a message for which the shell has no replica, if it needs a reply.
   [[nodiscard]] std::optional<message> reply_to(const message_header& header, unix_time wall) const;
 
@@ -43,7 +38,7 @@ private:
   };
 
   std::optional<std::set<std::string>> journals_;
-  catalog_limits limits_;
+  std::size_t tables_max_;
   std::map<std::string, open_table> tables_;
   std::size_t bytes_ = 0;
 };

@@ -52,7 +52,7 @@ public:
   /// counters twice has no effect, so such an entry saves nothing. Does nothing in a map.
   void prune_writers(const std::set<writer_id>& running);
   void reserve(std::size_t rows) { rows_.reserve(rows); }
-  void set_bytes_max(std::size_t bytes) { limits_.bytes_max = bytes; }
+  void set_bytes_of_others(std::size_t bytes) { bytes_of_others_ = bytes; }
 
   // -- pushes -------------------------------------------------------------------------------------
 
@@ -79,7 +79,8 @@ public:
   [[nodiscard]] const table_limits& limits() const { return limits_; }
   [[nodiscard]] const row_store& rows() const { return rows_; }
   [[nodiscard]] const version_vector& vector() const { return vector_; }
-  /// Returns what counts against `bytes_max`.
+  /// Returns what counts against `bytes_max`: this table and the node's other tables.
+  [[nodiscard]] std::size_t node_bytes() const { return bytes() + bytes_of_others_; }
   [[nodiscard]] std::size_t bytes() const { return rows_.bytes() + vector_.size() * writer_bytes; }
   [[nodiscard]] writer_id writer() const { return writer_; }
   /// The number is 0 before the first write.
@@ -100,6 +101,7 @@ private:
 
   table_kind kind_;
   table_limits limits_;
+  std::size_t bytes_of_others_ = 0;
   writer_id writer_;
   key_observer observer_;
   row_store rows_;

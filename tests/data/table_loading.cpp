@@ -103,6 +103,24 @@ BOOST_AUTO_TEST_CASE(a_restart_of_all_needs_a_majority_of_the_disks) {
   BOOST_TEST(is_revoked(1).value());
 }
 
+BOOST_AUTO_TEST_CASE(after_a_staggered_stop_the_table_waits_for_the_last_replica) {
+  world.start_all();
+  for (std::size_t node = 0; node < 2; ++node) {
+    world.crash(node);
+    world.update_members();
+    world.run(1s);
+  }
+  BOOST_REQUIRE(world[2].insert(world.at(2), "token", world.at(2).wall + 1h).has_value());
+  world.run(1s);
+  world.crash(2);
+  start(0);
+  start(1);
+  BOOST_TEST(code_of(is_revoked(0)) == errc::invalid_state);
+  BOOST_TEST(code_of(is_revoked(1)) == errc::invalid_state);
+  start(2);
+  BOOST_TEST(is_revoked(0).value());
+}
+
 BOOST_AUTO_TEST_CASE(one_disk_suffices_once_all_replicas_are_back) {
   revoke_and_crash();
   world.nodes[0].disk.clear();
@@ -217,7 +235,7 @@ BOOST_AUTO_TEST_CASE(a_lone_replica_with_a_damaged_journal_loads_only_by_force) 
 BOOST_AUTO_TEST_CASE(the_catalog_refuses_conflicts_and_too_many_tables) {
   auto options = options_of(data::table_kind::map);
   BOOST_TEST(code_of(data::table_catalog{std::nullopt}.open(options)) == errc::invalid_config);
-  data::table_catalog catalog{std::set<std::string>{}, {.tables_max = 1}};
+  data::table_catalog catalog{std::set<std::string>{}, 1};
   BOOST_TEST(catalog.open(options).value());
   BOOST_TEST(!catalog.open(options).value());
   options.is_durable = false;
@@ -230,16 +248,35 @@ BOOST_AUTO_TEST_CASE(the_catalog_refuses_conflicts_and_too_many_tables) {
   BOOST_TEST(code_of(catalog.open(options)) == errc::limit_reached);
 }
 
+BOOST_AUTO_TEST_CASE(a_small_table_loads_and_receives_beside_a_full_one) {
+  const auto revoke = [&](const char* token) {
+    BOOST_REQUIRE(world[0].insert(world.at(0), token, world.at(0).wall + 1h).has_value());
+    world.run(1s);
+  };
+  start(0, false);
+  start(1, false);
+  world.open_table(0);
+  world.run(3s);
+  revoke("first");
+  world.open_table(1);
+  world[1].set_bytes_of_others(world[1].options().limits.bytes_max + 1000);
+  world.run(3s);
+  revoke("token");
+  BOOST_TEST(is_revoked(1).value());
+  BOOST_TEST(world[1].is_ready(world.at(1)));
+}
+
 BOOST_AUTO_TEST_CASE(the_tables_share_the_memory_of_the_node) {
-  data::table_catalog catalog{std::set<std::string>{}, {.bytes_max = 1000}};
+  data::table_catalog catalog{std::set<std::string>{}};
   auto options = options_of(data::table_kind::map);
+  options.limits.bytes_max = 1000;
   BOOST_TEST(catalog.open(options).value());
   options.name = "other";
   BOOST_TEST(catalog.open(options).value());
-  BOOST_TEST(catalog.allowance("sample", 950) == 1000U);
+  BOOST_TEST(catalog.bytes_of_others("sample", 950) == 0U);
   data::replica table{options, 1};
   table.set_members({}, {});
-  table.set_bytes_max(catalog.allowance("other", 0));
+  table.set_bytes_of_others(catalog.bytes_of_others("other", 0));
   BOOST_TEST(code_of(table.put({}, "k", "v")) == errc::limit_reached);
 }
 

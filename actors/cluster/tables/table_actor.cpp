@@ -237,8 +237,8 @@ private:
       context_.journals->write(table.shared, std::move(effects.records));
     for (const auto& out : effects.messages)
       network().send(out.receivers, out.content);
-    const auto allowance = registry().allowance(shared.options().name, bytes);
-    shared.with([&](data::replica& replica, data::moment) { replica.set_bytes_max(allowance); });
+    const auto others = registry().bytes_of_others(shared.options().name, bytes);
+    shared.with([&](data::replica& replica, data::moment) { replica.set_bytes_of_others(others); });
     if (registry().subscribers().deliver(shared))
       deadline = std::min(deadline, clock().now() + subscriber_poll_interval);
     for (auto& [id, result] : effects.completions) {

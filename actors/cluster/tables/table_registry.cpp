@@ -42,8 +42,7 @@ table_registry::table_registry(caf::actor_system& sys, const config& cfg,
                            std::make_shared<wake_up>([slot = slot_] { slot->wake(); })}),
       is_client_(is_client(cfg)),
       files_(std::move(files)),
-      catalog_(files_ ? std::optional{files_->list()} : std::nullopt,
-               {.bytes_max = cfg.table_bytes_max}) {
+      catalog_(files_ ? std::optional{files_->list()} : std::nullopt) {
   const std::set<std::string> seeds{cfg.seeds.begin(), cfg.seeds.end()};
   defaults_.members_min = data::default_members_min(cfg.bootstrap_expect, seeds.size());
   defaults_.limits.bytes_max = cfg.table_bytes_max;
@@ -157,9 +156,9 @@ expected<void> table_registry::wait(const await_stored& request) const {
   return ask_actor(request);
 }
 
-std::size_t table_registry::allowance(const std::string& name, std::size_t bytes) {
+std::size_t table_registry::bytes_of_others(const std::string& name, std::size_t bytes) {
   const std::lock_guard guard{mutex_};
-  return catalog_.allowance(name, bytes);
+  return catalog_.bytes_of_others(name, bytes);
 }
 
 std::optional<data::message> table_registry::reply_to(const data::message_header& header) const {

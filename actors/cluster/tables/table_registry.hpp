@@ -53,7 +53,7 @@ public:
   [[nodiscard]] expected<void> wait(const await_stored& request) const;
 
   /// As in `table_catalog`.
-  [[nodiscard]] std::size_t allowance(const std::string& name, std::size_t bytes);
+  [[nodiscard]] std::size_t bytes_of_others(const std::string& name, std::size_t bytes);
   [[nodiscard]] std::optional<data::message> reply_to(const data::message_header& header) const;
 
   [[nodiscard]] caf::actor_system& system() const { return system_; }

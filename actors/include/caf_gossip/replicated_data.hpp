@@ -167,8 +167,8 @@ private:
   explicit replicated_set(replicated_table opened) : replicated_table(std::move(opened)) {}
 };
 
-/// A total never falls, except by expiry, and no increment counts twice. Other members see an
-/// increment within about a second.
+/// On a running node a total falls only by expiry, and no increment counts twice. An increment
+/// reaches the disk and the other members within about a second.
 class replicated_counters : public replicated_table {
 public:
   /// Returns the key's new total, as this node knows it.
