@@ -112,7 +112,7 @@ expected<void> journal_files::replace(const std::string& table, std::string_view
       return written;
   has_written_cluster_ = true;
   if (const std::lock_guard guard{damaged_mutex_}; damaged_.erase(table) > 0)
-    folder_->set_aside(journal_name(table));
+    folder_->keep_aside(journal_name(table));
   return folder_->write(journal_name(table), content);
 }
 

@@ -112,15 +112,23 @@ std::string state_folder::fingerprint() const {
 }
 
 void state_folder::set_aside(std::string_view name) const {
+  if (std::error_code ignored; fs::exists(path_ / name, ignored))
+    fs::rename(path_ / name, free_aside_name(name), ignored);
+}
+
+void state_folder::keep_aside(std::string_view name) const {
   std::error_code ignored;
-  if (!fs::exists(path_ / name, ignored))
-    return;
-  const auto aside = (path_ / name).string() + ".unusable";
+  fs::create_hard_link(path_ / name, free_aside_name(name), ignored);
+}
+
+std::string state_folder::free_aside_name(std::string_view name) const {
+  std::error_code ignored;
+  auto aside = (path_ / name).string() + ".unusable";
   int number = 1;
   while (number < set_aside_max && fs::exists(aside + "." + std::to_string(number), ignored))
     ++number;
   fs::rename(aside, aside + "." + std::to_string(number), ignored);
-  fs::rename(path_ / name, aside, ignored);
+  return aside;
 }
 
 } // namespace caf_gossip

@@ -42,6 +42,9 @@ public:
   /// get numbers; the last number is used again.
   void set_aside(std::string_view name) const;
 
+  /// The same for a file that stays in use until it is replaced: it gets that name as a second one.
+  void keep_aside(std::string_view name) const;
+
   /// Identifies this directory by inode and creation time, which a rename keeps and a copy of the
   /// files does not. Empty if the file system records no creation time.
   [[nodiscard]] std::string fingerprint() const;
@@ -57,6 +60,9 @@ private:
     file(file&& other) noexcept : number(std::exchange(other.number, -1)) {}
     ~file();
   };
+
+  /// Frees the name with the ending ".unusable", and returns it.
+  [[nodiscard]] std::string free_aside_name(std::string_view name) const;
 
   state_folder(std::filesystem::path where, int lock) : path_(std::move(where)), lock_(lock) {}
 

@@ -145,6 +145,16 @@ BOOST_AUTO_TEST_CASE(a_damaged_journal_is_reloaded_from_members_and_set_aside) {
   BOOST_TEST(fs::exists(journal(0, "revoked") + ".unusable"));
 }
 
+BOOST_AUTO_TEST_CASE(a_torn_journal_stays_until_its_snapshot_is_written) {
+  crash(0);
+  const auto path = journal(0, "flags");
+  std::ofstream{path, std::ios::app} << "torn";
+  const auto size = fs::file_size(path);
+  fs::create_directory(path + ".new"); // Snapshots fail.
+  BOOST_TEST(code_of(start(0).flags.put("beta", "off")) == errc::store_unavailable);
+  BOOST_TEST(fs::file_size(path) == size);
+}
+
 BOOST_AUTO_TEST_CASE(a_lone_node_with_a_damaged_journal_refuses_after_each_restart) {
   crash_all();
   fs::resize_file(journal(0, "revoked"), 0);
