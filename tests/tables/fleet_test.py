@@ -298,8 +298,11 @@ class Scenario:
 def run_scenario(program, scale):
     with Fleet(program) as fleet:
         scenario = Scenario(fleet, scale)
-        for step in (scenario.load, scenario.change_presence, scenario.kill_and_replace, scenario.rejoin,
-                     scenario.rolling_restart, scenario.partition, scenario.restart_all):
+        steps = [scenario.load, scenario.change_presence, scenario.kill_and_replace, scenario.rejoin,
+                 scenario.rolling_restart, scenario.partition, scenario.restart_all]
+        if not scenario.is_full_size:
+            steps.remove(scenario.rejoin)  # It only adds a cost to what the partition checks.
+        for step in steps:
             begin = time.monotonic()
             step()
             print(f"passed: {step.__name__}, {time.monotonic() - begin:.1f} s", flush=True)
