@@ -235,7 +235,7 @@ BOOST_FIXTURE_TEST_CASE(bring_the_entries_of_this_node_too, with_batch_subscribe
 }
 
 BOOST_FIXTURE_TEST_CASE(list_each_entry_of_a_removed_map_or_member, with_batch_subscriber) {
-  for (const std::size_t node : {0, 1})
+  for (const std::size_t node : {0U, 1U})
     for (const auto* user : {"ann", "bob"})
       BOOST_REQUIRE(facade(node).set_entry("online", user, 1));
   subscribe();
