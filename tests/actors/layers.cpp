@@ -34,7 +34,7 @@ struct loaded_configuration {
     caf::put(cfg.content, "gossip.actors-enabled", false);
   }
 
-  /// Runs an actor system, and counts the extensions of its module.
+  /// Runs an actor system, and counts the extensions of its module, of which the tables are one.
   std::size_t extensions() {
     virtual_system sys{cfg};
     const auto count = cluster_module::of(sys)->extensions().size();
@@ -51,16 +51,16 @@ struct loaded_configuration {
 BOOST_AUTO_TEST_SUITE(layers)
 
 BOOST_AUTO_TEST_CASE(load_adds_each_extension_once_in_any_order) {
-  BOOST_TEST(loaded_configuration({load_cluster, load_cluster}).extensions() == 0U);
-  BOOST_TEST(loaded_configuration({load_cluster, load}).extensions() == 2U);
-  BOOST_TEST(loaded_configuration({load, load_cluster}).extensions() == 2U);
-  BOOST_TEST(loaded_configuration({load, load}).extensions() == 2U);
+  BOOST_TEST(loaded_configuration({load_cluster, load_cluster}).extensions() == 1U);
+  BOOST_TEST(loaded_configuration({load_cluster, load}).extensions() == 3U);
+  BOOST_TEST(loaded_configuration({load, load_cluster}).extensions() == 3U);
+  BOOST_TEST(loaded_configuration({load, load}).extensions() == 3U);
 }
 
 BOOST_AUTO_TEST_CASE(one_configuration_serves_two_systems) {
   loaded_configuration full{load};
-  BOOST_TEST(full.extensions() == 2U);
-  BOOST_TEST(full.extensions() == 2U);
+  BOOST_TEST(full.extensions() == 3U);
+  BOOST_TEST(full.extensions() == 3U);
 }
 
 BOOST_AUTO_TEST_CASE(calls_of_higher_layers_are_disabled_after_load_cluster) {

@@ -74,7 +74,7 @@ BOOST_AUTO_TEST_CASE(has_samples_of_every_payload) {
       seen.insert({message.body.index(), 0});
   }
   BOOST_TEST(seen.size()
-             == std::variant_size_v<membership_payload> + std::variant_size_v<state_payload> + 2);
+             == std::variant_size_v<membership_payload> + std::variant_size_v<state_payload> + 3);
   BOOST_TEST(names.size() == wire_samples().size());
 }
 

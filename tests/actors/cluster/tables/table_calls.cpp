@@ -150,7 +150,7 @@ BOOST_FIXTURE_TEST_CASE(limits_give_an_error_and_a_finding_and_delete_nothing, t
   start(1, {{"table-bytes-max", caf::config_value{2000}}});
   BOOST_TEST(code_of(at(0).flags.put(std::string(1025, 'k'), "")) == errc::invalid_argument);
   BOOST_TEST(code_of(at(0).flags.put("k", std::string(70'000, 'v'))) == errc::invalid_argument);
-  BOOST_TEST(has_text(at(0).findings(), "2 calls of the program have failed"));
+  BOOST_TEST(has_text(at(0).findings(), "2 calls have failed"));
   BOOST_TEST(at(0).findings() == "");
 
   BOOST_REQUIRE(at(1).flags.put("own", std::string(1000, 'v')));
