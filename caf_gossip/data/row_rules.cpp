@@ -42,7 +42,7 @@ std::uint64_t decode_number(std::string_view bytes) {
 }
 
 std::uint64_t period_of(std::string_view value) {
-  return decode_number({value.data(), period_bytes});
+  return decode_number(value.substr(0, period_bytes));
 }
 
 std::uint64_t count_of(std::string_view value) {

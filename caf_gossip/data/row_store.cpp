@@ -64,7 +64,7 @@ void row_store::erase(const stored_row& target) {
 
 void row_store::prefetch(const row_list& rows, std::size_t index) const {
   if (const auto far = index + 2 * prefetch_distance; far < rows.size())
-    __builtin_prefetch(&buckets_[bucket_of(rows[far].key)]);
+    __builtin_prefetch(static_cast<const void*>(&buckets_[bucket_of(rows[far].key)]));
   if (const auto near = index + prefetch_distance; near < rows.size())
     prefetch_row(buckets_[bucket_of(rows[near].key)]);
 }
