@@ -230,6 +230,7 @@ void inbound::restart() {
   sources_.clear();
   early_bytes_ = 0;
   pull_.reset();
+  repair_at_ = {};
   is_caught_up_ = false;
 }
 

@@ -24,7 +24,7 @@ public:
   /// The peer has written `id`, so this replica pulls unless that write arrives soon.
   void expect(const peer& sender, dot id);
   void forget(const node_id& id);
-  /// The table has lost its vector, so no earlier pull counts.
+  /// The table has lost its vector, or the node its incarnation, so no earlier pull counts.
   void restart();
   /// Starts or abandons a pull. Returns when to call it again.
   [[nodiscard]] time_point run();

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <optional>
 #include <string>
-#include <vector>
 
 namespace caf_gossip::data {
 
@@ -19,8 +18,8 @@ struct load_census {
   std::size_t unpulled = 0;
   /// Members that have opened the table.
   std::size_t replicas = 1;
-  /// For each replica that was loaded before and has kept its rows, the number of replicas then.
-  std::vector<std::size_t> remembered{};
+  /// The highest number of replicas that a replica with its rows remembers, or 0 if there is none.
+  std::size_t remembered = 0;
   /// Members with rows that this node cannot pull: in an unopened journal, or of another kind.
   std::size_t inaccessible = 0;
   /// This node's journal could not be read.

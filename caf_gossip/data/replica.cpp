@@ -143,6 +143,15 @@ expected<wait_id> replica::hand_over(moment at, std::chrono::milliseconds timeou
   return wait(at, wait_goal::handed_over, 1, timeout);
 }
 
+void replica::rejoin(moment at) {
+  advance(at);
+  is_leaving_ = false;
+  // Peers ignore the requests of the previous incarnation, so a running pull would only time out.
+  inbound_.restart();
+  send_status(context_.peers.select(&peer::may_have_replica), true);
+  settle();
+}
+
 expected<subscription_id> replica::subscribe(bool with_snapshot) {
   settle_at_ = context_.at.now;
   return subscriptions_.add(with_snapshot || !is_loaded());
@@ -349,14 +358,13 @@ load_census replica::census() const {
   load_census result;
   result.members += bystanders_;
   result.is_damaged = damage_.has_value();
-  if (context_.replicas > 0)
-    result.remembered.push_back(context_.replicas);
+  result.remembered = context_.replicas;
   for (const auto& [id, other] : context_.peers.all()) {
     ++result.members;
     result.silent += other.is_known ? 0U : 1U;
     result.replicas += other.has_replica() ? 1U : 0U;
     if (other.has_history()) {
-      result.remembered.push_back(other.replicas);
+      result.remembered = std::max<std::size_t>(result.remembered, other.replicas);
       result.unpulled += other.is_loaded() || !inbound_.has_pulled(id) ? 1U : 0U;
     } else if (other.phase == replica_phase::unopened || other.replicas > 0) {
       ++result.inaccessible;

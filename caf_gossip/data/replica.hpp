@@ -74,14 +74,16 @@ public:
 
   [[nodiscard]] expected<wait_id> await_loaded(moment at, std::chrono::milliseconds timeout);
   /// Waits until `members` members, of which this node may be one, have stored all earlier writes
-  /// of this node. For a durable table, only durable replicas count.
+  /// of this node. 0 means a majority of the current replicas. For a durable table, only durable
+  /// replicas count.
   [[nodiscard]] expected<wait_id> await_stored(moment at, std::size_t members,
                                                std::chrono::milliseconds timeout);
   /// Refuses further writes, and waits until another replica has stored this node's writes. The
   /// last replica waits for its own disk.
   [[nodiscard]] expected<wait_id> hand_over(moment at, std::chrono::milliseconds timeout);
-  /// Accepts writes again after `hand_over`, because the node has started anew.
-  void resume() { is_leaving_ = false; }
+  /// The node has joined as a new incarnation. The replica accepts writes again after `hand_over`,
+  /// and compares itself with its peers at once.
+  void rejoin(moment at);
 
   // -- subscriptions ------------------------------------------------------------------------------
 

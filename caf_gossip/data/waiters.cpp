@@ -85,10 +85,11 @@ waiters::result_of(const waiter& call, const std::vector<std::uint64_t>& sorted_
   if ((call.goal == wait_goal::stored || is_alone)
       && journal_.stored_number(call.through.writer) >= call.through.number)
     ++stored;
-  if (stored >= call.members || call.through.number == 0)
+  const auto wanted = call.members == 0 ? context_.peers.replicas() / 2 + 1 : call.members;
+  if (stored >= wanted || call.through.number == 0)
     return expected<void>{};
   if (is_late)
-    return fail(errc::timeout, std::to_string(stored) + " of " + std::to_string(call.members)
+    return fail(errc::timeout, std::to_string(stored) + " of " + std::to_string(wanted)
                                    + " members have stored this node's writes in time");
   return std::nullopt;
 }

@@ -93,23 +93,23 @@ BOOST_AUTO_TEST_CASE(a_first_node_without_its_disk_waits_for_the_rows) {
   BOOST_TEST(is_revoked(0).value());
 }
 
-BOOST_AUTO_TEST_CASE(a_restart_of_all_needs_a_majority_of_the_disks) {
+BOOST_AUTO_TEST_CASE(a_restart_of_all_needs_all_replicas) {
   revoke_and_crash();
   world.nodes[0].options.members_min = 1;
   start(0);
   BOOST_TEST(is_revoked(0).error().text.find("only 1 of its 3 replicas") != std::string::npos);
   start(1);
+  BOOST_TEST(is_revoked(0).error().text.find("only 2 of its 3 replicas") != std::string::npos);
+  start(2);
   BOOST_TEST(is_revoked(0).value());
   BOOST_TEST(is_revoked(1).value());
 }
 
-BOOST_AUTO_TEST_CASE(after_a_staggered_stop_the_table_waits_for_the_last_replica) {
+BOOST_AUTO_TEST_CASE(the_table_waits_for_a_replica_that_has_outlived_a_majority) {
   world.start_all();
-  for (std::size_t node = 0; node < 2; ++node) {
-    world.crash(node);
-    world.update_members();
-    world.run(1s);
-  }
+  world.crash(0);
+  world.crash(1);
+  world.update_members();
   BOOST_REQUIRE(world[2].insert(world.at(2), "token", world.at(2).wall + 1h).has_value());
   world.run(1s);
   world.crash(2);
@@ -119,6 +119,35 @@ BOOST_AUTO_TEST_CASE(after_a_staggered_stop_the_table_waits_for_the_last_replica
   BOOST_TEST(code_of(is_revoked(1)) == errc::invalid_state);
   start(2);
   BOOST_TEST(is_revoked(0).value());
+}
+
+BOOST_AUTO_TEST_CASE(a_rejoin_does_not_wait_for_a_lost_pull) {
+  world.start_all();
+  const auto revoke = [&](const char* token) {
+    BOOST_REQUIRE(world[0].insert(world.at(0), token, world.at(0).wall + 1h).has_value());
+    world.run(300ms);
+  };
+  world.drops = [](auto, auto to, const auto&) { return to == 2; };
+  revoke("token");
+  world.drops = [](auto from, auto, const auto&) { return from == 2; };
+  revoke("second"); // The gap starts a pull, whose request is lost.
+  world.drops = nullptr;
+  world[2].rejoin(world.at(2));
+  world.update_members();
+  world.run(100ms);
+  BOOST_TEST(is_revoked(2).value());
+}
+
+BOOST_AUTO_TEST_CASE(the_awaited_majority_follows_the_replicas) {
+  world.start_all();
+  world.crash(1);
+  world.crash(2);
+  BOOST_REQUIRE(world[0].insert(world.at(0), "token", world.at(0).wall + 1h).has_value());
+  const auto id = world[0].await_stored(world.at(0), 0, 5s).value();
+  world.run(1s);
+  BOOST_TEST(!world.nodes[0].completions.contains(id));
+  world.update_members();
+  BOOST_TEST(code_of(world.nodes[0].completions.at(id)) == errc::none);
 }
 
 BOOST_AUTO_TEST_CASE(one_disk_suffices_once_all_replicas_are_back) {

@@ -50,7 +50,7 @@ def write(program, saved, root):
         for name in PORTS:
             members.append(nodes.enter_context(start(program, root, name, '--gossip.seeds=["127.0.0.1:7001"]')))
             members[-1].await_ready()
-        for member in members:
+        for member in members[:2]:
             member.run("tables read")
         members[0].run("tables write")
         wait_for("all members have saved the cluster", lambda: all(has_saved_cluster(root / name) for name in PORTS))

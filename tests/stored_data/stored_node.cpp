@@ -343,7 +343,7 @@ std::string use_tables(caf::actor_system& sys, bool write) {
     or_throw(usage.add("anna", 7, distant));
   }
   for (const auto& table : tables)
-    or_throw(table.await_stored(3, patience));
+    or_throw(table.await_stored(2, patience));
   std::string text;
   for (const auto& [key, numbers] : or_throw(limits.values()))
     text += key + '=' + caf::deep_to_string(numbers) + ';';

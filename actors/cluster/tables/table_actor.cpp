@@ -81,9 +81,7 @@ protected:
         },
         [this](const await_stored& request) {
           return wait(request.table, [&](data::replica& replica, data::moment at) {
-            const auto majority = replica.statistics().replicas / 2 + 1;
-            return replica.await_stored(at, request.members == 0 ? majority : request.members,
-                                        request.timeout);
+            return replica.await_stored(at, request.members, request.timeout);
           });
         },
         [this](const subscribe_rows& request) {
@@ -151,7 +149,6 @@ private:
     refresh();
     if (tables_.empty())
       return {};
-    left_incarnation_ = network().self().incarnation;
     struct progress {
       void_promise promise;
       std::size_t missing;
@@ -180,18 +177,17 @@ private:
   void refresh() {
     const bool have_members_changed = network().refresh(clock().now());
     const auto& members = network().members();
-    const bool has_restarted = network().is_running() && left_incarnation_ != 0
-                               && left_incarnation_ != network().self().incarnation;
-    if (has_restarted)
-      left_incarnation_ = 0;
+    const auto incarnation = members ? members->incarnation : 0;
+    const auto previous = std::exchange(incarnation_, incarnation);
+    const bool has_rejoined = previous != 0 && previous != incarnation;
     for (const auto& table : registry().tables()) {
       const bool is_new = tables_.try_emplace(table->options().name, driven_table{table}).second;
-      if (has_restarted)
-        table->with([](data::replica& replica, data::moment) { replica.resume(); });
       if (members && (is_new || have_members_changed))
         table->with([&](data::replica& replica, data::moment at) {
           replica.await_survivors(members->survivors_deadline);
           replica.set_members(at, members->peers, members->bystanders);
+          if (has_rejoined)
+            replica.rejoin(at);
         });
     }
   }
@@ -253,8 +249,8 @@ private:
 
   table_actor_context context_;
   std::map<std::string, driven_table> tables_;
-  /// The incarnation that has handed the tables over, or 0.
-  std::uint64_t left_incarnation_ = 0;
+  /// The last incarnation as which this node has joined, or 0.
+  std::uint64_t incarnation_ = 0;
 };
 
 } // namespace

@@ -21,18 +21,20 @@ bool table_network::refresh(time_point now) {
   auto summary = view_->summary();
   is_running_ = summary.mode != node_mode::stopped;
   self_ = std::move(summary.self);
-  if (!summary.joined || (members_ && revision == revision_))
+  if (!summary.joined
+      || (members_ && revision == revision_ && members_->incarnation == self_.incarnation))
     return false;
   const auto snapshot = view_->snapshot();
   if (!snapshot->joined)
     return false;
   revision_ = revision;
   member_set next;
+  next.incarnation = snapshot->self.incarnation;
   next.survivors_deadline =
       members_ ? members_->survivors_deadline
                : now + detail::survivor_wait_of(cfg_, self_.address, !cfg_.seeds.empty());
   for (const auto& member : snapshot->members) {
-    if (member.rec.id == snapshot->self.id)
+    if (member.rec.id == snapshot->self.id || member.rec.status == member_status::leaving)
       continue;
     if (member.rec.attrs.contains(tables_attribute))
       next.peers.push_back(ref_of(member.rec));

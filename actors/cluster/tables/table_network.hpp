@@ -28,7 +28,10 @@ struct table_traffic {
 class table_network {
 public:
   struct member_set {
-    /// The other members with `tables_attribute`.
+    /// Of this node.
+    std::uint64_t incarnation = 0;
+    /// The other members with `tables_attribute`. A leaving member has handed its tables over, and
+    /// counts as gone.
     std::vector<member_ref> peers;
     std::size_t bystanders = 0;
     /// For `replica::await_survivors`. It counts from the first join.
@@ -45,7 +48,6 @@ public:
   /// As of the last `refresh` at which this node had joined; nothing before its first join.
   [[nodiscard]] const std::optional<member_set>& members() const { return members_; }
   /// As of the last `refresh`.
-  [[nodiscard]] const member_ref& self() const { return self_; }
   [[nodiscard]] bool is_running() const { return is_running_; }
 
   /// Returns the next message for this incarnation, with its sender. After it has returned nothing,

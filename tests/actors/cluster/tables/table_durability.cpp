@@ -48,7 +48,7 @@ struct written_tables : three_table_nodes {
 
 BOOST_FIXTURE_TEST_SUITE(table_durability, written_tables)
 
-BOOST_AUTO_TEST_CASE(reads_fail_and_the_node_is_unready_until_a_majority_is_back) {
+BOOST_AUTO_TEST_CASE(reads_fail_and_the_node_is_unready_until_all_replicas_are_back) {
   crash_all();
   const auto& first = start(0);
   const auto joined = first.node->ask<void>(first.node->facade().node_actor(), await_joined{1h});
@@ -60,7 +60,8 @@ BOOST_AUTO_TEST_CASE(reads_fail_and_the_node_is_unready_until_a_majority_is_back
   BOOST_TEST((!first.flags.is_loaded() && !joined.arrived() && !loaded.arrived()));
   const auto late = first.ask(await_loaded{"revoked", 0s});
   BOOST_TEST(mentions(late.text(), "1 of its 3 replicas"), late.text());
-  start(1);
+  BOOST_TEST(!start(1).flags.is_loaded());
+  start(3); // It replaces the third replica.
   BOOST_TEST((joined.code() == errc::none && loaded.code() == errc::none));
   check_rows(0);
   check_rows(1);
