@@ -56,10 +56,11 @@ target_link_libraries(caf_gossip_actors PUBLIC caf_gossip_cluster caf_gossip_ent
 target_compile_definitions(caf_gossip_actors PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
 caf_gossip_unity_groups(
   caf_gossip_actors
-  "entities/(admission|inspection|json|shares)/"
+  "entities/(admission|erasure|inbox|inspection|json|shares)/"
   "(caf_[0-9_]+/)?(entities|remoting)/(admin|module|facade)/"
-  "entities/(activation|calls|feed|spans|services)/"
-  "entities/(region|types)/|entities/[^/]+$|stores/"
+  "entities/(activation|calls|spans|services|transactions)/"
+  "entities/feed/|stores/"
+  "entities/(hosts|ids|monitoring|node|region|types)/"
   "(caf_[0-9_]+/)?remoting/")
 # The path of a request to an entity; benchmarks/counts measures it.
 caf_gossip_hot_unit(

@@ -9,14 +9,11 @@
 /// All functions block on the store. Docs: internals/protocol/exactly-once.md.
 #pragma once
 
-#include <atomic>
 #include <set>
 #include <span>
-#include <string>
 
 #include "actors/stores/inbox_admin.hpp"
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/erasure.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip::detail {
@@ -32,12 +29,5 @@ namespace caf_gossip::detail {
 [[nodiscard]] expected<void> park_after_deletions(transactional_store& store,
                                                   std::span<const inbox_query> queries,
                                                   std::span<inbox_page> pages);
-
-/// A step of a purge: discards those messages, withdraws the open service calls of deleted
-/// entities, and removes the markers that no message needs.
-[[nodiscard]] expected<void> purge_markers(transactional_store& store, inbox_admin& inboxes,
-                                           const std::string& type,
-                                           const std::atomic<bool>& is_cancelled,
-                                           purge_report& outcome);
 
 } // namespace caf_gossip::detail

@@ -7,8 +7,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"

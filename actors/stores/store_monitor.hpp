@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/cluster/common/duration_histogram.hpp"
+#include "actors/cluster/time/duration_histogram.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/store_records.hpp"

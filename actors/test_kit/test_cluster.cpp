@@ -7,13 +7,13 @@
 
 #include <caf/deep_to_string.hpp>
 
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/one_time_requester.hpp"
+#include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/one_time_requester.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/test_kit/test_deployment.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/mailbox.hpp"
 

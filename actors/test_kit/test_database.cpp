@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/stores/feed_tables.hpp"
 #include "actors/stores/inbox_admin.hpp"
+#include "actors/stores/sql/feed_tables.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/session.hpp"
 #include "caf_gossip/detail/batching_store.hpp"

@@ -7,10 +7,10 @@
 
 #include <caf/settings.hpp>
 
-#include "actors/cluster/common/serialization/node_identity.hpp"
 #include "actors/cluster/module/options.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
-#include "actors/entities/published_share.hpp"
+#include "actors/entities/hosts/published_share.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/membership/member_roster.hpp"

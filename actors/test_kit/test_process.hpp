@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/test_kit/virtual_world.hpp"
 #include "caf_gossip/base/authority.hpp"

@@ -2,8 +2,8 @@
 
 #include <caf/resumable.hpp>
 
-#include "actors/cluster/common/serialization/node_identity.hpp"
-#include "actors/remoting/links/relay/relay_frame.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
+#include "actors/remoting/relay/relay_frame.hpp"
 #include "seam/runtime.hpp"
 
 namespace caf_gossip::detail {

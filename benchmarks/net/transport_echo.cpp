@@ -8,7 +8,7 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
-#include "actors/cluster/common/notify.hpp"
+#include "actors/cluster/messages/notify.hpp"
 #include "actors/cluster/transport/transport_actor.hpp"
 #include "benchmarks/net/asking_actor.hpp"
 #include "caf_gossip/caf_version.hpp"

@@ -9,9 +9,9 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/messages/messages.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

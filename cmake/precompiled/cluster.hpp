@@ -9,10 +9,10 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/state/shared_gossiper.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/messages/messages.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "caf_gossip/member_access.hpp"
 #include "seam/actors.hpp"
 #include "seam/mailbox.hpp"

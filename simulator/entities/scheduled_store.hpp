@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "caf_gossip/entities/calls/transaction_coordinator.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/storage/store_scheduler.hpp"
+#include "caf_gossip/entities/transactions/transaction_coordinator.hpp"
 
 namespace caf_gossip::test {
 

@@ -10,7 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/admin/lines/event_lines.hpp"
-#include "actors/cluster/common/events/event_stream_actor.hpp"
+#include "actors/cluster/events/event_stream_actor.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/typed_state.hpp"
 

@@ -8,8 +8,8 @@ option(CAF_GOSSIP_DECODERS_ONLY "Compile only the decoders of the actor library 
 if(CAF_GOSSIP_DECODERS_ONLY AND NOT CAF_GOSSIP_CAF_1)
   # The whole library takes five CPU minutes with sanitizers. The linker names a source that is missing here.
   set(decoders caf_0_17/remoting/links/* caf_0_17/cluster/* caf_0_17/cluster/serialization/*
-               cluster/common/error cluster/common/response_origin cluster/common/serialization/*
-               cluster/membership/saved_state/saved_node remoting/links/exposed_actors)
+               cluster/errors/* cluster/serialization/*
+               cluster/membership/saved_state/saved_node remoting/delivery/exposed_actors)
   list(TRANSFORM decoders REPLACE ".+" "${PROJECT_SOURCE_DIR}/actors/\\0.cpp")
   file(GLOB decoders ${decoders})
   target_sources(caf_gossip_fuzz_targets PRIVATE ${decoders})

@@ -9,9 +9,9 @@
 #include <caf/make_actor.hpp>
 #include <caf/proxy_registry.hpp>
 
-#include "actors/cluster/common/serialization/content.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
-#include "actors/remoting/links/exposed_actors.hpp"
+#include "actors/cluster/serialization/content.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
+#include "actors/remoting/delivery/exposed_actors.hpp"
 #include "caf_gossip/wire/compact_envelope.hpp"
 #include "caf_gossip/wire/letter.hpp"
 #include "seam/actors.hpp"

@@ -20,16 +20,16 @@
 #include <caf/scoped_actor.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
-#include "actors/cluster/common/state/library_state.hpp"
-#include "actors/cluster/common/state/shared_gossiper.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/state/library_state.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
+#include "actors/entities/feed/follower_table.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/remoting.hpp"
-#include "actors/stores/follower_table.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"

@@ -8,7 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/sqlite_store.hpp"

@@ -17,11 +17,11 @@
 #include <caf/logger.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/cluster/common/error_number.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/compat/error_number.hpp"
+#include "actors/entities/node/entity_services.hpp"
+#include "actors/remoting/delivery/flush_soon.hpp"
+#include "actors/remoting/delivery/inline_dispatcher.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/links/flush_soon.hpp"
-#include "actors/remoting/links/inline_dispatcher.hpp"
 #include "actors/remoting/links/letters.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"

@@ -16,8 +16,8 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/admin/lines/readable_value.hpp"
-#include "actors/cluster/common/duration_histogram.hpp"
-#include "actors/cluster/common/serialization/long_double_text.hpp"
+#include "actors/cluster/serialization/long_double_text.hpp"
+#include "actors/cluster/time/duration_histogram.hpp"
 #include "actors/entities/admin/entity_json.hpp"
 #include "actors/entities/admin/entity_metrics.hpp"
 #include "caf_gossip/typed_state.hpp"

@@ -17,7 +17,7 @@
 #include <caf/io/middleman.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/errors.hpp"

@@ -19,7 +19,7 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"

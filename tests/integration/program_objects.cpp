@@ -14,7 +14,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/entities/admin/entity_metrics.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/main.hpp"
 #include "caf_gossip/sqlite_store.hpp"

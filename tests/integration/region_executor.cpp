@@ -9,7 +9,7 @@
 #include <caf/stateful_actor.hpp>
 
 #include "actors/cluster/module/module.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities.hpp"

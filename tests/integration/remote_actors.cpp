@@ -10,7 +10,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/ask_all.hpp"

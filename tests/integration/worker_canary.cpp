@@ -1,5 +1,5 @@
 // The test ticks the canary by hand, on a scheduler with two workers.
-#include "actors/cluster/common/worker_canary.hpp"
+#include "actors/cluster/threads/worker_canary.hpp"
 
 #include <atomic>
 #include <cstddef>

@@ -1,4 +1,4 @@
-#include "actors/stores/postgres/connection_string.hpp"
+#include "actors/stores/postgres/connection/connection_string.hpp"
 
 #include <initializer_list>
 #include <map>

@@ -12,7 +12,7 @@
 
 #include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/inbox_admin.hpp"
-#include "actors/stores/postgres/inbox_floors.hpp"
+#include "actors/stores/postgres/statements/inbox_floors.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/feed_probe.hpp"

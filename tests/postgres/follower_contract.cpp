@@ -7,7 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/stores/feed_expiry.hpp"
+#include "actors/entities/feed/feed_expiry.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/feed_probe.hpp"

@@ -1,5 +1,5 @@
 // When positions settle, and the limits of the gaps.
-#include "actors/stores/postgres/inbox_floors.hpp"
+#include "actors/stores/postgres/statements/inbox_floors.hpp"
 
 #include <cstddef>
 #include <cstdint>

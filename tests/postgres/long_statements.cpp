@@ -1,5 +1,5 @@
 // A group or a load that outlasts the timeout succeeds in the end, or is refused.
-#include "actors/stores/postgres/long_statements.hpp"
+#include "actors/stores/postgres/connection/long_statements.hpp"
 
 #include <chrono>
 #include <cstddef>

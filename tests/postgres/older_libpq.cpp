@@ -8,7 +8,7 @@
 #include <libpq-fe.h>
 
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/statements.hpp"
+#include "actors/stores/postgres/statements/statements.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/postgres/servers.hpp"
 

@@ -10,7 +10,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/statements.hpp"
+#include "actors/stores/postgres/statements/statements.hpp"
 #include "caf_gossip/entities/storage/failover_mark.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "tests/support/conditional_stores.hpp"

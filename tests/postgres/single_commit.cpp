@@ -1,5 +1,5 @@
 // The plain statement for one small group must be equivalent to the general statement.
-#include "actors/stores/postgres/single_commit.hpp"
+#include "actors/stores/postgres/statements/single_commit.hpp"
 
 #include <functional>
 #include <future>

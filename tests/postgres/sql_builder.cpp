@@ -1,6 +1,6 @@
 // The statements as the server gets them. After an intended change:
 //     CAF_GOSSIP_WRITE_GOLDEN=1 ctest -R postgres.sql_builder
-#include "actors/stores/postgres/sql_builder.hpp"
+#include "actors/stores/postgres/statements/sql_builder.hpp"
 
 #include <cstdlib>
 #include <fstream>
@@ -11,15 +11,15 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/stores/postgres/commit_statement.hpp"
-#include "actors/stores/postgres/effect_statements.hpp"
-#include "actors/stores/postgres/feed_translation.hpp"
-#include "actors/stores/postgres/inbox_statements.hpp"
-#include "actors/stores/postgres/schema.hpp"
-#include "actors/stores/postgres/single_commit.hpp"
-#include "actors/stores/postgres/statements.hpp"
+#include "actors/stores/postgres/statements/commit_statement.hpp"
+#include "actors/stores/postgres/statements/effect_statements.hpp"
+#include "actors/stores/postgres/statements/feed_translation.hpp"
+#include "actors/stores/postgres/statements/inbox_statements.hpp"
+#include "actors/stores/postgres/statements/schema.hpp"
+#include "actors/stores/postgres/statements/single_commit.hpp"
+#include "actors/stores/postgres/statements/statements.hpp"
 #include "actors/stores/sqlite/feed_scripts.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 
 namespace caf_gossip::test {
 

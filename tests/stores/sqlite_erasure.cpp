@@ -12,6 +12,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/erasure/marker_purge.hpp"
 #include "actors/stores/deletion_markers.hpp"
 #include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"

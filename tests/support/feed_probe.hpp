@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/stores/feed_store.hpp"
-#include "actors/stores/follower_delivery.hpp"
-#include "actors/stores/follower_table.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "actors/entities/feed/feed_store.hpp"
+#include "actors/entities/feed/follower_delivery.hpp"
+#include "actors/entities/feed/follower_table.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {

@@ -12,8 +12,8 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/json/json_backfill.hpp"
 #include "actors/entities/serialization/json_builder.hpp"
-#include "actors/stores/json_backfill.hpp"
 #include "caf_gossip/detail/json_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/recycled.hpp"
-#include "actors/cluster/common/scratch_buffer.hpp"
+#include "actors/cluster/memory/recycled.hpp"
+#include "actors/cluster/memory/scratch_buffer.hpp"
 
 namespace caf_gossip::test {
 

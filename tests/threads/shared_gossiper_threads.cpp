@@ -9,8 +9,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/cluster/gossiper/consensus/consensus_registry.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "caf_gossip/planes/node_core.hpp"
 #include "tests/support/timing.hpp"
 

@@ -8,7 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/timers/timer_loop.hpp"
+#include "actors/cluster/time/timer_loop.hpp"
 #include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {

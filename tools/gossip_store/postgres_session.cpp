@@ -1,7 +1,7 @@
 #include "tools/gossip_store/postgres_session.hpp"
 
-#include "actors/stores/postgres/connection_string.hpp"
-#include "actors/stores/postgres/sql_builder.hpp"
+#include "actors/stores/postgres/connection/connection_string.hpp"
+#include "actors/stores/postgres/statements/sql_builder.hpp"
 
 namespace caf_gossip::tools {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "actors/stores/postgres/connection.hpp"
-#include "actors/stores/postgres/connector.hpp"
+#include "actors/stores/postgres/connection/connection.hpp"
+#include "actors/stores/postgres/connection/connector.hpp"
 
 namespace caf_gossip::tools {
 

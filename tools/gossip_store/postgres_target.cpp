@@ -5,9 +5,9 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/stores/postgres/binary_format.hpp"
-#include "actors/stores/postgres/schema.hpp"
-#include "actors/stores/postgres/sql_builder.hpp"
+#include "actors/stores/postgres/statements/binary_format.hpp"
+#include "actors/stores/postgres/statements/schema.hpp"
+#include "actors/stores/postgres/statements/sql_builder.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip::tools {

@@ -1,4 +1,4 @@
-#include "actors/entities/key_type_trace.hpp"
+#include "actors/entities/ids/key_type_trace.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -13,7 +13,7 @@
 #include <caf/response_promise.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/cluster/common/error_number.hpp"
+#include "actors/cluster/compat/error_number.hpp"
 
 namespace caf_gossip::compat {
 

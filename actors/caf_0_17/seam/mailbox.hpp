@@ -13,7 +13,7 @@
 #include <caf/message_id.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/cluster/common/recycled.hpp"
+#include "actors/cluster/memory/recycled.hpp"
 #include "seam/actors.hpp"
 #include "seam/type_tests.hpp"
 

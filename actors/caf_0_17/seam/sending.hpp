@@ -17,7 +17,7 @@
 #include <caf/scheduled_actor.hpp>
 #include <caf/send.hpp>
 
-#include "actors/cluster/common/sendable.hpp"
+#include "actors/cluster/compat/sendable.hpp"
 
 namespace caf_gossip::compat {
 

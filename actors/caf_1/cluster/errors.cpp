@@ -11,7 +11,7 @@
 #include <caf/pec.hpp>
 
 #include "actors/caf_1/cluster/stream_items.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/member_access.hpp"

@@ -12,7 +12,7 @@
 #include <caf/sec.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/cluster/common/error_number.hpp"
+#include "actors/cluster/compat/error_number.hpp"
 #include "caf_gossip/detail/type_ids.hpp"
 
 namespace caf_gossip::compat {

@@ -8,12 +8,12 @@
 #include <caf/actor.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
-#include "actors/cluster/common/state/actor_counter.hpp"
-#include "actors/cluster/common/state/shared_gossiper.hpp"
-#include "actors/cluster/common/supervisor.hpp"
 #include "actors/cluster/extension/extension.hpp"
 #include "actors/cluster/membership/shared_view.hpp"
+#include "actors/cluster/state/actor_counter.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
+#include "actors/cluster/threads/supervisor.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/net/http_server.hpp"
 #include "caf_gossip/net/tls/https_certificate.hpp"

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "actors/cluster/admin/lines/event_lines.hpp"
-#include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"

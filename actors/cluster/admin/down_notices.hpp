@@ -14,8 +14,8 @@
 
 #include "actors/cluster/admin/event_log.hpp"
 #include "actors/cluster/admin/lines/readable_value.hpp"
-#include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/state/library_state.hpp"
+#include "actors/cluster/state/library_state.hpp"
+#include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/state/event.hpp"

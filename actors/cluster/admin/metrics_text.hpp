@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "actors/cluster/common/duration_histogram.hpp"
 #include "actors/cluster/extension/extension.hpp"
+#include "actors/cluster/time/duration_histogram.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/member_access.hpp"
 #include "caf_gossip/membership/event.hpp"

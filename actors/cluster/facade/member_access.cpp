@@ -6,12 +6,12 @@
 
 #include <caf/actor_system.hpp>
 
-#include "actors/cluster/common/blocking_request.hpp"
-#include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/module/config_file.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/cluster/threads/blocking_request.hpp"
+#include "actors/cluster/threads/ending.hpp"
+#include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/messages.hpp"
 #include "seam/sending.hpp"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "actors/cluster/common/value_search.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
 #include "actors/cluster/tables/table_extension.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 

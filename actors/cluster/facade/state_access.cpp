@@ -5,9 +5,9 @@
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/common/state/library_state.hpp"
-#include "actors/cluster/common/value_search.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
+#include "actors/cluster/state/library_state.hpp"
 #include "caf_gossip/messages.hpp"
 #include "seam/sending.hpp"
 

@@ -3,8 +3,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/scheduled_actor.hpp>
 
-#include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 
 namespace caf_gossip {
 

@@ -9,10 +9,10 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/scratch_buffer.hpp"
-#include "actors/cluster/common/serialization/content.hpp"
-#include "actors/cluster/common/serialization/list_counts.hpp"
-#include "actors/cluster/common/value_search.hpp"
+#include "actors/cluster/memory/scratch_buffer.hpp"
+#include "actors/cluster/serialization/content.hpp"
+#include "actors/cluster/serialization/list_counts.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/table_messages.hpp"
 #include "seam/errors.hpp"

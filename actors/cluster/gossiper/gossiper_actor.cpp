@@ -10,8 +10,8 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/exit_reason.hpp>
 
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/notify.hpp"
+#include "actors/cluster/messages/notify.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "caf_gossip/net/driver.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 #include "seam/runtime.hpp"

@@ -23,15 +23,15 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/events/event_stream_actor.hpp"
-#include "actors/cluster/common/state/actor_counter.hpp"
-#include "actors/cluster/common/state/in_turn.hpp"
-#include "actors/cluster/common/state/shared_gossiper.hpp"
-#include "actors/cluster/common/supervisor.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/events/event_stream_actor.hpp"
 #include "actors/cluster/membership/membership_coordinator_actor.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/state/actor_counter.hpp"
+#include "actors/cluster/state/in_turn.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
+#include "actors/cluster/threads/supervisor.hpp"
 #include "actors/cluster/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"

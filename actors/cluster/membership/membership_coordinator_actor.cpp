@@ -3,9 +3,9 @@
 #include <utility>
 #include <variant>
 
-#include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/notify.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/messages/notify.hpp"
+#include "actors/cluster/time/clocks.hpp"
 #include "actors/cluster/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/membership/node/member_registry.hpp"

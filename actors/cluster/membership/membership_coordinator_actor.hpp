@@ -13,11 +13,11 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
-#include "actors/cluster/common/events/event_stream_actor.hpp"
-#include "actors/cluster/common/state/shared_gossiper.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/events/event_stream_actor.hpp"
 #include "actors/cluster/membership/shared_view.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/net/driver.hpp"

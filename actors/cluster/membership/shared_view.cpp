@@ -3,7 +3,7 @@
 #include <utility>
 #include <variant>
 
-#include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/time/clocks.hpp"
 
 namespace caf_gossip {
 

@@ -14,7 +14,7 @@
 
 #include "actors/cluster/admin/log/event_writer.hpp"
 #include "actors/cluster/admin/log/line_output.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"

@@ -13,11 +13,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/cluster/admin/log/event_writer.hpp"
-#include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/gossiper/consensus/consensus_actor.hpp"
 #include "actors/cluster/membership/saved_state/voter_file.hpp"
 #include "actors/cluster/membership/security/security_watch.hpp"
@@ -28,6 +24,10 @@
 #include "actors/cluster/module/options.hpp"
 #include "actors/cluster/module/settings_audit.hpp"
 #include "actors/cluster/tables/table_extension.hpp"
+#include "actors/cluster/threads/ending.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
+#include "actors/cluster/time/clocks.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/incarnation.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"

@@ -8,10 +8,10 @@
 
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/cluster/threads/ending.hpp"
+#include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/member_access.hpp"
 #include "seam/sending.hpp"
 

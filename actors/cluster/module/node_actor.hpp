@@ -6,7 +6,7 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/cluster/common/events/event_stream_actor.hpp"
+#include "actors/cluster/events/event_stream_actor.hpp"
 #include "actors/cluster/membership/membership_coordinator_actor.hpp"
 #include "caf_gossip/actor_handles.hpp"
 

@@ -9,8 +9,8 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {

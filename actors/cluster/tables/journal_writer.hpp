@@ -6,9 +6,9 @@
 
 #include <caf/actor.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
 #include "actors/cluster/tables/journal_files.hpp"
 #include "actors/cluster/tables/shared_table.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
 
 namespace caf_gossip {
 

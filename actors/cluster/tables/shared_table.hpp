@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/cluster/tables/refusal_log.hpp"
 #include "actors/cluster/tables/table_clock.hpp"
 #include "caf_gossip/data/replica.hpp"

@@ -10,8 +10,8 @@
 
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {

@@ -5,10 +5,10 @@
 #include <memory>
 #include <optional>
 
-#include "actors/cluster/common/actor_thread.hpp"
 #include "actors/cluster/tables/journal_writer.hpp"
 #include "actors/cluster/tables/table_network.hpp"
 #include "actors/cluster/tables/table_registry.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
 
 namespace caf_gossip {
 

@@ -5,9 +5,9 @@
 
 #include <caf/actor_system.hpp>
 
-#include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
+#include "actors/cluster/time/clocks.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "caf_gossip/data/outcome.hpp"
 
 namespace caf_gossip {

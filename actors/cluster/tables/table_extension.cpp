@@ -2,7 +2,7 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/common/notify.hpp"
+#include "actors/cluster/messages/notify.hpp"
 #include "actors/cluster/tables/table_metrics.hpp"
 #include "actors/cluster/tables/table_routes.hpp"
 

@@ -6,8 +6,8 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/common/blocking_request.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/threads/blocking_request.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/data/loading.hpp"
 #include "seam/sending.hpp"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "seam/messages.hpp"
 #include "seam/sending.hpp"
 

@@ -5,8 +5,8 @@
 #include <utility>
 #include <variant>
 
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/notify.hpp"
+#include "actors/cluster/messages/notify.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "caf_gossip/wire/codec.hpp"
 #include "seam/sending.hpp"
 

@@ -14,9 +14,9 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/transport.hpp"
 #include "caf_gossip/transport_actor.hpp"

@@ -7,7 +7,7 @@
 #include "actors/entities/activation/durable_attempt.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
-#include "actors/entities/calls/outbox.hpp"
+#include "actors/entities/inbox/outbox.hpp"
 #include "actors/entities/messages/call_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"

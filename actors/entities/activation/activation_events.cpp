@@ -5,14 +5,14 @@
 #include <utility>
 
 #include "actors/entities/activation/entity_activation.hpp"
-#include "actors/entities/entity_services.hpp"
 #include "actors/entities/feed/event_pages.hpp"
 #include "actors/entities/feed/follow_table.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/feed.hpp"
 
 namespace caf_gossip {

@@ -6,8 +6,8 @@
 
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/entity_commands.hpp"
 #include "actors/entities/activation/prefetch.hpp"

@@ -10,8 +10,8 @@
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/messages/activation_signals.hpp"

@@ -6,8 +6,8 @@
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/response_origin.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/errors/response_origin.hpp"
 #include "actors/entities/activation/actor_control.hpp"
 #include "actors/entities/activation/entity_commands.hpp"
 #include "actors/entities/messages/activation_signals.hpp"

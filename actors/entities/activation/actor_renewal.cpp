@@ -7,7 +7,7 @@
 
 #include <caf/system_messages.hpp>
 
-#include "actors/cluster/common/timers/observed_clock.hpp"
+#include "actors/cluster/time/observed_clock.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/messages/type_ids.hpp"

@@ -4,15 +4,15 @@
 
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/request_port.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/one_time_requester.hpp"
+#include "actors/entities/node/one_time_requester.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "seam/actors.hpp"
 

@@ -7,12 +7,12 @@
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/request_port.hpp"
 #include "actors/entities/activation/response_path.hpp"
-#include "actors/entities/calls/event_messages.hpp"
+#include "actors/entities/feed/event_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_codec.hpp"

@@ -28,7 +28,7 @@
 #include "actors/entities/activation/actor_renewal.hpp"
 #include "actors/entities/activation/mailbox_meter.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
-#include "actors/entities/region/entity_monitor.hpp"
+#include "actors/entities/monitoring/entity_monitor.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities.hpp"

@@ -7,7 +7,7 @@
 #include <caf/behavior.hpp>
 #include <caf/message.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/activation/actor_control.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/type_ids.hpp"

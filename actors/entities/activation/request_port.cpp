@@ -8,13 +8,13 @@
 #include <tuple>
 #include <utility>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/keyed_handles.hpp"
-#include "actors/entities/calls/open_request.hpp"
-#include "actors/entities/calls/outbox.hpp"
+#include "actors/entities/inbox/outbox.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/node/open_request.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/tracing/trace_data.hpp"

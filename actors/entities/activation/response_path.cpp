@@ -4,13 +4,13 @@
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/response_origin.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/errors/response_origin.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
-#include "actors/remoting/links/passed_message.hpp"
+#include "actors/remoting/delivery/passed_message.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 #include "seam/actors.hpp"
 #include "seam/errors.hpp"

@@ -13,7 +13,7 @@
 #include <caf/error.hpp>
 #include <caf/mailbox_element.hpp>
 
-#include "actors/cluster/common/recycled.hpp"
+#include "actors/cluster/memory/recycled.hpp"
 #include "actors/entities/spans/entity_span.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/turn/message_work.hpp"

@@ -5,7 +5,7 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
-#include "actors/entities/state_survey.hpp"
+#include "actors/entities/serialization/state_survey.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
 

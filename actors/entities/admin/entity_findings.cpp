@@ -8,13 +8,13 @@
 #include <string>
 #include <utility>
 
-#include "actors/entities/admin/delivery_summary.hpp"
 #include "actors/entities/admin/finding_merger.hpp"
-#include "actors/entities/inspection/feed_commands.hpp"
-#include "actors/entities/inspection/unhosted_watch.hpp"
+#include "actors/entities/feed/feed_commands.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
+#include "actors/entities/inbox/delivery_monitor.hpp"
+#include "actors/entities/inbox/delivery_summary.hpp"
+#include "actors/entities/inbox/unhosted_watch.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
-#include "actors/entities/region/delivery_monitor.hpp"
-#include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/type_label.hpp"

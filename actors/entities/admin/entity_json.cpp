@@ -8,7 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 
 namespace caf_gossip {
 

@@ -12,12 +12,12 @@
 
 #include "caf_gossip/base/text/decimal_text.hpp"
 
-#include "actors/entities/inspection/feed_commands.hpp"
-#include "actors/entities/inspection/stats_collector.hpp"
-#include "actors/entities/inspection/unhosted_watch.hpp"
-#include "actors/entities/region/call_status.hpp"
-#include "actors/entities/region/entity_monitor.hpp"
+#include "actors/entities/feed/feed_commands.hpp"
+#include "actors/entities/hosts/stats_collector.hpp"
+#include "actors/entities/inbox/unhosted_watch.hpp"
+#include "actors/entities/monitoring/entity_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/services/call_status.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"

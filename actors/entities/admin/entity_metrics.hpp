@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "actors/entities/messages/inbox_messages.hpp"
-#include "actors/entities/region/request_counters.hpp"
+#include "actors/entities/monitoring/request_counters.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/store_monitor.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
 #include "caf_gossip/entities/census.hpp"
-#include "caf_gossip/entities/effects/delivery_report.hpp"
+#include "caf_gossip/entities/inbox/delivery_report.hpp"
 
 namespace caf_gossip {
 

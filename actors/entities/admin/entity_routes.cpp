@@ -9,14 +9,14 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/admin/route_support.hpp"
-#include "actors/entities/admin/call_json.hpp"
 #include "actors/entities/admin/entity_json.hpp"
-#include "actors/entities/admin/feed_routes.hpp"
-#include "actors/entities/admin/message_routes.hpp"
-#include "actors/entities/admin/report_json.hpp"
-#include "actors/entities/admin/tombstone_purger.hpp"
+#include "actors/entities/erasure/tombstone_purger.hpp"
+#include "actors/entities/feed/feed_routes.hpp"
+#include "actors/entities/inbox/message_routes.hpp"
+#include "actors/entities/inbox/unhosted_watch.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
-#include "actors/entities/inspection/unhosted_watch.hpp"
+#include "actors/entities/inspection/report_json.hpp"
+#include "actors/entities/services/call_json.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "caf_gossip/cluster.hpp"
 

@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "actors/entities/admin/delivery_summary.hpp"
+#include "actors/entities/inbox/delivery_summary.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/type_label.hpp"
 

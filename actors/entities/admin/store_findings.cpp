@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::detail {

@@ -4,8 +4,8 @@
 #include <map>
 #include <vector>
 
-#include "actors/cluster/common/state/library_state.hpp"
-#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/state/library_state.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"

@@ -4,10 +4,10 @@
 
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/calls/coordinator_lookup.hpp"
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/host_directory.hpp"
+#include "actors/entities/hosts/host_directory.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/tracing/trace_data.hpp"

@@ -12,13 +12,13 @@
 #include <boost/multi_index/ordered_index.hpp>
 #include <boost/multi_index_container.hpp>
 
-#include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/messages/call_messages.hpp"
-#include "actors/entities/service_actor.hpp"
+#include "actors/entities/node/open_request.hpp"
+#include "actors/entities/node/service_actor.hpp"
 #include "actors/entities/spans/entity_span.hpp"
 #include "caf_gossip/base/random.hpp"
-#include "caf_gossip/entities/calls/coordinator_choice.hpp"
 #include "caf_gossip/entities/calls/retry_schedule.hpp"
+#include "caf_gossip/entities/transactions/coordinator_choice.hpp"
 #include "caf_gossip/entities/turn/nested_call.hpp"
 
 namespace caf_gossip {

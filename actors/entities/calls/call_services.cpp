@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "actors/entities/calls/call_retrier.hpp"
-#include "actors/entities/calls/coordinator_actor.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/transactions/coordinator_actor.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"

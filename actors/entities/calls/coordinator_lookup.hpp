@@ -5,7 +5,7 @@
 
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/name_index.hpp"
-#include "caf_gossip/entities/calls/coordinator_choice.hpp"
+#include "caf_gossip/entities/transactions/coordinator_choice.hpp"
 
 namespace caf_gossip {
 

@@ -13,19 +13,19 @@
 
 #include <caf/make_actor.hpp>
 
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/call_retrier.hpp"
-#include "actors/entities/calls/transaction_request.hpp"
-#include "actors/entities/entity_ref.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/ids/entity_ref.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
 #include "actors/entities/spans/traced_handle.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
+#include "actors/entities/transactions/transaction_request.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"

@@ -4,11 +4,11 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/common/blocking_request.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/threads/blocking_request.hpp"
+#include "actors/entities/hosts/stats_collector.hpp"
 #include "actors/entities/inspection/loss_command.hpp"
-#include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "actors/entities/types/entity_types.hpp"

@@ -2,7 +2,7 @@
 #include <optional>
 #include <utility>
 
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/entities/tracing/tracer.hpp"
 #include "actors/entities/tracing/tracer_setup.hpp"

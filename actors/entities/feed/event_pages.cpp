@@ -3,12 +3,12 @@
 #include <charconv>
 #include <utility>
 
-#include "actors/entities/id_text.hpp"
+#include "actors/entities/ids/id_text.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 
 namespace caf_gossip {
 

@@ -11,8 +11,8 @@
 #include <optional>
 
 #include "actors/entities/feed/feed_actor.hpp"
-#include "actors/entities/feed/feed_tail.hpp"
-#include "actors/entities/feed/watch_budget.hpp"
+#include "caf_gossip/entities/feed/feed_tail.hpp"
+#include "caf_gossip/entities/feed/watch_budget.hpp"
 #include "caf_gossip/feed.hpp"
 
 namespace caf_gossip::detail {

@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/cluster/common/virtual_time.hpp"
-#include "actors/entities/calls/outbox.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
+#include "actors/entities/feed/follower_delivery.hpp"
+#include "actors/entities/feed/follower_table.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
-#include "actors/stores/follower_delivery.hpp"
-#include "actors/stores/follower_table.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 

@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "actors/cluster/common/spawn_blocking.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
 #include "actors/entities/feed/feed_actor.hpp"
+#include "actors/entities/feed/feed_expiry.hpp"
 #include "actors/entities/feed/feed_faults.hpp"
-#include "actors/entities/feed/feed_schedule.hpp"
-#include "actors/stores/feed_expiry.hpp"
+#include "caf_gossip/entities/feed/feed_schedule.hpp"
 
 namespace caf_gossip {
 class shard_region;

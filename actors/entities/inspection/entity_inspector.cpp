@@ -17,15 +17,15 @@
 #include <caf/response_promise.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/messages.hpp"
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/host_directory.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/messages/messages.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
+#include "actors/entities/hosts/host_directory.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/inspection/page_builder.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/base/text/printable.hpp"

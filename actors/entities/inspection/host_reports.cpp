@@ -5,11 +5,11 @@
 #include <iterator>
 #include <utility>
 
-#include "actors/entities/id_text.hpp"
-#include "actors/entities/inspection/stats_collector.hpp"
-#include "actors/entities/region/call_status.hpp"
-#include "actors/entities/region/entity_monitor.hpp"
+#include "actors/entities/hosts/stats_collector.hpp"
+#include "actors/entities/ids/id_text.hpp"
+#include "actors/entities/monitoring/entity_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/services/call_status.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"

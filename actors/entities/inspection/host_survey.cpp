@@ -5,11 +5,11 @@
 
 #include <caf/actor_system.hpp>
 
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/host_directory.hpp"
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/feed/feed_store.hpp"
+#include "actors/entities/hosts/host_directory.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/stores/feed_store.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 

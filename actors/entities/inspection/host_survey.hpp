@@ -17,7 +17,7 @@
 #include <caf/actor_cast.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/inspection/host_reports.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/feed_messages.hpp"

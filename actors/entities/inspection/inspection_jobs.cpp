@@ -8,7 +8,7 @@
 #include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/messages/messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

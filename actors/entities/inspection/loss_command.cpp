@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "actors/cluster/common/blocking_request.hpp"
+#include "actors/cluster/threads/blocking_request.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-#include "actors/entities/id_text.hpp"
+#include "actors/entities/ids/id_text.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {

@@ -9,8 +9,8 @@
 #include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/messages.hpp"
-#include "actors/entities/id_text.hpp"
+#include "actors/cluster/messages/messages.hpp"
+#include "actors/entities/ids/id_text.hpp"
 #include "actors/entities/json/state_json.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"

@@ -7,7 +7,7 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/stores/json_backfill.hpp"
+#include "actors/entities/json/json_backfill.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/entity_options.hpp"

@@ -2,7 +2,7 @@
 /// that is spelled here.
 #pragma once
 
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/call_messages.hpp"
 #include "actors/entities/messages/entity_messages.hpp"

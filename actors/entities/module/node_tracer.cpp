@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "actors/cluster/admin/log/loss_output.hpp"
-#include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/tracing/tracer_setup.hpp"
 #include "caf_gossip/net/tls/https_files.hpp"
 

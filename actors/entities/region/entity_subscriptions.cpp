@@ -16,17 +16,17 @@
 #include <caf/make_counted.hpp>
 #include <caf/message.hpp>
 
-#include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/notify.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/messages/messages.hpp"
+#include "actors/cluster/messages/notify.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/region/subscription_feed.hpp"
+#include "actors/remoting/delivery/passed_message.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
-#include "actors/remoting/links/byte_count.hpp"
-#include "actors/remoting/links/passed_message.hpp"
+#include "actors/remoting/flow/byte_count.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "actors/remoting/topics/topic_relay.hpp"

@@ -1,19 +1,19 @@
 // The actions of a `shard_region` for keyed requests, durable messages and loans.
 #include <utility>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
-#include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/services/call_starter.hpp"
 #include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/entities/types/entity_types.hpp"
+#include "actors/remoting/delivery/passed_message.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
-#include "actors/remoting/links/passed_message.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
 

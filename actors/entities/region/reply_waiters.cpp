@@ -3,7 +3,7 @@
 #include <cassert>
 #include <utility>
 
-#include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/node/open_request.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 
 namespace caf_gossip {

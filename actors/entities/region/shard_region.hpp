@@ -31,11 +31,11 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/messages/messages.hpp"
 #include "actors/entities/admission/admission_verdict.hpp"
-#include "actors/entities/region/entity_monitor.hpp"
+#include "actors/entities/monitoring/entity_monitor.hpp"
+#include "actors/entities/monitoring/region_reports.hpp"
 #include "actors/entities/region/entity_subscriptions.hpp"
-#include "actors/entities/region/region_reports.hpp"
 #include "actors/entities/region/region_store.hpp"
 #include "actors/entities/region/reply_waiters.hpp"
 #include "actors/entities/region/route_table.hpp"

@@ -6,7 +6,7 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/cluster/common/value_search.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
 #include "caf_gossip/base/errc.hpp"
 
 namespace caf_gossip::detail {

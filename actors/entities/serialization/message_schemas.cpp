@@ -3,7 +3,7 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/cluster/common/serialization/message_types.hpp"
+#include "actors/cluster/serialization/message_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "seam/messages.hpp"
 

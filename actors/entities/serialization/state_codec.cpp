@@ -10,8 +10,8 @@
 #include <caf/sec.hpp>
 #include <caf/serializer.hpp>
 
-#include "actors/cluster/common/serialization/content.hpp"
-#include "actors/cluster/common/value_search.hpp"
+#include "actors/cluster/serialization/content.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities.hpp"

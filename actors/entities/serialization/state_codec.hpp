@@ -10,8 +10,8 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/cluster/common/scratch_buffer.hpp"
-#include "actors/cluster/common/value_search.hpp"
+#include "actors/cluster/memory/scratch_buffer.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"

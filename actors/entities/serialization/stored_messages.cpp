@@ -4,11 +4,11 @@
 #include <optional>
 #include <utility>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 #include "seam/errors.hpp"

@@ -10,8 +10,8 @@
 #include <typeinfo>
 #include <utility>
 
-#include "actors/cluster/common/serialization/message_types.hpp"
-#include "actors/cluster/common/value_search.hpp"
+#include "actors/cluster/serialization/message_types.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
 #include "actors/entities/serialization/message_schemas.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "seam/messages.hpp"

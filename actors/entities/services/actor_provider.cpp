@@ -1,7 +1,7 @@
 #include "actors/entities/services/actor_provider.hpp"
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/entities/one_time_requester.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/entities/node/one_time_requester.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/tracing.hpp"

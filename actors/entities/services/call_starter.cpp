@@ -8,10 +8,10 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/calls/call_retrier.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"

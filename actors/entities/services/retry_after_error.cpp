@@ -6,7 +6,7 @@
 
 #include <caf/message.hpp>
 
-#include "actors/cluster/common/error_number.hpp"
+#include "actors/cluster/compat/error_number.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "caf_gossip/caf_error.hpp"
 

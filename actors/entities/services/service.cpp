@@ -3,11 +3,11 @@
 
 #include <stdexcept>
 
-#include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
+#include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/service_actor.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/service_actor.hpp"
 #include "actors/entities/services/actor_provider.hpp"
 #include "actors/entities/services/blocking_pool.hpp"
 #include "actors/entities/services/service_provider.hpp"

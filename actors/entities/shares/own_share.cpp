@@ -1,8 +1,8 @@
 #include "actors/entities/shares/own_share.hpp"
 
-#include "actors/cluster/common/state/library_state.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/state/library_state.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/sending.hpp"

@@ -7,7 +7,7 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/entities/published_share.hpp"
+#include "actors/entities/hosts/published_share.hpp"
 #include "caf_gossip/base/errc.hpp"
 
 namespace caf_gossip::detail {

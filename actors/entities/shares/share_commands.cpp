@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/published_share.hpp"
-#include "actors/entities/region/entity_peers.hpp"
+#include "actors/entities/hosts/entity_peers.hpp"
+#include "actors/entities/hosts/published_share.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

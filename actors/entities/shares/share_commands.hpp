@@ -5,8 +5,8 @@
 
 #include <caf/fwd.hpp>
 
+#include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
-#include "actors/entities/region/published_stats.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/host_status.hpp"
 

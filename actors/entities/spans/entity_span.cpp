@@ -3,8 +3,8 @@
 #include <atomic>
 #include <utility>
 
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/id_text.hpp"
+#include "actors/entities/ids/id_text.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/tracing/tracer.hpp"
 

@@ -10,7 +10,7 @@
 #include <caf/local_actor.hpp>
 #include <caf/make_actor.hpp>
 
-#include "actors/entities/entity_ref.hpp"
+#include "actors/entities/ids/entity_ref.hpp"
 #include "actors/entities/spans/entity_span.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"

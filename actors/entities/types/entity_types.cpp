@@ -10,16 +10,16 @@
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/admission/key_type_check.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/hosts/entity_peers.hpp"
+#include "actors/entities/hosts/stats_collector.hpp"
 #include "actors/entities/inspection/entity_inspector.hpp"
-#include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/json/json_projection.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/region/entity_peers.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/spans/traced_handle.hpp"
 #include "actors/entities/types/region_manager.hpp"

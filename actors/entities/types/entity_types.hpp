@@ -13,7 +13,7 @@
 
 #include "actors/entities/calls/call_services.hpp"
 #include "actors/entities/feed/feed_services.hpp"
-#include "actors/entities/region/control_channel.hpp"
+#include "actors/entities/hosts/control_channel.hpp"
 #include "actors/entities/shares/own_share.hpp"
 #include "actors/entities/types/known_databases.hpp"
 #include "caf_gossip/base/errc.hpp"

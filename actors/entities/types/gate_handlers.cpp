@@ -7,12 +7,12 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/inspection/host_reports.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "actors/entities/types/control_receiver.hpp"

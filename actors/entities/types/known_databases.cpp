@@ -5,7 +5,7 @@
 #include <optional>
 #include <tuple>
 
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 

@@ -6,13 +6,13 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/common/state/library_state.hpp"
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/inspection/stats_collector.hpp"
+#include "actors/cluster/state/library_state.hpp"
+#include "actors/entities/hosts/entity_peers.hpp"
+#include "actors/entities/hosts/published_share.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
+#include "actors/entities/hosts/stats_collector.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/published_share.hpp"
-#include "actors/entities/region/entity_peers.hpp"
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"

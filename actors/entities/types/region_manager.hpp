@@ -11,12 +11,12 @@
 #include <caf/behavior.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
 #include "actors/entities/admission/host_admission.hpp"
-#include "actors/entities/inspection/host_inspection.hpp"
-#include "actors/entities/region/delivery_monitor.hpp"
+#include "actors/entities/inbox/delivery_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/types/host_inspection.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/placement/host_profile.hpp"
 #include "caf_gossip/entities/placement/view_schedule.hpp"

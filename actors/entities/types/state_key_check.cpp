@@ -5,11 +5,11 @@
 #include <optional>
 #include <string_view>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/entities/admission/host_admission.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

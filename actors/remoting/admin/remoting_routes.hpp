@@ -4,8 +4,8 @@
 #include <memory>
 #include <vector>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/cluster/extension/admin_route.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 
 namespace caf_gossip {
 

@@ -7,8 +7,8 @@
 #include <map>
 #include <memory>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/cluster/membership/shared_view.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/remoting/clients/notes.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "actors/remoting/links/remoting.hpp"

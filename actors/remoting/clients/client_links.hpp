@@ -7,8 +7,8 @@
 #include <memory>
 #include <utility>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
 #include "actors/cluster/membership/shared_view.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/member_ref.hpp"

@@ -8,7 +8,7 @@
 #include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
 
-#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"

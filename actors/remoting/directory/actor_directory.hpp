@@ -20,7 +20,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/remoting/directory/local_registry.hpp"
 #include "actors/remoting/directory/member_monitors.hpp"
 #include "actors/remoting/directory/name_index.hpp"

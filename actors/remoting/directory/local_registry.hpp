@@ -25,7 +25,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/remoting/directory/name_index.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/remoting.hpp"

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "seam/sending.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <cassert>
 
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/state/store/key.hpp"

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/snapshot.hpp"

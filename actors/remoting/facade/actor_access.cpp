@@ -7,12 +7,12 @@
 #include <caf/make_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/cluster/common/blocking_request.hpp"
-#include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/threads/blocking_request.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
+#include "actors/cluster/time/clocks.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/types/state_key_check.hpp"
 #include "actors/remoting/module/remoting_extension.hpp"
 #include "actors/remoting/routing/collector.hpp"

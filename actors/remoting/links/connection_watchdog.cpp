@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/remoting/links/relay/relay_frame.hpp"
-#include "actors/remoting/links/relay/route_planner.hpp"
-#include "actors/remoting/links/stuck_detector.hpp"
+#include "actors/remoting/flow/stuck_detector.hpp"
+#include "actors/remoting/relay/relay_frame.hpp"
+#include "actors/remoting/relay/route_planner.hpp"
 
 namespace caf_gossip::detail {
 

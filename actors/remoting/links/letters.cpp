@@ -8,7 +8,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/settings.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
 #include "caf_gossip/wire/compact_envelope.hpp"
 #include "seam/runtime.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/serialization/content.hpp"
 #include "actors/remoting/links/proxy_table.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"

@@ -11,7 +11,7 @@
 #include <caf/fwd.hpp>
 #include <caf/message.hpp>
 
-#include "actors/cluster/common/serialization/message_types.hpp"
+#include "actors/cluster/serialization/message_types.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/caf_version.hpp"
 

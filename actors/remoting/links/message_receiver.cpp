@@ -7,13 +7,13 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/response_origin.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
-#include "actors/remoting/links/byte_count.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/errors/response_origin.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
+#include "actors/cluster/threads/ending.hpp"
+#include "actors/remoting/delivery/passed_message.hpp"
+#include "actors/remoting/flow/byte_count.hpp"
 #include "actors/remoting/links/message_codec.hpp"
-#include "actors/remoting/links/passed_message.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "actors/remoting/links/peer_table.hpp"
 #include "actors/remoting/links/proxy_table.hpp"

@@ -13,8 +13,8 @@
 #include <caf/message_id.hpp>
 #include <caf/node_id.hpp>
 
-#include "actors/remoting/links/exposed_actors.hpp"
-#include "actors/remoting/links/inflight_requests.hpp"
+#include "actors/remoting/delivery/exposed_actors.hpp"
+#include "actors/remoting/delivery/inflight_requests.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/wire/letter.hpp"
 #include "seam/links/remote_streams.hpp"

@@ -20,12 +20,12 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/node_id.hpp>
 
-#include "actors/remoting/links/byte_count.hpp"
-#include "actors/remoting/links/inflight_requests.hpp"
-#include "actors/remoting/links/link_updates.hpp"
-#include "actors/remoting/links/reconnect_backoff.hpp"
+#include "actors/remoting/delivery/inflight_requests.hpp"
+#include "actors/remoting/delivery/link_updates.hpp"
+#include "actors/remoting/flow/byte_count.hpp"
+#include "actors/remoting/flow/reconnect_backoff.hpp"
+#include "actors/remoting/flow/stuck_detector.hpp"
 #include "actors/remoting/links/remoting_counters.hpp"
-#include "actors/remoting/links/stuck_detector.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/caf_version.hpp"

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "actors/remoting/links/peer_connection.hpp"
-#include "actors/remoting/links/relay/relay_frame.hpp"
-#include "actors/remoting/links/relay/relayed_stream.hpp"
+#include "actors/remoting/links/relayed_stream.hpp"
 #include "actors/remoting/links/remote_proxy.hpp"
 #include "actors/remoting/links/remoting.hpp"
+#include "actors/remoting/relay/relay_frame.hpp"
 
 namespace caf_gossip {
 

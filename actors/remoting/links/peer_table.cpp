@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 
 namespace caf_gossip {
 

@@ -11,8 +11,8 @@
 #include <caf/exit_reason.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/cluster/common/ending.hpp"
-#include "actors/remoting/links/observer_of.hpp"
+#include "actors/cluster/threads/ending.hpp"
+#include "actors/remoting/delivery/observer_of.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/caf_version.hpp"

@@ -9,13 +9,13 @@
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/messages/feed_notice.hpp"
-#include "actors/remoting/links/inline_dispatcher.hpp"
-#include "actors/remoting/links/passed_message.hpp"
-#include "actors/remoting/links/relay/relay_frame.hpp"
-#include "actors/remoting/links/relay/relay_router.hpp"
+#include "actors/remoting/delivery/inline_dispatcher.hpp"
+#include "actors/remoting/delivery/passed_message.hpp"
+#include "actors/remoting/links/relay_router.hpp"
 #include "actors/remoting/links/remote_proxy.hpp"
+#include "actors/remoting/relay/relay_frame.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "seam/errors.hpp"

@@ -15,9 +15,9 @@
 #include <caf/actor_system.hpp>
 #include <caf/node_id.hpp>
 
-#include "actors/remoting/links/byte_count.hpp"
-#include "actors/remoting/links/exposed_actors.hpp"
-#include "actors/remoting/links/inflight_requests.hpp"
+#include "actors/remoting/delivery/exposed_actors.hpp"
+#include "actors/remoting/delivery/inflight_requests.hpp"
+#include "actors/remoting/flow/byte_count.hpp"
 #include "actors/remoting/links/message_codec.hpp"
 #include "actors/remoting/links/message_receiver.hpp"
 #include "actors/remoting/links/peer_connection.hpp"

@@ -7,7 +7,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/message.hpp>
 
-#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/messages/messages.hpp"
 
 namespace caf_gossip {
 

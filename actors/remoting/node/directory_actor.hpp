@@ -8,17 +8,17 @@
 #include <caf/actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
-#include "actors/cluster/common/events/event_stream_actor.hpp"
-#include "actors/cluster/common/state/in_turn.hpp"
+#include "actors/cluster/events/event_stream_actor.hpp"
 #include "actors/cluster/membership/shared_view.hpp"
+#include "actors/cluster/state/in_turn.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/clients/client_guide.hpp"
 #include "actors/remoting/clients/client_links.hpp"
 #include "actors/remoting/clients/client_subscriptions.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/links/dial_queue.hpp"
-#include "actors/remoting/links/relay/route_supervisor.hpp"
+#include "actors/remoting/flow/dial_queue.hpp"
+#include "actors/remoting/links/route_supervisor.hpp"
 #include "actors/remoting/messages/directory_messages.hpp"
 #include "actors/remoting/node/remote_spawner.hpp"
 #include "actors/remoting/shutdown/shutdown_driver.hpp"

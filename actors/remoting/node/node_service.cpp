@@ -7,10 +7,10 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/message_handler.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/types/gate_handlers.hpp"
-#include "actors/remoting/links/inline_dispatcher.hpp"
+#include "actors/remoting/delivery/inline_dispatcher.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"
 #include "actors/remoting/topics/topic_channel.hpp"
 #include "seam/sending.hpp"

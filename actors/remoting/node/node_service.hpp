@@ -10,7 +10,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/cluster/common/actor_thread.hpp"
+#include "actors/cluster/threads/actor_thread.hpp"
 #include "actors/remoting/node/remote_spawner.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 

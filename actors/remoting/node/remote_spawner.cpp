@@ -10,7 +10,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/exit_reason.hpp>
 
-#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/runtime.hpp"

@@ -12,8 +12,8 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/state/actor_counter.hpp"
+#include "actors/cluster/messages/messages.hpp"
+#include "actors/cluster/state/actor_counter.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/messages/directory_messages.hpp"
 #include "caf_gossip/base/errc.hpp"

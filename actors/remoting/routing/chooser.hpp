@@ -8,7 +8,7 @@
 #include <memory>
 #include <mutex>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/remoting/directory/name_index.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"

@@ -8,8 +8,8 @@
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
 
-#include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/time/clocks.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/ask_all.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"

@@ -20,10 +20,10 @@
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/remoting/links/passed_message.hpp"
+#include "actors/remoting/delivery/passed_message.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"

@@ -4,10 +4,10 @@
 #include <chrono>
 #include <utility>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
+#include "actors/remoting/delivery/passed_message.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
-#include "actors/remoting/links/passed_message.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"

@@ -15,7 +15,7 @@
 #include <caf/node_id.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/local_registry.hpp"

@@ -5,10 +5,10 @@
 #include <caf/actor_system.hpp>
 #include <caf/behavior.hpp>
 
-#include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/virtual_time.hpp"
+#include "actors/cluster/messages/messages.hpp"
+#include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/stores/storage_worker.hpp"
+#include "actors/remoting/singleton/storage_worker.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"

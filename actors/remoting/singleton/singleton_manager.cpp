@@ -8,8 +8,8 @@
 #include <caf/message_priority.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/state/library_state.hpp"
+#include "actors/cluster/messages/messages.hpp"
+#include "actors/cluster/state/library_state.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"

@@ -13,8 +13,8 @@
 #include <caf/behavior.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/events/event_stream_actor.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/events/event_stream_actor.hpp"
 #include "actors/remoting/singleton/lease_client.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/cluster.hpp"

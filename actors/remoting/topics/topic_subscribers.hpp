@@ -10,7 +10,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
-#include "actors/remoting/links/byte_count.hpp"
+#include "actors/remoting/flow/byte_count.hpp"
 #include "seam/links/counted_message.hpp"
 
 namespace caf_gossip {

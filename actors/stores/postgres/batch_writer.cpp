@@ -8,10 +8,10 @@
 #include <type_traits>
 #include <utility>
 
-#include "actors/stores/postgres/commit_statement.hpp"
-#include "actors/stores/postgres/connection.hpp"
-#include "actors/stores/postgres/inbox_statements.hpp"
-#include "actors/stores/postgres/single_commit.hpp"
+#include "actors/stores/postgres/connection/connection.hpp"
+#include "actors/stores/postgres/statements/commit_statement.hpp"
+#include "actors/stores/postgres/statements/inbox_statements.hpp"
+#include "actors/stores/postgres/statements/single_commit.hpp"
 #include "caf_gossip/detail/json_store.hpp"
 
 namespace caf_gossip::postgres {

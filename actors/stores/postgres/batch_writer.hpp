@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/statements.hpp"
+#include "actors/stores/postgres/statements/statements.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 

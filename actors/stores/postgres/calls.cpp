@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "actors/stores/postgres/schema.hpp"
+#include "actors/stores/postgres/statements/schema.hpp"
 
 namespace caf_gossip::postgres {
 

@@ -4,9 +4,9 @@
 #include <cstddef>
 #include <functional>
 
-#include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/connection/connection.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/statements.hpp"
+#include "actors/stores/postgres/statements/statements.hpp"
 #include "caf_gossip/base/errc.hpp"
 
 namespace caf_gossip::postgres {

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "actors/stores/postgres/schema.hpp"
+#include "actors/stores/postgres/statements/schema.hpp"
 #include "caf_gossip/detail/group_support.hpp"
 
 namespace caf_gossip::postgres {

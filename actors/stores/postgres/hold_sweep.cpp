@@ -5,9 +5,9 @@
 #include <functional>
 #include <span>
 
-#include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/calls.hpp"
-#include "actors/stores/postgres/sql_builder.hpp"
+#include "actors/stores/postgres/statements/binary_format.hpp"
+#include "actors/stores/postgres/statements/sql_builder.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
 

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "actors/stores/postgres/calls.hpp"
-#include "actors/stores/postgres/schema.hpp"
+#include "actors/stores/postgres/statements/schema.hpp"
 
 namespace caf_gossip::postgres {
 

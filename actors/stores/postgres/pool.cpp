@@ -5,8 +5,8 @@
 #include <thread>
 #include <utility>
 
-#include "actors/stores/postgres/pooler_probe.hpp"
-#include "actors/stores/postgres/schema.hpp"
+#include "actors/stores/postgres/connection/pooler_probe.hpp"
+#include "actors/stores/postgres/statements/schema.hpp"
 #include "caf_gossip/entities/storage/failover_mark.hpp"
 
 namespace caf_gossip::postgres {

@@ -12,16 +12,16 @@
 #include <string>
 #include <vector>
 
-#include "actors/stores/postgres/connection.hpp"
-#include "actors/stores/postgres/connection_string.hpp"
-#include "actors/stores/postgres/connector.hpp"
+#include "actors/stores/postgres/connection/connection.hpp"
+#include "actors/stores/postgres/connection/connection_string.hpp"
+#include "actors/stores/postgres/connection/connector.hpp"
+#include "actors/stores/postgres/connection/long_statements.hpp"
 #include "actors/stores/postgres/expiry_floor.hpp"
 #include "actors/stores/postgres/hold_sweep.hpp"
-#include "actors/stores/postgres/inbox_floors.hpp"
-#include "actors/stores/postgres/long_statements.hpp"
 #include "actors/stores/postgres/replication_horizon.hpp"
 #include "actors/stores/postgres/schema_warnings.hpp"
-#include "actors/stores/postgres/statements.hpp"
+#include "actors/stores/postgres/statements/inbox_floors.hpp"
+#include "actors/stores/postgres/statements/statements.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/detail/json_store.hpp"

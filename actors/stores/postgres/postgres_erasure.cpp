@@ -9,15 +9,15 @@
 #include <utility>
 #include <vector>
 
-#include "actors/stores/erasure_tables.hpp"
-#include "actors/stores/postgres/binary_format.hpp"
+#include "actors/entities/erasure/purge_run.hpp"
 #include "actors/stores/postgres/calls.hpp"
-#include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/connection/connection.hpp"
 #include "actors/stores/postgres/group_tables.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/schema.hpp"
-#include "actors/stores/postgres/sql_builder.hpp"
-#include "actors/stores/purge_run.hpp"
+#include "actors/stores/postgres/statements/binary_format.hpp"
+#include "actors/stores/postgres/statements/schema.hpp"
+#include "actors/stores/postgres/statements/sql_builder.hpp"
+#include "actors/stores/sql/erasure_tables.hpp"
 #include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/postgres_store.hpp"

@@ -6,14 +6,14 @@
 #include <utility>
 #include <vector>
 
-#include "actors/stores/feed_tables.hpp"
-#include "actors/stores/postgres/binary_format.hpp"
-#include "actors/stores/postgres/feed_translation.hpp"
 #include "actors/stores/postgres/group_tables.hpp"
 #include "actors/stores/postgres/optional_migrations.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/schema.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "actors/stores/postgres/statements/binary_format.hpp"
+#include "actors/stores/postgres/statements/feed_translation.hpp"
+#include "actors/stores/postgres/statements/schema.hpp"
+#include "actors/stores/sql/feed_tables.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip {

@@ -9,10 +9,10 @@
 
 #include "actors/stores/postgres/batch_writer.hpp"
 #include "actors/stores/postgres/calls.hpp"
-#include "actors/stores/postgres/connection.hpp"
-#include "actors/stores/postgres/effect_statements.hpp"
+#include "actors/stores/postgres/connection/connection.hpp"
 #include "actors/stores/postgres/group_tables.hpp"
 #include "actors/stores/postgres/pool.hpp"
+#include "actors/stores/postgres/statements/effect_statements.hpp"
 #include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/postgres_store.hpp"
 

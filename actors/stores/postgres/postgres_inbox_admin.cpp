@@ -14,16 +14,16 @@
 #include <vector>
 
 #include "actors/stores/inbox_admin.hpp"
-#include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/calls.hpp"
-#include "actors/stores/postgres/commit_statement.hpp"
 #include "actors/stores/postgres/group_tables.hpp"
-#include "actors/stores/postgres/inbox_statements.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/sql_builder.hpp"
+#include "actors/stores/postgres/statements/binary_format.hpp"
+#include "actors/stores/postgres/statements/commit_statement.hpp"
+#include "actors/stores/postgres/statements/inbox_statements.hpp"
+#include "actors/stores/postgres/statements/sql_builder.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/detail/group_support.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/postgres_store.hpp"
 

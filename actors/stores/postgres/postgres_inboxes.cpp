@@ -11,12 +11,12 @@
 #include <utility>
 #include <vector>
 
-#include "actors/stores/inbox_paging.hpp"
 #include "actors/stores/page_filler.hpp"
 #include "actors/stores/postgres/calls.hpp"
 #include "actors/stores/postgres/group_tables.hpp"
-#include "actors/stores/postgres/inbox_statements.hpp"
 #include "actors/stores/postgres/pool.hpp"
+#include "actors/stores/postgres/statements/inbox_statements.hpp"
+#include "actors/stores/sql/inbox_paging.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip {

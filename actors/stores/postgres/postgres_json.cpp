@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/calls.hpp"
-#include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/connection/connection.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/sql_builder.hpp"
-#include "actors/stores/postgres/statements.hpp"
+#include "actors/stores/postgres/statements/binary_format.hpp"
+#include "actors/stores/postgres/statements/sql_builder.hpp"
+#include "actors/stores/postgres/statements/statements.hpp"
 #include "caf_gossip/detail/json_store.hpp"
 #include "caf_gossip/postgres_store.hpp"
 

@@ -4,11 +4,11 @@
 
 #include "actors/stores/postgres/batch_writer.hpp"
 #include "actors/stores/postgres/calls.hpp"
-#include "actors/stores/postgres/connection.hpp"
-#include "actors/stores/postgres/connection_string.hpp"
+#include "actors/stores/postgres/connection/connection.hpp"
+#include "actors/stores/postgres/connection/connection_string.hpp"
 #include "actors/stores/postgres/optional_migrations.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/statements.hpp"
+#include "actors/stores/postgres/statements/statements.hpp"
 #include "caf_gossip/detail/batching_support.hpp"
 
 namespace caf_gossip {

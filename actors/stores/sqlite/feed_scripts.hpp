@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/stores/feed_statements.hpp"
+#include "actors/stores/sql/feed_statements.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

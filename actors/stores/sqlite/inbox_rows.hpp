@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "actors/stores/inbox_paging.hpp"
 #include "actors/stores/page_filler.hpp"
+#include "actors/stores/sql/inbox_paging.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/work_report.hpp"

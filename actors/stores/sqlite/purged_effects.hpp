@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/stores/erasure_tables.hpp"
+#include "actors/stores/sql/erasure_tables.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/tombstones.hpp"
 #include "caf_gossip/detail/group_support.hpp"

@@ -12,7 +12,7 @@
 #include <sqlite3.h>
 #include <tl/expected.hpp>
 
-#include "actors/stores/feed_tables.hpp"
+#include "actors/stores/sql/feed_tables.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 
 namespace caf_gossip::sqlite_impl {

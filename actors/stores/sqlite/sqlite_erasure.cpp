@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/stores/erasure_tables.hpp"
-#include "actors/stores/purge_run.hpp"
+#include "actors/entities/erasure/purge_run.hpp"
+#include "actors/stores/sql/erasure_tables.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/purged_effects.hpp"
 #include "actors/stores/sqlite/session.hpp"

@@ -6,12 +6,12 @@
 #include <utility>
 #include <vector>
 
-#include "actors/stores/feed_tables.hpp"
+#include "actors/stores/sql/feed_tables.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/feed_scripts.hpp"
 #include "actors/stores/sqlite/schema.hpp"
 #include "actors/stores/sqlite/session.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 
 namespace caf_gossip {

@@ -13,7 +13,7 @@
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/session.hpp"
 #include "caf_gossip/detail/group_support.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 

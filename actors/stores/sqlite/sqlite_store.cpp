@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/stores/inbox_paging.hpp"
+#include "actors/stores/sql/inbox_paging.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/entity_rows.hpp"
 #include "actors/stores/sqlite/fenced_writer.hpp"

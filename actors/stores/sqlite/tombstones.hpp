@@ -13,7 +13,7 @@
 
 #include "actors/stores/sqlite/connection.hpp"
 #include "caf_gossip/detail/group_support.hpp"
-#include "caf_gossip/entities/effects/erasure_search.hpp"
+#include "caf_gossip/entities/erasure/erasure_search.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip::sqlite_impl {

@@ -13,13 +13,13 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
 #include "caf_gossip/entities/activation/wakeup_driver.hpp"
-#include "caf_gossip/entities/effects/entity_loan.hpp"
-#include "caf_gossip/entities/effects/inbox_table.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_notice.hpp"
+#include "caf_gossip/entities/inbox/inbox_table.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
+#include "caf_gossip/entities/transactions/entity_loan.hpp"
 
 namespace caf_gossip::detail {
 

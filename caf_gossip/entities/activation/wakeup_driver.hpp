@@ -20,9 +20,9 @@
 #include "caf_gossip/entities/activation/wakeup_schedule.hpp"
 #include "caf_gossip/entities/activation/wakeup_window.hpp"
 #include "caf_gossip/entities/census.hpp"
-#include "caf_gossip/entities/effects/response_probe.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/inbox/response_probe.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/entities/effects/message_history.hpp"
 #include "caf_gossip/entities/hashed_key.hpp"
+#include "caf_gossip/entities/inbox/message_history.hpp"
 #include "caf_gossip/entities/stored_call.hpp"
 #include "caf_gossip/entities/trace_suffix.hpp"
 

@@ -6,7 +6,7 @@
 #include <cmath>
 
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/entities/effects/message_history.hpp"
+#include "caf_gossip/entities/inbox/message_history.hpp"
 
 namespace caf_gossip::detail {
 

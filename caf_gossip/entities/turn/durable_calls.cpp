@@ -7,7 +7,7 @@
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/entities/receipt_hold.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"

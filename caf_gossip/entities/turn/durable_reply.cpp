@@ -1,6 +1,6 @@
 #include "caf_gossip/entities/turn/durable_reply.hpp"
 
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
 

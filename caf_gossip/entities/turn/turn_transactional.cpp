@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
-#include "caf_gossip/entities/event_format.hpp"
+#include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/entities/token_search.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 

@@ -1,7 +1,8 @@
 /// Decides whether a connection writes a queued message at once or defers it.
 ///
 /// A write costs as much as ten small messages, so the default is to defer: the sender flushes when
-/// its thread has no more work (actors/remoting/links/flush_soon.hpp). There are three exceptions:
+/// its thread has no more work (actors/remoting/delivery/flush_soon.hpp). There are three
+/// exceptions:
 ///
 /// * The first message after a quiet period is probably alone.
 /// * If this node had to wait for the last batch of messages, the peer is probably waiting now. The

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "caf_gossip/entities/effects/page_budget.hpp"
+#include "caf_gossip/entities/inbox/page_budget.hpp"
 #include "simulator/entities/effects/effect_world.hpp"
 
 namespace caf_gossip::test {

@@ -15,8 +15,8 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/entities/calls/coordinator_choice.hpp"
-#include "caf_gossip/entities/calls/transaction_coordinator.hpp"
+#include "caf_gossip/entities/transactions/coordinator_choice.hpp"
+#include "caf_gossip/entities/transactions/transaction_coordinator.hpp"
 #include "simulator/entities/actor/model_actor.hpp"
 #include "simulator/entities/effects/group_store.hpp"
 #include "simulator/entities/effects/model_callers.hpp"

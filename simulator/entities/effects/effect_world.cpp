@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/entities/effects/inbox_round.hpp"
-#include "caf_gossip/entities/effects/message_history.hpp"
+#include "caf_gossip/entities/inbox/inbox_round.hpp"
+#include "caf_gossip/entities/inbox/message_history.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 
 namespace caf_gossip::test {

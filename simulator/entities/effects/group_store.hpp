@@ -11,7 +11,7 @@
 
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/effect_query.hpp"
-#include "caf_gossip/entities/effects/erasure_search.hpp"
+#include "caf_gossip/entities/erasure/erasure_search.hpp"
 #include "simulator/entities/effects/inbox_model.hpp"
 #include "simulator/entities/effects/store_meter.hpp"
 #include "simulator/entities/scheduled_store.hpp"

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "caf_gossip/entities/calls/coordinator_choice.hpp"
 #include "caf_gossip/entities/calls/retry_schedule.hpp"
+#include "caf_gossip/entities/transactions/coordinator_choice.hpp"
 #include "simulator/connections.hpp"
 #include "simulator/entities/actor/model_messages.hpp"
 

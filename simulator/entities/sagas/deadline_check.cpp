@@ -1,6 +1,6 @@
 #include "simulator/entities/sagas/deadline_check.hpp"
 
-#include "caf_gossip/entities/effects/message_history.hpp"
+#include "caf_gossip/entities/inbox/message_history.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 
 namespace caf_gossip::test {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "caf_gossip/entities/effects/erasure_search.hpp"
+#include "caf_gossip/entities/erasure/erasure_search.hpp"
 #include "simulator/entities/effects/durable_hosts.hpp"
 
 namespace caf_gossip::test {

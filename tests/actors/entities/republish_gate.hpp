@@ -7,8 +7,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/state/store/key.hpp"

@@ -1,5 +1,5 @@
 // Which omitted members and which field names the samples of a state type show.
-#include "actors/entities/state_survey.hpp"
+#include "actors/entities/serialization/state_survey.hpp"
 
 #include <any>
 #include <array>

@@ -7,8 +7,8 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/timespan.hpp>
 
-#include "actors/cluster/common/serialization/content.hpp"
-#include "actors/remoting/links/exposed_actors.hpp"
+#include "actors/cluster/serialization/content.hpp"
+#include "actors/remoting/delivery/exposed_actors.hpp"
 #include "seam/messages.hpp"
 
 namespace caf_gossip::test {

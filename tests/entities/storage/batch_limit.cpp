@@ -10,7 +10,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/base/random.hpp"
-#include "caf_gossip/entities/calls/commit_pace.hpp"
+#include "caf_gossip/entities/transactions/commit_pace.hpp"
 
 namespace caf_gossip::test {
 

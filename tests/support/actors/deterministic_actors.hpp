@@ -20,9 +20,9 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/message.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/module/module.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/test_kit/virtual_world.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/messages.hpp"

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/entities/effects/inbox_table.hpp"
+#include "caf_gossip/entities/inbox/inbox_table.hpp"
 
 namespace caf_gossip::test {
 

@@ -17,9 +17,9 @@
 #include <caf/scheduler/coordinator.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/timers/observed_clock.hpp"
-#include "actors/cluster/common/timers/request_timeouts.hpp"
-#include "actors/cluster/common/timers/timer_loop.hpp"
+#include "actors/cluster/time/observed_clock.hpp"
+#include "actors/cluster/time/request_timeouts.hpp"
+#include "actors/cluster/time/timer_loop.hpp"
 #include "seam/clock.hpp"
 #include "seam/runtime.hpp"
 

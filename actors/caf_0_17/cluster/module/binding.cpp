@@ -9,8 +9,8 @@
 
 #include "actors/caf_0_17/cluster/module/batching_clock.hpp"
 #include "actors/caf_0_17/cluster/module/spawn_counting.hpp"
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "actors/cluster/module/options.hpp"
 #include "actors/cluster/module/syntax_hint.hpp"

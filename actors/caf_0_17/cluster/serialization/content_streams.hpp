@@ -14,7 +14,7 @@
 #include <caf/node_id.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/serialization/content.hpp"
 #include "caf_gossip/detail/for_each_value.hpp"
 #include "caf_gossip/detail/number_lists.hpp"
 

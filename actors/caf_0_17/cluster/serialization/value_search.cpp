@@ -1,4 +1,4 @@
-#include "actors/cluster/common/value_search.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -21,7 +21,7 @@
 #include "actors/caf_0_17/remoting/links/handle_spy.hpp"
 #include "actors/caf_0_17/remoting/links/received_values.hpp"
 #include "actors/caf_0_17/remoting/links/type_summary.hpp"
-#include "actors/remoting/links/exposed_actors.hpp"
+#include "actors/remoting/delivery/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {

@@ -9,7 +9,7 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/make_actor.hpp>
 
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 
 namespace caf_gossip {
 

@@ -17,7 +17,7 @@
 #include <caf/type_erased_value.hpp>
 #include <caf/type_nr.hpp>
 
-#include "actors/cluster/common/recycled.hpp"
+#include "actors/cluster/memory/recycled.hpp"
 
 namespace caf_gossip {
 

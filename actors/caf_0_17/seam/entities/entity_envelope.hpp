@@ -15,7 +15,7 @@
 #include <caf/type_erased_tuple.hpp>
 #include <caf/type_nr.hpp>
 
-#include "actors/cluster/common/recycled.hpp"
+#include "actors/cluster/memory/recycled.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"

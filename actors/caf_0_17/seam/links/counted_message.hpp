@@ -5,8 +5,8 @@
 #include <memory>
 #include <utility>
 
-#include "actors/cluster/common/recycled.hpp"
-#include "actors/remoting/links/byte_count.hpp"
+#include "actors/cluster/memory/recycled.hpp"
+#include "actors/remoting/flow/byte_count.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip::compat {

@@ -12,7 +12,7 @@
 #include <caf/scheduler/test_coordinator.hpp>
 #include <caf/scoped_execution_unit.hpp>
 
-#include "actors/cluster/common/timers/observed_clock.hpp"
+#include "actors/cluster/time/observed_clock.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "seam/runtime.hpp"
 

@@ -13,9 +13,9 @@
 #include <caf/disposable.hpp>
 #include <caf/thread_owner.hpp>
 
-#include "actors/cluster/common/timers/action_schedule.hpp"
-#include "actors/cluster/common/timers/observed_clock.hpp"
-#include "actors/cluster/common/timers/timer_loop.hpp"
+#include "actors/cluster/time/action_schedule.hpp"
+#include "actors/cluster/time/observed_clock.hpp"
+#include "actors/cluster/time/timer_loop.hpp"
 #include "seam/clock.hpp"
 
 namespace caf_gossip {

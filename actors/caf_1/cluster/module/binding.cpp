@@ -12,11 +12,11 @@
 
 #include "actors/caf_1/cluster/module/batching_clock.hpp"
 #include "actors/caf_1/cluster/module/metrics_export.hpp"
-#include "actors/cluster/common/spawn_blocking.hpp"
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "actors/cluster/module/options.hpp"
 #include "actors/cluster/module/syntax_hint.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
 #include "caf_gossip/member_access.hpp"
 #include "seam/actors.hpp"
 #include "seam/errors.hpp"

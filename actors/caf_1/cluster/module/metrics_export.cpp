@@ -14,8 +14,8 @@
 #include <caf/telemetry/label_view.hpp>
 
 #include "actors/cluster/admin/metrics_text.hpp"
-#include "actors/cluster/common/spawn_blocking.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"
 

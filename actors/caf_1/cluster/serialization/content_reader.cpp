@@ -10,7 +10,7 @@
 #include <caf/node_id.hpp>
 
 #include "actors/caf_1/cluster/stream_items.hpp"
-#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/serialization/content.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/detail/caf_typed_streams.hpp"
 

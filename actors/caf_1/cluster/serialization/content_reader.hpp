@@ -12,8 +12,8 @@
 
 #include "actors/caf_1/cluster/serialization/content_writer.hpp"
 #include "actors/caf_1/cluster/serialization/message_layout.hpp"
-#include "actors/cluster/common/serialization/content_bytes.hpp"
-#include "actors/cluster/common/serialization/message_types.hpp"
+#include "actors/cluster/serialization/content_bytes.hpp"
+#include "actors/cluster/serialization/message_types.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {

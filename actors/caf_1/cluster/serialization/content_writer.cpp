@@ -6,7 +6,7 @@
 #include <caf/node_id.hpp>
 
 #include "actors/caf_1/cluster/stream_items.hpp"
-#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/serialization/content.hpp"
 #include "caf_gossip/detail/caf_fallbacks.hpp"
 #include "caf_gossip/detail/caf_typed_streams.hpp"
 

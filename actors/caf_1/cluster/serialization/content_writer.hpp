@@ -12,9 +12,9 @@
 #include <caf/serializer.hpp>
 
 #include "actors/caf_1/cluster/serialization/message_layout.hpp"
-#include "actors/cluster/common/serialization/content_bytes.hpp"
-#include "actors/cluster/common/serialization/message_types.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/content_bytes.hpp"
+#include "actors/cluster/serialization/message_types.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 #include "caf_gossip/detail/number_lists.hpp"
 #include "seam/errors.hpp"
 

@@ -1,7 +1,7 @@
 // The functions of content.hpp for values, and value_search.hpp, for CAF 1.x.
 #include "actors/caf_1/cluster/serialization/content_reader.hpp"
-#include "actors/cluster/common/serialization/content.hpp"
-#include "actors/cluster/common/value_search.hpp"
+#include "actors/cluster/serialization/content.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {

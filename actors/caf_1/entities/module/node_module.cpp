@@ -2,8 +2,8 @@
 #include <caf/init_global_meta_objects.hpp>
 
 #include "actors/caf_1/remoting/links/stream_messages.hpp"
-#include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/remoting/module/remoting_extension.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/errors.hpp"

@@ -4,8 +4,8 @@
 
 #include "actors/caf_1/cluster/serialization/content_reader.hpp"
 #include "actors/caf_1/cluster/serialization/content_writer.hpp"
-#include "actors/cluster/common/serialization/content.hpp"
-#include "actors/remoting/links/exposed_actors.hpp"
+#include "actors/cluster/serialization/content.hpp"
+#include "actors/remoting/delivery/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {

@@ -10,7 +10,7 @@
 
 #include "actors/caf_1/remoting/links/stream_receiver.hpp"
 #include "actors/caf_1/remoting/links/stream_sender.hpp"
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "seam/mailbox.hpp"
 

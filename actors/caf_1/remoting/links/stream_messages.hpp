@@ -9,7 +9,7 @@
 #include <caf/type_id.hpp>
 
 #include "actors/caf_1/cluster/stream_items.hpp"
-#include "actors/remoting/links/stream_window.hpp"
+#include "actors/remoting/flow/stream_window.hpp"
 #include "caf_gossip/detail/fields.hpp"
 #include "caf_gossip/detail/type_ids.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "actors/caf_1/remoting/links/stream_endpoint.hpp"
 #include "actors/caf_1/remoting/links/stream_messages.hpp"
-#include "actors/remoting/links/stream_window.hpp"
+#include "actors/remoting/flow/stream_window.hpp"
 
 namespace caf_gossip {
 

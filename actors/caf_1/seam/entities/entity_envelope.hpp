@@ -13,8 +13,8 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
-#include "actors/cluster/common/messages.hpp"
-#include "actors/cluster/common/recycled.hpp"
+#include "actors/cluster/memory/recycled.hpp"
+#include "actors/cluster/messages/messages.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"

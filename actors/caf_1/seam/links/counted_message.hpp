@@ -8,7 +8,7 @@
 #include <memory>
 #include <mutex>
 
-#include "actors/remoting/links/byte_count.hpp"
+#include "actors/remoting/flow/byte_count.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip::compat {

@@ -22,7 +22,7 @@
 #include <caf/scheduled_actor.hpp>
 #include <caf/scheduler.hpp>
 
-#include "actors/cluster/common/timers/observed_clock.hpp"
+#include "actors/cluster/time/observed_clock.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"

@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/admin/lines/readable_value.hpp"
-#include "actors/cluster/common/events/event_stream_actor.hpp"
-#include "actors/cluster/common/events/operator_action.hpp"
+#include "actors/cluster/events/event_stream_actor.hpp"
+#include "actors/cluster/events/operator_action.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/text/type_label.hpp"

@@ -7,7 +7,7 @@
 #include <caf/message_handler.hpp>
 #include <nlohmann/json_fwd.hpp>
 
-#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/messages/messages.hpp"
 
 namespace caf_gossip::lines {
 

@@ -12,7 +12,7 @@
 
 #include "actors/cluster/admin/lines/event_lines.hpp"
 #include "actors/cluster/admin/lines/readable_value.hpp"
-#include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/trace_label.hpp"
 #include "seam/sending.hpp"

@@ -5,8 +5,8 @@
 #include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/notify.hpp"
-#include "actors/cluster/common/spawn_blocking.hpp"
+#include "actors/cluster/messages/notify.hpp"
+#include "actors/cluster/threads/spawn_blocking.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {

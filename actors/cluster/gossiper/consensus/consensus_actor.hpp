@@ -14,9 +14,9 @@
 #include <caf/typed_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
-#include "actors/cluster/common/type_ids.hpp"
 #include "actors/cluster/gossiper/consensus/consensus_registry.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/state/consensus/consensus.hpp"
 

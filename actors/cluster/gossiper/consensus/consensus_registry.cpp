@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/cluster/common/clocks.hpp"
+#include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/consensus_handle.hpp"
 
 namespace caf_gossip {

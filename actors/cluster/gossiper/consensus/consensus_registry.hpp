@@ -17,7 +17,7 @@
 #include <optional>
 #include <vector>
 
-#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/state/consensus/consensus.hpp"
 #include "caf_gossip/views.hpp"

@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "actors/cluster/common/clocks.hpp"
-#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/messages/messages.hpp"
+#include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/highest_version.hpp"
 #include "seam/sending.hpp"
 

@@ -10,7 +10,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/stateful_actor.hpp>
 
-#include "actors/cluster/common/events/event_stream_actor.hpp"
+#include "actors/cluster/events/event_stream_actor.hpp"
 #include "actors/cluster/membership/saved_state/saved_node.hpp"
 #include "actors/cluster/membership/saved_state/state_folder.hpp"
 #include "actors/cluster/membership/shared_view.hpp"

@@ -5,7 +5,7 @@
 #include <system_error>
 #include <utility>
 
-#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/messages/messages.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "seam/sending.hpp"
 

@@ -7,7 +7,7 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/cluster/common/events/event_stream_actor.hpp"
+#include "actors/cluster/events/event_stream_actor.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
 

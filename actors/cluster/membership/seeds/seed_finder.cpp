@@ -5,8 +5,8 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/messages.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/messages/messages.hpp"
 #include "caf_gossip/net/seed_lookup.hpp"
 #include "seam/sending.hpp"
 

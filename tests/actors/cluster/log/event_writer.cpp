@@ -12,7 +12,7 @@
 #include <caf/actor_system_config.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/cluster/common/type_ids.hpp"
+#include "actors/cluster/messages/type_ids.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/virtual_system.hpp"
 

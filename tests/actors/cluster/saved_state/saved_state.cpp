@@ -9,8 +9,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/clocks.hpp"
 #include "actors/cluster/membership/security/security_watch.hpp"
+#include "actors/cluster/time/clocks.hpp"
 
 namespace caf_gossip::test {
 

@@ -1,5 +1,5 @@
 // The counts of actors in the heartbeats: spawned by name, from the application, and wrong ones.
-#include "actors/cluster/common/state/actor_counter.hpp"
+#include "actors/cluster/state/actor_counter.hpp"
 
 #include <limits>
 

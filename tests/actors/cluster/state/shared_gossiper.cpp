@@ -1,5 +1,5 @@
 // The shared core: its lock, whom it wakes, and waiting for it from threads.
-#include "actors/cluster/common/state/shared_gossiper.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "caf_gossip/planes/node_core.hpp"
 
 #include <future>

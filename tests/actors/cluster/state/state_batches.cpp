@@ -1,5 +1,5 @@
 // Subscriptions to batches: the subscriber's copy equals what the node reads.
-#include "actors/cluster/common/events/batch_feed.hpp"
+#include "actors/cluster/events/batch_feed.hpp"
 
 #include <map>
 #include <string>
@@ -7,7 +7,7 @@
 
 #include <caf/scoped_actor.hpp>
 
-#include "actors/cluster/common/events/batch_subscriptions.hpp"
+#include "actors/cluster/events/batch_subscriptions.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "tests/actors/started_nodes.hpp"
 

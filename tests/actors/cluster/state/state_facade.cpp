@@ -2,8 +2,8 @@
 #include <set>
 #include <string>
 
-#include "actors/cluster/common/state/library_state.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/cluster/state/library_state.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 

@@ -1,11 +1,11 @@
 // Subscriptions to keys: who gets which updates, how often, and in which order.
-#include "actors/cluster/common/events/state_subscriptions.hpp"
+#include "actors/cluster/events/state_subscriptions.hpp"
 
 #include <algorithm>
 
 #include <caf/scoped_actor.hpp>
 
-#include "actors/cluster/common/events/update_backlog.hpp"
+#include "actors/cluster/events/update_backlog.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"

@@ -7,7 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "seam/mailbox.hpp"
 #include "tests/actors/cluster/tables/table_nodes.hpp"
 #include "tests/actors/listener.hpp"

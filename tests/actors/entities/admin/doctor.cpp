@@ -10,7 +10,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/error.hpp"
+#include "actors/cluster/errors/error.hpp"
 #include "actors/entities/admin/entity_findings.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/durable_messages.hpp"

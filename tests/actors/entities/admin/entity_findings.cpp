@@ -6,7 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 
 namespace caf_gossip::test {
 

@@ -1,4 +1,4 @@
-#include "actors/entities/admin/report_json.hpp"
+#include "actors/entities/inspection/report_json.hpp"
 
 #include <cstdint>
 #include <string>
@@ -7,8 +7,8 @@
 #include <boost/test/unit_test.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/entities/admin/call_json.hpp"
-#include "actors/entities/region/request_counters.hpp"
+#include "actors/entities/monitoring/request_counters.hpp"
+#include "actors/entities/services/call_json.hpp"
 
 namespace caf_gossip::test {
 

@@ -8,7 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "caf_gossip/entities/effects/message_history.hpp"
+#include "caf_gossip/entities/inbox/message_history.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 

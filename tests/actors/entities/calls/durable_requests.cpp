@@ -15,7 +15,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/node/open_request.hpp"
 #include "actors/entities/region/reply_waiters.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"

@@ -7,7 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 #include "caf_gossip/transactional_store.hpp"
 #include "tests/actors/entities/calls/scripted_payers.hpp"
 #include "tests/support/conditional_stores.hpp"

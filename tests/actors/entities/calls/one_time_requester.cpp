@@ -1,5 +1,5 @@
 // The library's requests to an actor on another node leave no actor and no proxy behind.
-#include "actors/entities/one_time_requester.hpp"
+#include "actors/entities/node/one_time_requester.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -12,7 +12,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/stateful_actor.hpp>
 
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/service.hpp"

@@ -13,7 +13,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/stateful_actor.hpp>
 
-#include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/node/open_request.hpp"
 #include "caf_gossip/dead_letters.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/test_kit.hpp"

@@ -11,11 +11,11 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/calls/open_request.hpp"
-#include "actors/entities/entity_services.hpp"
 #include "actors/entities/messages/call_messages.hpp"
+#include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/open_request.hpp"
+#include "actors/entities/node/service_actor.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
-#include "actors/entities/service_actor.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/failure_cause.hpp"

@@ -12,7 +12,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/node/open_request.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/reminders.hpp"

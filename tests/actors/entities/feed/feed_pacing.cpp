@@ -5,8 +5,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/feed/feed_schedule.hpp"
-#include "actors/entities/feed/feed_tail.hpp"
+#include "caf_gossip/entities/feed/feed_schedule.hpp"
+#include "caf_gossip/entities/feed/feed_tail.hpp"
 
 namespace caf_gossip::test {
 

@@ -12,9 +12,9 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/entity_services.hpp"
 #include "actors/entities/feed/follow_table.hpp"
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/dead_letters.hpp"

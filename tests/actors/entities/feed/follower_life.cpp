@@ -9,10 +9,10 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/entities/admin/entity_metrics.hpp"
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/feed/follower_table.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/types/entity_types.hpp"
-#include "actors/stores/follower_table.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "tests/support/captured_stderr.hpp"

@@ -1,5 +1,5 @@
 // The pure parts of a delivery and of the retention.
-#include "actors/stores/follower_place.hpp"
+#include "caf_gossip/entities/feed/follower_place.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -10,7 +10,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/stores/feed_timeline.hpp"
+#include "caf_gossip/entities/feed/feed_timeline.hpp"
 
 namespace caf_gossip::test {
 

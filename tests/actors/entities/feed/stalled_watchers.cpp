@@ -11,8 +11,8 @@
 #include <caf/stateful_actor.hpp>
 
 #include "actors/entities/admin/entity_metrics.hpp"
-#include "actors/entities/entity_services.hpp"
-#include "actors/entities/feed/watch_budget.hpp"
+#include "actors/entities/node/entity_services.hpp"
+#include "caf_gossip/entities/feed/watch_budget.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/sending.hpp"

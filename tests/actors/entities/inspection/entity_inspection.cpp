@@ -14,10 +14,10 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/state/library_state.hpp"
+#include "actors/cluster/state/library_state.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
-#include "actors/entities/region/published_stats.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"

@@ -5,8 +5,8 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/hosts/control_channel.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/region/control_channel.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "tests/actors/entities/entity_fixture.hpp"

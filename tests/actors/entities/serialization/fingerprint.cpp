@@ -1,5 +1,5 @@
 // Fingerprints are stored, so the numbers in this file must never change.
-#include "actors/cluster/common/serialization/fingerprint.hpp"
+#include "actors/cluster/serialization/fingerprint.hpp"
 
 #include <array>
 #include <chrono>
@@ -16,8 +16,8 @@
 #include <caf/config_value.hpp>
 #include <caf/node_id.hpp>
 
-#include "actors/cluster/common/serialization/content.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/content.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 #include "caf_gossip/detail/std_optional.hpp"
 #include "test_seam/inspection.hpp"
 

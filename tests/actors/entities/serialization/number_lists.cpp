@@ -10,7 +10,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/serialization/content.hpp"
 #include "caf_gossip/added_field.hpp"
 #include "caf_gossip/detail/state_class.hpp"
 #include "caf_gossip/portable.hpp"

@@ -10,7 +10,7 @@
 #include <caf/deserializer.hpp>
 #include <caf/serializer.hpp>
 
-#include "actors/cluster/common/value_search.hpp"
+#include "actors/cluster/serialization/value_search.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "test_seam/inspection.hpp"
 #include "test_seam/types.hpp"

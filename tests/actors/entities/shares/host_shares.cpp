@@ -5,7 +5,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/published_share.hpp"
+#include "actors/entities/hosts/published_share.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/remoting.hpp"

@@ -15,7 +15,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/node/open_request.hpp"
 #include "actors/test_kit/recorded_spans.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/durable_requests.hpp"

@@ -7,8 +7,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/ending.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "actors/remoting/clients/client_guide.hpp"
 #include "actors/remoting/clients/notes.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

@@ -8,7 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/hosts/published_stats.hpp"
 #include "actors/remoting/directory/name_index.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"

@@ -1,5 +1,5 @@
 // Messages between nodes as bytes, and bytes that lie.
-#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/serialization/content.hpp"
 
 #include <dlfcn.h>
 #include <pthread.h>
@@ -20,8 +20,8 @@
 #include <caf/config_value.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/common/recycled.hpp"
-#include "actors/remoting/links/exposed_actors.hpp"
+#include "actors/cluster/memory/recycled.hpp"
+#include "actors/remoting/delivery/exposed_actors.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "seam/messages.hpp"

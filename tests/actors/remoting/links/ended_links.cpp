@@ -5,7 +5,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 

@@ -27,14 +27,14 @@
 #include <caf/system_messages.hpp>
 #include <caf/typed_actor.hpp>
 
-#include "actors/cluster/common/error.hpp"
-#include "actors/cluster/common/serialization/content.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/serialization/content.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
+#include "actors/remoting/delivery/exposed_actors.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
-#include "actors/remoting/links/exposed_actors.hpp"
 #include "actors/remoting/links/proxy_table.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/detail/std_optional.hpp"

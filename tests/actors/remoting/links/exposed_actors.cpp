@@ -1,11 +1,11 @@
 // Which actors of a node others can reach, and by which names.
-#include "actors/remoting/links/exposed_actors.hpp"
+#include "actors/remoting/delivery/exposed_actors.hpp"
 
 #include <boost/test/unit_test.hpp>
 
 #include <caf/make_actor.hpp>
 
-#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/serialization/content.hpp"
 #include "seam/actors.hpp"
 #include "test_seam/inspection.hpp"
 #include "tests/actors/started_nodes.hpp"

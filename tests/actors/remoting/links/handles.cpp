@@ -7,8 +7,8 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/cluster/common/ending.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/cluster/threads/ending.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/node/directory_actor.hpp"
 #include "seam/mailbox.hpp"

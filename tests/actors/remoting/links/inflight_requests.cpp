@@ -1,4 +1,4 @@
-#include "actors/remoting/links/inflight_requests.hpp"
+#include "actors/remoting/delivery/inflight_requests.hpp"
 
 #include <cstdint>
 #include <vector>

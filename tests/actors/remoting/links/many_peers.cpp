@@ -7,9 +7,9 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/links/dial_queue.hpp"
-#include "actors/remoting/links/relay/ping_budget.hpp"
-#include "actors/remoting/links/relay/search_budget.hpp"
+#include "actors/remoting/flow/dial_queue.hpp"
+#include "actors/remoting/relay/ping_budget.hpp"
+#include "actors/remoting/relay/search_budget.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 

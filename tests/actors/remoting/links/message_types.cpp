@@ -1,5 +1,5 @@
 // Message types that differ between two nodes.
-#include "actors/cluster/common/serialization/message_types.hpp"
+#include "actors/cluster/serialization/message_types.hpp"
 
 #include <cstdint>
 #include <string>
@@ -8,8 +8,8 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_system_config.hpp>
 
-#include "actors/cluster/common/serialization/fingerprint.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/fingerprint.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "seam/messages.hpp"

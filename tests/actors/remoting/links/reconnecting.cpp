@@ -3,7 +3,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/remoting/links/reconnect_backoff.hpp"
+#include "actors/remoting/flow/reconnect_backoff.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {

@@ -5,7 +5,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/cluster/common/ending.hpp"
+#include "actors/cluster/threads/ending.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"
 #include "tests/actors/started_nodes.hpp"

@@ -1,4 +1,4 @@
-#include "actors/remoting/links/stream_window.hpp"
+#include "actors/remoting/flow/stream_window.hpp"
 
 #include <vector>
 

@@ -11,8 +11,8 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_system_config.hpp>
 
-#include "actors/cluster/common/serialization/content_bytes.hpp"
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/content_bytes.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/caf_error.hpp"

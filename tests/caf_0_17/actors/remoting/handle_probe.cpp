@@ -9,7 +9,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/meta/load_callback.hpp>
 
-#include "actors/cluster/common/serialization/node_identity.hpp"
+#include "actors/cluster/serialization/node_identity.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {

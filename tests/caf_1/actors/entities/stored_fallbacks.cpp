@@ -8,7 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/cluster/common/serialization/content.hpp"
+#include "actors/cluster/serialization/content.hpp"
 #include "actors/entities/serialization/state_format.hpp"
 #include "caf_gossip/detail/state_class.hpp"
 #include "caf_gossip/not_stored.hpp"

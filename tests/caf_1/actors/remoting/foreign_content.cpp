@@ -8,8 +8,8 @@
 #include <caf/sec.hpp>
 
 #include "actors/caf_1/cluster/serialization/message_layout.hpp"
-#include "actors/cluster/common/error_number.hpp"
-#include "actors/cluster/common/serialization/content_bytes.hpp"
+#include "actors/cluster/compat/error_number.hpp"
+#include "actors/cluster/serialization/content_bytes.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"

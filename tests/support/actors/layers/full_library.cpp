@@ -1,4 +1,4 @@
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/node/entity_services.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {
