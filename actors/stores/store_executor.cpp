@@ -7,9 +7,9 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/threads/spawn_blocking.hpp"
 #include "actors/cluster/time/virtual_time.hpp"
-#include "actors/entities/messages/type_ids.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
 

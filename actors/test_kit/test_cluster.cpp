@@ -8,8 +8,9 @@
 #include <caf/deep_to_string.hpp>
 
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/node/one_time_requester.hpp"
-#include "actors/entities/types/entity_types.hpp"
+#include "actors/entities/region/region_proxy.hpp"
 #include "actors/test_kit/test_deployment.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -36,8 +37,7 @@ const caf::strong_actor_ptr& checked_receiver(const any_actor& receiver) {
 }
 
 struct selected_entity {
-  selected_entity(const any_actor& type, const caf::message& id)
-      : region(entity_types::region_of(type.get())) {
+  selected_entity(const any_actor& type, const caf::message& id) : region(region_of(type.get())) {
     if (!region)
       throw test_failure{"expected the handle of an entity type, as `entities` returns it"};
     const auto bytes = region->type().key_of(id);

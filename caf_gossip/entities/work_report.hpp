@@ -13,6 +13,9 @@
 
 namespace caf_gossip::detail {
 
+/// Precedes the follower's name in the report that a read model has deleted itself.
+inline constexpr std::string_view follower_quit_origin = "the read model of the follower ";
+
 /// Stands in an entity's record for work that continues only in memory.
 struct work_mark {
   /// A mark omits a longer message, because each commit rewrites the marks.

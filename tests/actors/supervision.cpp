@@ -6,7 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/types/entity_types.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "caf_gossip/transport_actor.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/entities/entity_fixture.hpp"

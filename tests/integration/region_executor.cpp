@@ -10,8 +10,8 @@
 
 #include "actors/cluster/module/module.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities.hpp"
 #include "seam/sending.hpp"
 #include "tests/integration/host.hpp"

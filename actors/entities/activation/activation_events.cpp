@@ -6,10 +6,11 @@
 
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/feed/event_pages.hpp"
+#include "actors/entities/feed/feed_services.hpp"
 #include "actors/entities/feed/follow_table.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/feed/event_format.hpp"
@@ -75,8 +76,7 @@ bool entity_activation::skip_unhandled_event(const invocation& call) {
 void entity_activation::report_follower_quit() {
   for (const auto& name : follows_of(*region_).note_quit({region_->name(), key_}))
     turn().work().report(
-        detail::work_mark::of(std::string{detail::follow_table::quit_report_origin}
-                              + in_quotes(name)),
+        detail::work_mark::of(std::string{detail::follower_quit_origin} + in_quotes(name)),
         "the entity has called quit(), so its state lacks the earlier events; to rebuild it, "
         "call `follow` with a new name and a new entity id");
 }

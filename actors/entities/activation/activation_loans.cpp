@@ -80,15 +80,16 @@ bool entity_activation::restart(caf::scheduled_actor& self) {
     return false;
   const auto successor =
       std::make_shared<entity_activation>(region_, key_, turn().committed(), nullptr);
-  return region_->replace(successor, self.context(), [&](const caf::strong_actor_ptr& actor) {
-    mailbox_.clear();
-    successor->machine_.succeed(machine_);
-    successor->awaits_worker_ = awaits_worker_.load();
-    renewal_.hand_over(successor->renewal_, actor);
-    renewal_.pass_mailbox(self, *successor, actor);
-    for (auto& message : take_unread().messages)
-      successor->deliver(actor, std::move(message), self.context());
-  });
+  return region_->replace(successor->key(), successor, self.context(),
+                          [&](const caf::strong_actor_ptr& actor) {
+                            mailbox_.clear();
+                            successor->machine_.succeed(machine_);
+                            successor->awaits_worker_ = awaits_worker_.load();
+                            renewal_.hand_over(successor->renewal_, actor);
+                            renewal_.pass_mailbox(self, *successor, actor);
+                            for (auto& message : take_unread().messages)
+                              successor->deliver(actor, std::move(message), self.context());
+                          });
 }
 
 } // namespace caf_gossip

@@ -14,7 +14,7 @@
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/spans/traced_envelope.hpp"
+#include "actors/entities/region/traced_envelope.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"

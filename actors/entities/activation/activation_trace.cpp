@@ -9,6 +9,7 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/region/traced_envelope.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
@@ -37,7 +38,7 @@ void activation_trace::run_factory(caf::scheduled_actor& self,
   if (!tables_ || !tables_->load.context())
     return factory();
   const auto span = std::exchange(tables_->load, {});
-  span.describe("load", activation_.region(), activation_.key());
+  describe_entity_span(span, "load", activation_.region(), activation_.key());
   const detail::trace_scope scope{span.context()};
   factory();
   add_continuations(self, 0, span.context());
@@ -46,7 +47,7 @@ void activation_trace::run_factory(caf::scheduled_actor& self,
 
 void activation_trace::fail_load(const error& failure) {
   const auto span = tables_ ? std::exchange(tables_->load, {}) : entity_span{};
-  span.describe("load", activation_.region(), activation_.key());
+  describe_entity_span(span, "load", activation_.region(), activation_.key());
   span.fail(failure);
   span.finish();
 }
@@ -133,10 +134,10 @@ void activation_trace::fail(const error& failure) {
 void activation_trace::describe_turn(const compat::message_signature& signature) {
   auto& region = activation_.region();
   turn_->is_consumed = true;
-  turn_->wait.describe(turn_->kind == span_kind::consumer ? "inbox" : "mailbox", region,
-                       activation_.key());
+  describe_entity_span(turn_->wait, turn_->kind == span_kind::consumer ? "inbox" : "mailbox",
+                       region, activation_.key());
   turn_->wait.finish(turn_->begun);
-  turn_->span.describe(turn_->operation, region, activation_.key(), turn_->kind);
+  describe_entity_span(turn_->span, turn_->operation, region, activation_.key(), turn_->kind);
   if (turn_->span.is_recording())
     turn_->span.append_to_name(compat::to_text(system(), signature));
 }

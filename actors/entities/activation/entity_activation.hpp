@@ -29,6 +29,7 @@
 #include "actors/entities/activation/mailbox_meter.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/monitoring/entity_monitor.hpp"
+#include "actors/entities/region/hosted_activation.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities.hpp"
@@ -47,15 +48,9 @@ class entity_envelope;
 class response_interceptor;
 class shard_region;
 
-class entity_activation final : public entity_home,
+class entity_activation final : public hosted_activation,
                                 public std::enable_shared_from_this<entity_activation> {
 public:
-  struct unread_messages {
-    std::vector<entity_message> messages;
-    /// Set if a successor would do no better.
-    std::optional<error> rejection;
-  };
-
   entity_activation(std::shared_ptr<shard_region> region, std::string key, std::string record,
                     std::unique_ptr<detail::item_map> items);
 
@@ -117,31 +112,25 @@ public:
 
   // -- for the executor ---------------------------------------------------------------------------
 
-  /// Rejects the message if the mailbox is full.
   void deliver(const caf::strong_actor_ptr& actor, entity_message&& message,
-               detail::execution_unit* ctx);
+               detail::execution_unit* ctx) override;
   void passivate(const caf::strong_actor_ptr& actor, const entity_action::passivate& action,
-                 detail::execution_unit* ctx);
+                 detail::execution_unit* ctx) override;
   void wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
-            detail::execution_unit* ctx);
-  [[nodiscard]] bool has_unread_requests() const { return mailbox_.load().messages > 0; }
-  /// A copy of the signal runs after the present turn. Send the signal all the same, because the
-  /// actor may be idle by now, skip the copy, or restart.
-  void let_overtake(durable_signal& signal);
-  /// The core wants `wakeup_started` for the signal that follows.
-  void await_worker(detail::execution_unit* ctx);
-  /// See `entity_action::abandon`. Copies of its unread messages migrate, and the actor terminates
-  /// when it runs again.
-  void abandon(bool is_leaving, detail::execution_unit* ctx);
-  /// These five terminate an activation that has no actor.
-  void execute_without_actor(entity_message command, detail::execution_unit* ctx);
-  /// Returns false, and does nothing, unless the entity has no subscription for this publication.
-  bool close_if_unsubscribed(const entity_message& message, detail::execution_unit* ctx);
-  /// The same, unless the message needs no handler.
-  bool consume_without_actor(const inbox_message& message, detail::execution_unit* ctx);
-  void close_without_actor(detail::execution_unit* ctx);
-  void failed_to_spawn(const std::string& exception, detail::execution_unit* ctx);
-  [[nodiscard]] unread_messages take_unread();
+            detail::execution_unit* ctx) override;
+  [[nodiscard]] bool has_unread_requests() const override { return mailbox_.load().messages > 0; }
+  void let_overtake(durable_signal& signal) override;
+  void await_worker(detail::execution_unit* ctx) override;
+  void abandon(bool is_leaving, detail::execution_unit* ctx) override;
+  void execute_without_actor(entity_message command, detail::execution_unit* ctx) override;
+  bool close_if_unsubscribed(const entity_message& message, detail::execution_unit* ctx) override;
+  bool consume_without_actor(const inbox_message& message, detail::execution_unit* ctx) override;
+  void close_without_actor(detail::execution_unit* ctx) override;
+  void failed_to_spawn(const std::string& exception, detail::execution_unit* ctx) override;
+  [[nodiscard]] unread_messages take_unread() override;
+  void set_trace_cause(const trace_context& parent, time_point arrival) override {
+    trace_.set_cause(parent, arrival);
+  }
 
   // -- for the response path, on any thread -------------------------------------------------------
 

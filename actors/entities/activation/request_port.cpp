@@ -11,7 +11,7 @@
 #include "actors/cluster/errors/error.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
-#include "actors/entities/calls/keyed_handles.hpp"
+#include "actors/entities/calls/keyed_target.hpp"
 #include "actors/entities/inbox/outbox.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/open_request.hpp"

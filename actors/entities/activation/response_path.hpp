@@ -14,7 +14,7 @@
 #include <caf/mailbox_element.hpp>
 
 #include "actors/cluster/memory/recycled.hpp"
-#include "actors/entities/spans/entity_span.hpp"
+#include "actors/entities/region/hosted_activation.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/turn/message_work.hpp"
 #include "caf_gossip/entities/turn/turn_result.hpp"
@@ -29,8 +29,7 @@ class entity_activation;
 [[nodiscard]] caf::error without_false_cause(const entity_activation& activation,
                                              const caf::error& failure);
 
-/// The payload of every output of an activation.
-class held_response final : public entity_payload, public recycled<held_response> {
+class held_response final : public held_output, public recycled<held_response> {
 public:
   /// `element` has the sender, id and stages of the request. Without an element this is the marker
   /// of `entity_turn::close`. The requester sees `responder` as the sender.
@@ -40,12 +39,10 @@ public:
         element_(std::move(element)),
         responder_(std::move(responder)) {}
 
-  void complete(const std::optional<error>& failure, detail::execution_unit* ctx);
+  void complete(const std::optional<error>& failure, detail::execution_unit* ctx) override;
 
   /// The first turn of this keyed request may have committed, so no error may claim a rollback.
   bool is_in_doubt = false;
-  /// If set, this output only ends the span.
-  std::unique_ptr<entity_span> commit_span;
 
 private:
   const std::shared_ptr<entity_activation> source_;

@@ -17,6 +17,7 @@
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/inspection/report_json.hpp"
 #include "actors/entities/services/call_json.hpp"
+#include "actors/entities/services/call_reports.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "caf_gossip/cluster.hpp"
 

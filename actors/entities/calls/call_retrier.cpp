@@ -8,10 +8,11 @@
 #include "actors/entities/calls/coordinator_lookup.hpp"
 #include "actors/entities/hosts/host_directory.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/region/traced_envelope.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
@@ -74,13 +75,13 @@ caf::message transaction_message(const retried_call& call) {
 
 std::optional<error> transaction_refusal(caf::actor_system& sys, const std::string& name) {
   auto* const module = entity_services::of(sys);
-  return module != nullptr ? module->entities().calls().refusal_of(name) : std::nullopt;
+  return module != nullptr ? module->entities().transaction_refusal(name) : std::nullopt;
 }
 
 void start_call_span(caf::actor_system& sys, retried_call& call) {
   call.span = {sys, call.trace};
   if (call.region)
-    call.span.describe("call", *call.region, call.target, span_kind::client);
+    describe_entity_span(call.span, "call", *call.region, call.target, span_kind::client);
   else
     call.span.describe("call", call.target, span_kind::client);
 }

@@ -7,8 +7,8 @@
 
 #include "actors/entities/erasure/purge_run.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

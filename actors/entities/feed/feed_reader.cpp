@@ -8,8 +8,9 @@
 #include <utility>
 
 #include "actors/entities/feed/event_pages.hpp"
+#include "actors/entities/feed/feed_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/node/one_time_requester.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities/feed/feed_schedule.hpp"
 #include "seam/errors.hpp"
 #include "seam/mailbox.hpp"

@@ -11,8 +11,11 @@
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/feed/feed_commands.hpp"
 #include "actors/entities/feed/feed_store.hpp"
+#include "actors/entities/hosts/host_directory.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
+#include "actors/entities/node/entity_services.hpp"
+#include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 
@@ -26,6 +29,44 @@ using nlohmann::json;
 using namespace route_support;
 
 namespace {
+
+/// See `checked_move_revision`.
+expected<detail::feed_request> for_older_host(detail::feed_request request, const node_id& host) {
+  if (request.operation == feed_operation::move && request.position != detail::feed_store::at_head
+      && request.position != detail::feed_store::at_resume)
+    return fail(errc::invalid_argument,
+                "the release of host " + in_quotes(host)
+                    + " cannot check whether this move repeats events; compare with `gossipctl "
+                      "feed`, and confirm with --repeat (HTTP: ?repeat=true)");
+  if (request.operation == feed_operation::move_and_repeat)
+    request.operation = feed_operation::move;
+  return request;
+}
+
+/// Asks a host of `request.store_of`, and waits up to `request.timeout`. Fails with disabled only
+/// if that store has no feed.
+expected<detail::feed_response> request_feed(caf::actor_system& sys,
+                                             const detail::feed_request& request) {
+  const auto hosts = surveyed_hosts(sys, request.store_of);
+  const auto* services = entity_services::of(sys);
+  if (!hosts || services == nullptr)
+    return hosts ? fail(errc::not_started, "this node is not running")
+                 : tl::unexpected<error>{hosts.error()};
+  if (const auto enabled = services->directory()->require_enabled(); !enabled)
+    return fail(errc::invalid_state, enabled.error().text);
+  const auto gates = host_directory::of(sys).members(*hosts);
+  if (gates.empty())
+    return fail(errc::unreachable, "all hosts of " + in_quotes(request.store_of)
+                                       + " are joining or leaving; try again");
+  const auto current = std::ranges::find_if(gates, [](const listed_actor_ptr& gate) {
+    return gate->local || gate->revision >= detail::checked_move_revision;
+  });
+  if (current != gates.end())
+    return ask_gate<detail::feed_response>(sys, *current, request, request.timeout);
+  return for_older_host(request, gates.front()->member.id).and_then([&](const auto& older) {
+    return ask_gate<detail::feed_response>(sys, gates.front(), older, request.timeout);
+  });
+}
 
 /// Returns the report of each database with a feed, or only that of the type `database`.
 expected<std::vector<feed_report>> find_feeds(caf::actor_system& sys, const std::string& database) {

@@ -6,9 +6,10 @@
 #include "actors/entities/feed/feed_reader.hpp"
 #include "actors/entities/feed/feed_writer.hpp"
 #include "actors/entities/feed/follower_table.hpp"
+#include "actors/entities/node/entity_types.hpp"
+#include "actors/entities/region/region_proxy.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/stored_value.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/detail/transaction_support.hpp"
 #include "caf_gossip/entities.hpp"
@@ -178,8 +179,8 @@ expected<void> start_follower(const std::string& name, shard_region& sources,
 expected<void> add_follower(const cluster& node, const std::string& name, const any_actor& sources,
                             const any_actor& followers, const caf::message& addressed,
                             const follow_options& options, const caf::message& wanted) {
-  const auto source_type = entity_types::region_of(sources.get());
-  const auto follower_type = entity_types::region_of(followers.get());
+  const auto source_type = region_of(sources.get());
+  const auto follower_type = region_of(followers.get());
   const auto is_valid = [&](const std::shared_ptr<shard_region>& region) {
     return region && !region->type().is_service && &region->system() == &system_access::of(node);
   };
@@ -206,7 +207,7 @@ expected<void> watch_events(const cluster& node, const std::shared_ptr<entity_st
   if (module == nullptr || !module->directory())
     return fail(errc::not_started, "watch_events needs the loaded module, with valid settings");
   const auto& actor = watcher.get();
-  if (!actor || actor->node() != sys.node() || entity_types::region_of(actor)
+  if (!actor || actor->node() != sys.node() || region_of(actor)
       || dynamic_cast<entity_body*>(actor->get()) != nullptr)
     return fail(errc::invalid_argument,
                 "a watcher must be an ordinary actor of this node; for an entity, call `follow`");

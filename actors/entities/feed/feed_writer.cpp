@@ -4,10 +4,11 @@
 #include <utility>
 
 #include "actors/cluster/time/virtual_time.hpp"
+#include "actors/entities/feed/feed_services.hpp"
 #include "actors/entities/feed/follower_delivery.hpp"
 #include "actors/entities/feed/follower_table.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 

@@ -42,8 +42,6 @@ class follow_table {
 public:
   /// For each call of `follow`. Reports stay in the inbox, which must keep its capacity for events.
   static constexpr std::size_t quit_reports_max = 16;
-  /// Precedes the follower's name in such a report.
-  static constexpr std::string_view quit_report_origin = "the read model of the follower ";
 
   /// Fails if an earlier call has the same name for another entity or source type, or the reverse.
   /// The database would take that for a rename.

@@ -2,9 +2,10 @@
 
 #include <utility>
 
+#include "actors/entities/feed/feed_services.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 
 namespace caf_gossip::detail {
 

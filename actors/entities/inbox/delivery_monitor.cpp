@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "actors/entities/monitoring/delay_limits.hpp"
 #include "actors/entities/services/call_status.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"

@@ -62,10 +62,6 @@ struct delivery_sample {
 /// `doctor` adds those from the statistics. Has no clock and no lock.
 class delivery_monitor {
 public:
-  /// With the longest pause between scans, `doctor` knows within 30 s.
-  static constexpr std::chrono::seconds old_message{15};
-  /// A message that succeeds in its first retries is no finding.
-  static constexpr std::chrono::seconds long_delay{5};
   static constexpr std::chrono::seconds period{10};
   /// Premature evictions in one to two periods.
   static constexpr std::uint64_t thrashing_min = 10;

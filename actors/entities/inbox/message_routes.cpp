@@ -16,6 +16,7 @@
 #include "actors/entities/inbox/unhosted_watch.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/services/call_json.hpp"
+#include "actors/entities/services/call_reports.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/detail/transaction_support.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"

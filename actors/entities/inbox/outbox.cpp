@@ -4,17 +4,18 @@
 #include <cstddef>
 #include <utility>
 
-#include "actors/entities/calls/keyed_handles.hpp"
+#include "actors/entities/calls/keyed_target.hpp"
 #include "actors/entities/feed/event_messages.hpp"
 #include "actors/entities/ids/entity_ref.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
+#include "actors/entities/region/region_proxy.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/spans/traced_handle.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
@@ -39,7 +40,7 @@ expected<void> check_database(shard_region& senders, shard_region& receivers) {
 }
 
 expected<row_id> durable_receiver(shard_region& senders, const detail::durable_send& message) {
-  const auto receivers = entity_types::region_of(message.receivers);
+  const auto receivers = region_of(message.receivers);
   if (!receivers)
     return fail(
         errc::invalid_argument,
@@ -63,7 +64,7 @@ expected<void> check_backlog(shard_region& senders, const std::string& key,
 expected<row_id> request_receiver(shard_region& senders, detail::durable_send& request) {
   if (const auto* binding = entity_binding_of(request.receivers))
     request = {binding->entities, compat::concat(binding->id, request.content)};
-  const auto receivers = entity_types::region_of(request.receivers);
+  const auto receivers = region_of(request.receivers);
   const auto transaction = transaction_behind(request.receivers);
   if (transaction || (receivers && receivers->type().is_service)) {
     request.content = compat::concat_copies(caf::make_message(true), request.content);

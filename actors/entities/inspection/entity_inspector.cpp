@@ -26,7 +26,7 @@
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
-#include "actors/entities/types/entity_types.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"

@@ -8,9 +8,8 @@
 #include "actors/entities/hosts/stats_collector.hpp"
 #include "actors/entities/ids/id_text.hpp"
 #include "actors/entities/monitoring/entity_monitor.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/services/call_status.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
@@ -78,30 +77,6 @@ expected<host_report> execute_on_host(const entity_types& types, const report_re
     if (request.type.empty() || request.type == known.region->name())
       report.types.push_back(report_of(*known.region, request));
   return report;
-}
-
-expected<calls_response> execute_on_host(const entity_types& types, const calls_request&,
-                                         detail::execution_unit*) {
-  calls_response response;
-  for (const auto& known : types.all())
-    known.region->decide([&](const entity_core& core, time_point) {
-      std::ranges::move(detail::queue_statuses(core, known.region->time_of_day()),
-                        std::back_inserter(response.queues));
-    });
-  return response;
-}
-
-expected<attempts_response> execute_on_host(const entity_types& types,
-                                            const attempts_request& request,
-                                            detail::execution_unit*) {
-  attempts_response response;
-  for (const auto& known : types.all())
-    if (const auto& type = known.region->name(); request.type.empty() || request.type == type)
-      known.region->decide([&](const entity_core& core, time_point now) {
-        for (auto& plan : core.planned_attempts(request.positions, now))
-          response.attempts.push_back({type, std::move(plan)});
-      });
-  return response;
 }
 
 expected<stats_response> execute_on_host(const entity_types& types, const stats_request&,

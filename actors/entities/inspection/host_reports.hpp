@@ -31,11 +31,4 @@ execute_on_host(const entity_types& types, const inbox_notice& notice, detail::e
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
                                                      const pause_request& request,
                                                      detail::execution_unit* ctx);
-[[nodiscard]] expected<attempts_response> execute_on_host(const entity_types& types,
-                                                          const attempts_request& request,
-                                                          detail::execution_unit* ctx);
-[[nodiscard]] expected<calls_response> execute_on_host(const entity_types& types,
-                                                       const calls_request& request,
-                                                       detail::execution_unit* ctx);
-
 } // namespace caf_gossip

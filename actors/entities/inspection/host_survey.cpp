@@ -5,7 +5,6 @@
 
 #include <caf/actor_system.hpp>
 
-#include "actors/entities/feed/feed_store.hpp"
 #include "actors/entities/hosts/host_directory.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/node/entity_services.hpp"
@@ -15,10 +14,6 @@
 
 namespace caf_gossip {
 
-namespace {
-
-/// The hosts of `type`, or of any type if it is empty. Unlike the registry, gossip also names the
-/// hosts that are excluded or unfit, which an operator must be able to ask.
 expected<std::set<node_id>> surveyed_hosts(caf::actor_system& sys, const std::string& type) {
   if (const auto* services = entity_services::of(sys))
     if (const auto joined = services->directory()->require_joined(); !joined)
@@ -34,31 +29,6 @@ expected<std::set<node_id>> surveyed_hosts(caf::actor_system& sys, const std::st
     hosts.insert(stats.member);
   return hosts;
 }
-
-template <class Response, class Request>
-expected<Response> ask_gate(caf::actor_system& sys, const listed_actor_ptr& gate,
-                            const Request& request, std::chrono::milliseconds timeout) {
-  survey<Response> result;
-  detail::ask(sys, {gate}, request, result, timeout);
-  if (result.responses.empty())
-    return tl::unexpected<error>{result.missing[gate->member.id]};
-  return std::move(result.responses[gate->member.id]);
-}
-
-/// See `checked_move_revision`.
-expected<detail::feed_request> for_older_host(detail::feed_request request, const node_id& host) {
-  if (request.operation == feed_operation::move && request.position != detail::feed_store::at_head
-      && request.position != detail::feed_store::at_resume)
-    return fail(errc::invalid_argument,
-                "the release of host " + in_quotes(host)
-                    + " cannot check whether this move repeats events; compare with `gossipctl "
-                      "feed`, and confirm with --repeat (HTTP: ?repeat=true)");
-  if (request.operation == feed_operation::move_and_repeat)
-    request.operation = feed_operation::move;
-  return request;
-}
-
-} // namespace
 
 expected<detail::survey_plan> detail::plan_survey(caf::actor_system& sys, const std::string& type,
                                                   const std::optional<node_id>& only) {
@@ -128,29 +98,6 @@ expected<detail::entity_waits> request_waits(caf::actor_system& sys, const node_
   if (!response && response.error().code == errc::disabled)
     return {};
   return response.map([](inbox_response& described) { return std::move(described.waits); });
-}
-
-expected<detail::feed_response> request_feed(caf::actor_system& sys,
-                                             const detail::feed_request& request) {
-  const auto hosts = surveyed_hosts(sys, request.store_of);
-  const auto* services = entity_services::of(sys);
-  if (!hosts || services == nullptr)
-    return hosts ? fail(errc::not_started, "this node is not running")
-                 : tl::unexpected<error>{hosts.error()};
-  if (const auto enabled = services->directory()->require_enabled(); !enabled)
-    return fail(errc::invalid_state, enabled.error().text);
-  const auto gates = host_directory::of(sys).members(*hosts);
-  if (gates.empty())
-    return fail(errc::unreachable, "all hosts of " + in_quotes(request.store_of)
-                                       + " are joining or leaving; try again");
-  const auto current = std::ranges::find_if(gates, [](const listed_actor_ptr& gate) {
-    return gate->local || gate->revision >= detail::checked_move_revision;
-  });
-  if (current != gates.end())
-    return ask_gate<detail::feed_response>(sys, *current, request, request.timeout);
-  return for_older_host(request, gates.front()->member.id).and_then([&](const auto& older) {
-    return ask_gate<detail::feed_response>(sys, gates.front(), older, request.timeout);
-  });
 }
 
 } // namespace caf_gossip

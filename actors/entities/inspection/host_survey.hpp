@@ -10,6 +10,7 @@
 #include <list>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -20,7 +21,6 @@
 #include "actors/cluster/errors/error.hpp"
 #include "actors/entities/inspection/host_reports.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
-#include "actors/entities/messages/feed_messages.hpp"
 #include "actors/entities/messages/inbox_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
@@ -106,6 +106,22 @@ auto run_survey(caf::actor_system& sys, const std::string& type, const std::opti
 
 } // namespace detail
 
+/// The hosts of `type`, or of any type if it is empty. Unlike the registry, gossip also names the
+/// hosts that are excluded or unfit, which an operator must be able to ask.
+[[nodiscard]] expected<std::set<node_id>> surveyed_hosts(caf::actor_system& sys,
+                                                         const std::string& type);
+
+template <class Response, class Request>
+[[nodiscard]] expected<Response> ask_gate(caf::actor_system& sys, const listed_actor_ptr& gate,
+                                          const Request& request,
+                                          std::chrono::milliseconds timeout) {
+  survey<Response> result;
+  detail::ask(sys, {gate}, request, result, timeout);
+  if (result.responses.empty())
+    return tl::unexpected<error>{result.missing[gate->member.id]};
+  return std::move(result.responses[gate->member.id]);
+}
+
 /// Asks the hosts of `request.type`, or else all hosts. Without a type, a cluster without hosts is
 /// no error.
 template <class Request>
@@ -136,9 +152,5 @@ template <class Request>
 /// The result is empty if the owner's store cannot tell.
 [[nodiscard]] expected<detail::entity_waits>
 request_waits(caf::actor_system& sys, const node_id& owner, const entity_selector& entity);
-/// Asks a host of `request.store_of`, and waits up to `request.timeout`. Fails with disabled only
-/// if that store has no feed.
-[[nodiscard]] expected<detail::feed_response> request_feed(caf::actor_system& sys,
-                                                           const detail::feed_request& request);
 
 } // namespace caf_gossip

@@ -1,17 +1,14 @@
-/// The ids of the internal message types of remoting and entities. A type travels under the name
+/// The ids of the internal message types of entities. A type travels under the name
 /// that is spelled here.
 #pragma once
 
-#include "actors/cluster/messages/type_ids.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/call_messages.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/feed_messages.hpp"
 #include "actors/entities/messages/inbox_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
-#include "actors/remoting/messages/directory_messages.hpp"
-#include "actors/remoting/messages/topic_messages.hpp"
-#include "caf_gossip/ask_all.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "caf_gossip/entity_info.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/entity_options.hpp"
@@ -21,7 +18,7 @@
 
 namespace caf_gossip {
 
-/// The public types of these layers, as an id block.
+/// The public types of remoting and entities, as an id block.
 struct public_actor_types {
   static constexpr caf::type_id_t begin = public_cluster_types::end;
   static constexpr caf::type_id_t end = caf::id_block::caf_gossip::end;
@@ -29,23 +26,13 @@ struct public_actor_types {
 
 } // namespace caf_gossip
 
-CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip_actors, caf_gossip_local::end)
+CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip_actors, caf_gossip_remoting::end)
 
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::directory_tick))
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::spawn_at_gate))
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::spawned_at_gate))
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::farewell))
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::hand_over))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::letter_head))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::placement_head))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::letter_recall))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::letters_recalled))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::entity_command))
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::topic_publication))
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::client_subscription))
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::subscription_claim))
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::subscription_backlog))
-CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::subscription_grant))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::key_batch_request))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::key_batch))
 CAF_ADD_TYPE_ID(caf_gossip_actors, (caf_gossip::report_request))

@@ -8,7 +8,6 @@
 
 #include "actors/cluster/events/operator_action.hpp"
 #include "actors/cluster/time/virtual_time.hpp"
-#include "actors/entities/feed/follow_table.hpp"
 #include "actors/entities/ids/id_text.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
@@ -174,8 +173,7 @@ void region_reports::report_interrupted(const std::string& key, std::string text
   const char* separator = "; its message type is ";
   for (const auto& name : durable_type_names(payload).value_or(std::vector<std::string>{}))
     text.append(std::exchange(separator, ",")).append(printable(name));
-  if (!detail::is_response(work.message)
-      && !work.origin.starts_with(detail::follow_table::quit_report_origin))
+  if (!detail::is_response(work.message) && !work.origin.starts_with(detail::follower_quit_origin))
     text += "; use request_durable for work that must finish";
   warn_of_loss(key, text + "; see `gossipctl messages list " + name_ + "`" + trace_suffix);
   detail::report_test_defect(system_, label(key) + text);

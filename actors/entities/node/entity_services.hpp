@@ -3,10 +3,7 @@
 
 #include <memory>
 
-#include "actors/cluster/admin/doctor_window.hpp"
 #include "actors/cluster/module/module.hpp"
-#include "actors/remoting/links/letters.hpp"
-#include "caf_gossip/entities/census.hpp"
 
 namespace caf_gossip {
 
@@ -19,8 +16,8 @@ namespace detail {
 class tracer;
 } // namespace detail
 
-/// Makes the extensions of the full library.
-[[nodiscard]] extension_factory actor_extensions(letters_factory letters = make_letters);
+/// Each version of CAF defines it. Registers the message types of remoting and entities.
+void add_actor_types(caf::actor_system_config& cfg);
 
 /// The accessors are thread-safe. It lives as long as the scheduler of its actor system.
 class entity_services final : public extension {
@@ -53,10 +50,6 @@ private:
   void stop(stop_phase phase) override;
   [[nodiscard]] std::optional<not_ready_reason> why_not_ready() const override;
   [[nodiscard]] expected<void> await_admission(std::chrono::milliseconds limit) const override;
-  [[nodiscard]] std::vector<admin_route> routes() override;
-  void write_metrics(std::string& text) const override;
-  void diagnose(std::vector<finding>& findings, bool is_poll) override;
-  [[nodiscard]] std::optional<std::string> describe(const gossip_update& update) const override;
 
   cluster_module& owner_;
   /// These two are members of the remoting extension.
@@ -64,7 +57,6 @@ private:
   const std::shared_ptr<topic_registry>& topics_;
   const std::shared_ptr<entity_types> types_;
   std::shared_ptr<detail::tracer> tracer_;
-  doctor_window<std::vector<entity_census>> host_window_;
 };
 
 } // namespace caf_gossip

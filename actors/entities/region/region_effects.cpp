@@ -2,14 +2,14 @@
 #include <utility>
 
 #include "actors/cluster/errors/error.hpp"
-#include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
+#include "actors/entities/region/hosted_activation.hpp"
+#include "actors/entities/region/region_features.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/region/traced_envelope.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
-#include "actors/entities/services/call_starter.hpp"
-#include "actors/entities/spans/traced_envelope.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/delivery/passed_message.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -33,7 +33,7 @@ void signal_activation(const caf::strong_actor_ptr& actor, Signal signal,
 
 void shard_region::receive(const member_ref& from, const detail::entity_notice& notice,
                            detail::execution_unit* ctx) {
-  module_.entities().calls().granted(name_, notice.granted);
+  features_.loans_granted(name_, notice.granted);
   drive(ctx, [&](entity_core& core, time_point at) { core.receive(from, notice, at); });
 }
 
@@ -52,7 +52,7 @@ void shard_region::run(entity_action::deliver_durable& action, const action_cont
   const auto cause =
       action.message ? load_context(*this, action.message->context) : trace_context{};
   if (auto& unstarted = entities_[action.index]; !unstarted.is_started && action.message) {
-    unstarted.activation->trace().set_cause(cause);
+    unstarted.activation->set_trace_cause(cause, never);
     unstarted.is_started =
         unstarted.activation->consume_without_actor(*action.message, context.unit);
   }
@@ -98,12 +98,12 @@ void shard_region::run(entity_action::notify& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::start_call& action, const action_context&) {
-  start_call_attempt(*this, std::move(action));
+  features_.start_call(*this, std::move(action));
 }
 
 void shard_region::run(entity_action::hint& action, const action_context& context) {
   if (action.type == detail::feed_receiver_type)
-    module_.entities().feeds().note_commit(store().identity());
+    features_.events_committed(store().identity());
   else if (const auto receivers = module_.entities().find(action.type))
     receivers->drive(context.unit, [&](entity_core& core, time_point at) {
       core.notify_owners({.hinted = std::move(action.keys)}, at);

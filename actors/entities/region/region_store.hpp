@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/entities/json/json_projection.hpp"
+#include "actors/entities/region/json_projection.hpp"
 #include "actors/stores/store_client.hpp"
 #include "actors/stores/store_executor.hpp"
 #include "caf_gossip/entities/entity_action.hpp"

@@ -19,18 +19,19 @@
 #include "actors/cluster/threads/ending.hpp"
 #include "actors/cluster/threads/spawn_blocking.hpp"
 #include "actors/cluster/time/virtual_time.hpp"
-#include "actors/entities/activation/entity_activation.hpp"
-#include "actors/entities/activation/response_path.hpp"
+#include "actors/entities/hosts/control_channel.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
+#include "actors/entities/region/hosted_activation.hpp"
+#include "actors/entities/region/region_features.hpp"
+#include "actors/entities/region/service_provider.hpp"
+#include "actors/entities/region/traced_envelope.hpp"
 #include "actors/entities/serialization/request_hashes.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
-#include "actors/entities/services/service_provider.hpp"
-#include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/delivery/passed_message.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
@@ -173,7 +174,7 @@ trace_context trace_of_refusal(const entity_action::warn& warning, Iterator next
     const auto* output = std::get_if<entity_action::respond>(&*next);
     if (output == nullptr || !output->failure || !warning.text.starts_with(output->failure->text))
       break;
-    if (const auto& span = static_cast<const held_response&>(*output->payload).commit_span)
+    if (const auto& span = static_cast<const held_output&>(*output->payload).commit_span)
       return span->context();
   }
   return {};
@@ -182,10 +183,11 @@ trace_context trace_of_refusal(const entity_action::warn& warning, Iterator next
 } // namespace
 
 shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
-                           const entity_options& options,
+                           const entity_options& options, region_features& features,
                            std::shared_ptr<detail::host_wakeups> host_wakeups)
     : system_(sys),
       module_(*entity_services::of(sys)),
+      features_(features),
       name_(std::move(name)),
       type_(move_factory_to(factory_, std::move(type))),
       config_(entity_config_for(*module_.status(), name_, options, type_)),
@@ -684,8 +686,7 @@ void shard_region::run(entity_action::activate& action, const action_context&) {
   entities_.resize(std::max(entities_.size(), std::size_t{action.index} + 1));
   auto& entity = entities_[action.index];
   assert(!entity.activation);
-  entity.activation = std::make_shared<entity_activation>(
-      shared_from_this(), std::move(action.key), std::move(action.state), std::move(action.items));
+  entity.activation = features_.activate(shared_from_this(), action);
 }
 
 const shard_region::hosted_entity& shard_region::start(activation_index index,
@@ -698,7 +699,8 @@ const shard_region::hosted_entity& shard_region::start(activation_index index,
   return entity;
 }
 
-bool shard_region::replace(const std::shared_ptr<entity_activation>& successor,
+bool shard_region::replace(const std::string& key,
+                           const std::shared_ptr<hosted_activation>& successor,
                            detail::execution_unit* ctx,
                            const std::function<void(const caf::strong_actor_ptr&)>& hand_over) {
   assert(executing_regions == 0);
@@ -707,7 +709,7 @@ bool shard_region::replace(const std::shared_ptr<entity_activation>& successor,
   if (!core_)
     return false;
   executor_.is_running = true;
-  auto& entity = entities_[core_->index_of(successor->key())];
+  auto& entity = entities_[core_->index_of(key)];
   guard.unlock();
   ++executing_regions;
   const bool is_spawned = !thrown_by([&] { entity.actor = type_.make(system_, successor); });
@@ -731,7 +733,7 @@ void shard_region::run(entity_action::deliver& action, const action_context& con
       return;
     unstarted.is_started = false;
     const auto& envelope = static_cast<entity_envelope&>(*action.message.payload);
-    unstarted.activation->trace().set_cause(envelope.trace, envelope.arrival);
+    unstarted.activation->set_trace_cause(envelope.trace, envelope.arrival);
   }
   const auto& entity = start(action.index, context.unit);
   entity.activation->deliver(entity.actor, std::move(action.message), context.unit);
@@ -773,7 +775,7 @@ void shard_region::run(entity_action::reap& action, const action_context&) {
 }
 
 void shard_region::run(entity_action::respond& action, const action_context& context) {
-  auto& output = static_cast<held_response&>(*action.payload);
+  auto& output = static_cast<held_output&>(*action.payload);
   if (action.held_since != never && !output.commit_span) {
     const auto released = now();
     monitor_.note_commit(released - action.held_since, released);

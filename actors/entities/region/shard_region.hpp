@@ -55,7 +55,8 @@ namespace caf_gossip {
 
 class remoting;
 class entity_services;
-class entity_activation;
+class hosted_activation;
+class region_features;
 class entity_core;
 struct entity_view;
 
@@ -73,7 +74,8 @@ public:
   };
 
   shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
-               const entity_options& options, std::shared_ptr<detail::host_wakeups> host_wakeups);
+               const entity_options& options, region_features& features,
+               std::shared_ptr<detail::host_wakeups> host_wakeups);
   ~shard_region();
 
   /// Before all other calls. `executor` is null without a store. `sender` is null, or the paused
@@ -115,7 +117,8 @@ public:
 
   /// Spawns an actor for `successor`, and puts it in the place of its entity's activation. The
   /// executor pauses for `hand_over`. Returns false if there is no such actor.
-  bool replace(const std::shared_ptr<entity_activation>& successor, detail::execution_unit* ctx,
+  bool replace(const std::string& key, const std::shared_ptr<hosted_activation>& successor,
+               detail::execution_unit* ctx,
                const std::function<void(const caf::strong_actor_ptr&)>& hand_over);
 
   /// A message has come to the proxy.
@@ -203,7 +206,7 @@ private:
   };
 
   struct hosted_entity {
-    std::shared_ptr<entity_activation> activation;
+    std::shared_ptr<hosted_activation> activation;
     /// Spawned for the first message. Empty if the activation has terminated without it.
     caf::strong_actor_ptr actor;
     bool is_started = false;
@@ -259,6 +262,7 @@ private:
 
   caf::actor_system& system_;
   entity_services& module_;
+  region_features& features_;
   const std::string name_;
   /// Only for the executor. `type_.make` refers to it.
   decltype(entity_kind_type::make) factory_;

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "actors/entities/services/service_provider.hpp"
+#include "actors/entities/region/service_provider.hpp"
 #include "caf_gossip/service.hpp"
 
 namespace caf_gossip::detail {

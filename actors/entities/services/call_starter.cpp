@@ -12,16 +12,16 @@
 #include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/calls/call_retrier.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
+#include "actors/entities/region/service_provider.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/region/traced_envelope.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/services/retry_after_error.hpp"
-#include "actors/entities/services/service_provider.hpp"
 #include "actors/entities/spans/entity_span.hpp"
-#include "actors/entities/spans/traced_envelope.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
@@ -66,7 +66,7 @@ void finish_at_timeout(shard_region& region, const std::weak_ptr<attempt_span>& 
   };
   const auto due = region.now() + region.config().service->timeout;
   service_actor::post<call_retrier>(
-      region.services().entities().calls().retrier(region.system()),
+      region.services().entities().retrier(region.system()),
       [=](auto& retrier) { compat::send_at(&retrier, &retrier, due, directory_call{expire}); });
 }
 
@@ -170,7 +170,7 @@ std::shared_ptr<retried_call> make_keyed_attempt(shard_region& region,
 }
 
 void submit_keyed_attempt(shard_region& region, std::shared_ptr<retried_call> call) {
-  service_actor::post<call_retrier>(region.services().entities().calls().retrier(region.system()),
+  service_actor::post<call_retrier>(region.services().entities().retrier(region.system()),
                                     [call = std::move(call)](auto& retrier) { retrier.add(call); });
 }
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "actors/entities/ids/id_text.hpp"
-#include "actors/entities/inbox/delivery_monitor.hpp"
+#include "actors/entities/monitoring/delay_limits.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
@@ -53,12 +53,11 @@ std::optional<finding> queue_finding(const queue_status& queue) {
   finding found{queue.name.empty() ? "interrupted keyed calls" : "calls to " + target, {}, target};
   // A provider's errors do not come from the store.
   found.is_symptom = queue.kind != "service" || (calls.oldest_error.empty() && calls.overdue == 0);
-  if (!calls.oldest_error.empty()
-      && (age >= delivery_monitor::long_delay || calls.oldest_sent_at == 0)) {
+  if (!calls.oldest_error.empty() && (age >= long_delay || calls.oldest_sent_at == 0)) {
     found.what +=
         " keep failing" + oldest + ", and its last error: " + untagged(calls.oldest_error);
     found.advice = "fix the cause, or refuse the calls; they are retried without a limit";
-  } else if (age >= delivery_monitor::old_message && calls.open > calls.running - calls.overdue) {
+  } else if (age >= old_message && calls.open > calls.running - calls.overdue) {
     found.what += " wait for a free slot" + oldest;
     found.advice =
         "find out why the calls are slow, or raise a service's `concurrency` or `calls_per_second`";

@@ -6,13 +6,13 @@
 #include "actors/cluster/threads/spawn_blocking.hpp"
 #include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/node/service_actor.hpp"
+#include "actors/entities/region/service_provider.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/services/actor_provider.hpp"
 #include "actors/entities/services/blocking_pool.hpp"
-#include "actors/entities/services/service_provider.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/stores/store_backend.hpp"
@@ -42,7 +42,7 @@ public:
     const auto attempt = std::make_shared<invocation>(invocation{function_, std::move(request)});
     auto& sys = region.system();
     if (is_deterministic(sys)) // No other thread may use a virtual clock.
-      service_actor::post<service_actor>(region.services().entities().calls().retrier(sys),
+      service_actor::post<service_actor>(region.services().entities().retrier(sys),
                                          [attempt, finish, &sys, type = region.name()](auto&) {
                                            attempt->run();
                                            detail::report_test_step(sys, "a call of " + type);

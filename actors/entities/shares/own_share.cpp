@@ -3,7 +3,7 @@
 #include "actors/cluster/state/library_state.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
-#include "actors/entities/types/entity_types.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/sending.hpp"
 

@@ -5,7 +5,6 @@
 
 #include "actors/entities/ids/id_text.hpp"
 #include "actors/entities/node/entity_services.hpp"
-#include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/tracing/tracer.hpp"
 
 namespace caf_gossip {
@@ -67,14 +66,15 @@ void entity_span::describe(std::string_view operation, std::string_view subject,
   recording_->record.kind = kind;
 }
 
-void entity_span::describe(std::string_view operation, shard_region& region, const std::string& key,
+void entity_span::describe(std::string_view operation, const std::string& type,
+                           const std::string& key_type, const std::string& key,
                            span_kind kind) const {
   if (!recording_)
     return;
-  describe(operation, region.name(), kind);
-  set_attribute("caf.entity.type", region.name());
+  describe(operation, type, kind);
+  set_attribute("caf.entity.type", type);
   if (recording_->tracer->records_entity_ids())
-    set_attribute("caf.entity.id", format_entity_id(region.type().key_type, key));
+    set_attribute("caf.entity.id", format_entity_id(key_type, key));
 }
 
 void entity_span::append_to_name(const std::string& text) const {

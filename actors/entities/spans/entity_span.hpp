@@ -13,8 +13,6 @@
 
 namespace caf_gossip {
 
-class shard_region;
-
 /// Copies share the span. A span is recorded only after `describe`, and at most once: by `finish`,
 /// or as a failure when its last copy is destroyed. Only `finish` is thread-safe.
 class entity_span {
@@ -32,8 +30,8 @@ public:
 
   void describe(std::string_view operation, std::string_view subject, span_kind kind) const;
   /// The subject is the entity's type. It may run the program's `inspect`, so hold no lock.
-  void describe(std::string_view operation, shard_region& region, const std::string& key,
-                span_kind kind = span_kind::internal) const;
+  void describe(std::string_view operation, const std::string& type, const std::string& key_type,
+                const std::string& key, span_kind kind) const;
   void append_to_name(const std::string& text) const;
   void set_attribute(const char* key, span_value value) const;
   /// The first failure counts.

@@ -6,12 +6,13 @@
 
 #include <caf/event_based_actor.hpp>
 
+#include "actors/entities/hosts/control_channel.hpp"
 #include "actors/entities/hosts/entity_peers.hpp"
 #include "actors/entities/hosts/host_directory.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/cluster.hpp"

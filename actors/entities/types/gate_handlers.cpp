@@ -13,10 +13,11 @@
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/services/call_reports.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "actors/entities/types/control_receiver.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip {

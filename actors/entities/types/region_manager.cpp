@@ -7,13 +7,16 @@
 #include <caf/actor_cast.hpp>
 
 #include "actors/cluster/state/library_state.hpp"
+#include "actors/entities/feed/feed_services.hpp"
+#include "actors/entities/hosts/control_channel.hpp"
 #include "actors/entities/hosts/entity_peers.hpp"
 #include "actors/entities/hosts/published_share.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/hosts/stats_collector.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
-#include "actors/entities/types/entity_types.hpp"
+#include "actors/entities/node/entity_types.hpp"
+#include "actors/entities/shares/own_share.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"

@@ -10,8 +10,8 @@
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "actors/stores/store_backend.hpp"
@@ -63,6 +63,8 @@ std::size_t claimed_state_keys(entity_services& owner, const cluster& node) {
   return used + unpublished_keys(owner, node);
 }
 
+} // namespace
+
 expected<void> check_free_keys(entity_services& owner, const cluster& node,
                                const std::string& subject, std::size_t needed) {
   const auto limit = owner.status()->state_keys_max;
@@ -74,8 +76,6 @@ expected<void> check_free_keys(entity_services& owner, const cluster& node,
                                        + " state keys and needs " + std::to_string(needed)
                                        + " more; raise gossip.state-keys-max on all nodes");
 }
-
-} // namespace
 
 expected<void> check_keys_for_host(entity_services& owner, const cluster& node,
                                    const std::string& type, const entity_options& options,
@@ -89,13 +89,6 @@ expected<void> check_keys_for_host(entity_services& owner, const cluster& node,
                          unpublished_host_keys(node, type, store.conditional != nullptr,
                                                marks_write_behind, has_field_names)
                              + count_if_missing(node, entity_reports_key, entity_report_format));
-}
-
-expected<void> check_keys_for_singleton(entity_services& owner, const cluster& node,
-                                        const std::string& name, bool has_lease) {
-  constexpr std::size_t manager_and_instance = 2;
-  return check_free_keys(owner, node, "the singleton " + in_quotes(name),
-                         manager_and_instance + (has_lease ? 1U : 0U));
 }
 
 bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys) {

@@ -23,8 +23,8 @@ struct entity_options;
                                                  const std::string& type,
                                                  const entity_options& options,
                                                  bool has_field_names);
-[[nodiscard]] expected<void> check_keys_for_singleton(entity_services& owner, const cluster& node,
-                                                      const std::string& name, bool has_lease);
+[[nodiscard]] expected<void> check_free_keys(entity_services& owner, const cluster& node,
+                                             const std::string& subject, std::size_t needed);
 
 /// See `local_registry::key_claims`.
 [[nodiscard]] bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys);

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/cluster/threads/ending.hpp"
-#include "actors/entities/messages/type_ids.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {

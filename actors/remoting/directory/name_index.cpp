@@ -3,8 +3,8 @@
 #include <cassert>
 #include <utility>
 
-#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/links/remote_proxy.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "seam/sending.hpp"
 

@@ -12,8 +12,6 @@
 #include "actors/cluster/threads/spawn_blocking.hpp"
 #include "actors/cluster/time/clocks.hpp"
 #include "actors/cluster/time/virtual_time.hpp"
-#include "actors/entities/node/entity_services.hpp"
-#include "actors/entities/types/state_key_check.hpp"
 #include "actors/remoting/module/remoting_extension.hpp"
 #include "actors/remoting/routing/collector.hpp"
 #include "actors/remoting/routing/job_queue.hpp"
@@ -224,8 +222,10 @@ expected<caf::actor> cluster::add_singleton(const std::string& name, fenced_sing
       .and_then([&] { return check_singleton_name(name); })
       .and_then([&] { return check_lease_options(options, needs_token); })
       .and_then([&] {
-        return check_keys_for_singleton(*entity_services::of(system()), cluster::of(system()), name,
-                                        options.store != nullptr);
+        constexpr std::size_t manager_and_instance = 2;
+        return remoting_of(owner()).upper().check_free_keys(
+            system(), "the singleton " + in_quotes(name),
+            manager_and_instance + (options.store ? 1U : 0U));
       })
       .and_then([&] { return make_router(name, {}, options.waiting, required); })
       .map([&](caf::actor proxy) {

@@ -17,15 +17,13 @@
 #include "actors/cluster/memory/scratch_buffer.hpp"
 #include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/threads/ending.hpp"
-#include "actors/entities/messages/call_messages.hpp"
-#include "actors/entities/messages/entity_messages.hpp"
-#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/delivery/flush_soon.hpp"
 #include "actors/remoting/delivery/passed_message.hpp"
 #include "actors/remoting/links/relay_router.hpp"
 #include "actors/remoting/links/relayed_stream.hpp"
 #include "actors/remoting/links/remote_proxy.hpp"
 #include "actors/remoting/links/remoting.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "actors/remoting/relay/relay_frame.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 #include "seam/mailbox.hpp"
@@ -74,32 +72,15 @@ void send_signal(net::letter_stream& stream, wire::letter signal, std::vector<ch
     stream.flush();
 }
 
-/// Returns an empty message unless `message` has a trace context for a region or a coordinator.
-caf::message without_trace_context(const caf::mailbox_element& message) {
-  const auto& content = message.content();
-  if (content.size() > 1 && content.match_element<traced_header>(0))
-    return compat::concat_copies(caf::make_message(content.get_as<traced_header>(0).header),
-                                 compat::without_first(compat::copy_content(message)));
-  if (content.match_elements<keyed_request, std::string>())
-    return caf::make_message(content.get_as<keyed_request>(0));
-  if (content.match_elements<keyed_request, call_origin, std::string>())
-    return caf::make_message(content.get_as<keyed_request>(0), content.get_as<call_origin>(1));
-  if (content.match_elements<keyed_request, std::string, bool>())
-    return caf::make_message(content.get_as<keyed_request>(0), content.get_as<bool>(2));
-  if (content.match_elements<keyed_request, call_origin, std::string, bool>())
-    return caf::make_message(content.get_as<keyed_request>(0), content.get_as<call_origin>(1),
-                             content.get_as<bool>(3));
-  return {};
-}
-
 /// A message that is too long with its trace context travels without it. `counters` is null if the
 /// message is only measured.
-caf::error encode_to_fit(const message_codec& codec, const caf::mailbox_element& message,
+caf::error encode_to_fit(const remoting& wire, const caf::mailbox_element& message,
                          std::vector<char>& bytes, std::uint64_t& fingerprint,
                          link_counters* counters) {
+  const auto& codec = wire.codec();
   auto failure = codec.encode_checked(message.content(), bytes, fingerprint);
   if (failure && from_caf(failure).code == errc::limit_reached)
-    if (const auto untraced = without_trace_context(message); !untraced.empty()) {
+    if (const auto untraced = wire.rules().without_trace_context(message); !untraced.empty()) {
       failure = codec.encode_checked(untraced, bytes, fingerprint);
       if (!failure && counters != nullptr)
         ++counters->contexts_dropped;
@@ -145,7 +126,7 @@ void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_el
                                      caf::actor_control_block* router) {
   std::vector<char> content;
   std::uint64_t fingerprint = 0;
-  if (const auto failure = encode_to_fit(wire_->codec(), *message, content, fingerprint, nullptr))
+  if (const auto failure = encode_to_fit(*wire_, *message, content, fingerprint, nullptr))
     return reject(target.id(), *message, failure);
   const auto outgoing = describe(target, *message, router);
   std::unique_lock guard{mutex_};
@@ -202,7 +183,7 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
   auto& content = scratch.bytes();
   wire::letter envelope{wire::letter_kind::message, target};
   if (const auto failure =
-          encode_to_fit(wire_->codec(), message, content, envelope.category, &wire_->counters()))
+          encode_to_fit(*wire_, message, content, envelope.category, &wire_->counters()))
     return reject(target, message, failure);
   const auto number = track_request(target, message);
   if (!number)

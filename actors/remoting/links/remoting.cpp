@@ -10,7 +10,6 @@
 #include <caf/sec.hpp>
 
 #include "actors/cluster/errors/error.hpp"
-#include "actors/entities/messages/feed_notice.hpp"
 #include "actors/remoting/delivery/inline_dispatcher.hpp"
 #include "actors/remoting/delivery/passed_message.hpp"
 #include "actors/remoting/links/relay_router.hpp"
@@ -114,10 +113,11 @@ void write_end(remoting& own, peer_connection& to, std::uint64_t who, const caf:
 } // namespace
 
 remoting::remoting(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-                   std::size_t waiting_bytes_max, std::size_t clients_max, node_id self,
-                   std::size_t message_bytes_max)
+                   message_rules rules, std::size_t waiting_bytes_max, std::size_t clients_max,
+                   node_id self, std::size_t message_bytes_max)
     : system_(sys),
       network_(std::move(network)),
+      rules_(rules),
       waiting_bytes_max_(waiting_bytes_max),
       exposed_(std::make_shared<exposed_actors>(sys)),
       relays_(std::make_unique<relay_router>(*this)),
@@ -260,7 +260,7 @@ caf::strong_actor_ptr remoting::make_proxy(const caf::node_id& node, std::uint64
 
 void remoting::give_up(const caf::mailbox_element& what, const caf::error& why) {
   ++counters_.messages_failed;
-  if (!what.mid.is_request() && !detail::is_feed_notice(what.content()))
+  if (!what.mid.is_request() && !rules_.is_expendable(what.content()))
     lost_.add(from_caf(why).text);
   turn_back(what, why);
 }

@@ -17,6 +17,7 @@
 
 #include "actors/remoting/delivery/exposed_actors.hpp"
 #include "actors/remoting/delivery/inflight_requests.hpp"
+#include "actors/remoting/extension/upper_layer.hpp"
 #include "actors/remoting/flow/byte_count.hpp"
 #include "actors/remoting/links/message_codec.hpp"
 #include "actors/remoting/links/message_receiver.hpp"
@@ -52,7 +53,8 @@ public:
   /// Messages for one actor that it has not looked at, and those that wait for one connection, take
   /// at most `waiting_bytes_max`; see `byte_count::has_room`.
   remoting(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-           std::size_t waiting_bytes_max, std::size_t clients_max = 0, node_id self = {},
+           message_rules rules, std::size_t waiting_bytes_max, std::size_t clients_max = 0,
+           node_id self = {},
            std::size_t message_bytes_max = net::letter_config{}.message_bytes_max);
   ~remoting();
 
@@ -120,6 +122,7 @@ public:
   void give_up(const caf::mailbox_element& what, const caf::error& why);
   void connect(const std::shared_ptr<peer_connection>& link) const;
 
+  [[nodiscard]] const message_rules& rules() const { return rules_; }
   [[nodiscard]] const message_codec& codec() const { return codec_; }
   caf::error encode(const detail::message_content& content, std::vector<char>& bytes) const {
     return codec_.encode(content, bytes);
@@ -150,6 +153,7 @@ private:
 
   caf::actor_system& system_;
   const std::shared_ptr<net::letter_network> network_;
+  const message_rules rules_;
   const std::size_t waiting_bytes_max_;
   const std::shared_ptr<exposed_actors> exposed_;
   const std::unique_ptr<relay_router> relays_;

@@ -12,7 +12,6 @@
 #include "actors/cluster/serialization/node_identity.hpp"
 #include "actors/cluster/threads/ending.hpp"
 #include "actors/cluster/time/virtual_time.hpp"
-#include "actors/entities/types/state_key_check.hpp"
 #include "actors/remoting/admin/remoting_routes.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/relay_router.hpp"
@@ -101,18 +100,18 @@ actor_metrics metrics_of(actor_directory& directory, remoting& wire) {
 } // namespace
 
 remoting_extension::remoting_extension(cluster_module& owner, letters_factory make_letters,
-                                       std::shared_ptr<entity_types> entities)
+                                       std::shared_ptr<upper_layer> upper)
     : owner_(owner),
       make_letters_(std::move(make_letters)),
       topics_(std::make_shared<topic_registry>(owner.system(), detail::random_bits())),
-      entities_(std::move(entities)) {}
+      upper_(std::move(upper)) {}
 
 directory_actor_handle remoting_extension::directory_actor() const {
   return caf::actor_cast<directory_actor_handle>(owner_.delegate());
 }
 
 void remoting_extension::init(caf::actor_system_config& cfg) {
-  binding_ = bind_actor_layers(cfg, topics_);
+  binding_ = bind_topics(cfg, topics_);
   if (const auto& settings = owner_.status(); settings && settings->actors_enabled)
     set_node_id(owner_.system(), settings->node_id, node_id_scope(owner_.system(), *settings));
 }
@@ -124,8 +123,9 @@ void remoting_extension::start() {
                              [view = owner_.view()] { return view->summary().self; },
                              owner_.keys()};
   if (cfg.actors_enabled) {
-    wire_ = std::make_shared<remoting>(sys, make_letters_(node), cfg.network_bytes_max / 4,
-                                       cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
+    wire_ = std::make_shared<remoting>(sys, make_letters_(node), upper_->rules(),
+                                       cfg.network_bytes_max / 4, cfg.clients_max, cfg.node_id,
+                                       cfg.actors_message_bytes_max);
     dials_ = std::make_shared<detail::dial_check>(std::bind_front(&remoting::probe, wire_));
   }
   const auto print = [cfg, kit = detail::test_kit_of(sys)](const std::string& text,
@@ -136,12 +136,13 @@ void remoting_extension::start() {
   directory_ = std::make_shared<actor_directory>(
       cfg, owner_.state(), wire_, terminator_through(owner_.event_stream(), owner_.watchdog()),
       zone_preference{cfg.node_id, cfg.zone, owner_.view()}, print);
-  directory_->local().set_key_claims(std::bind_front(are_free_keys_claimed, std::ref(sys)));
+  directory_->local().set_key_claims(
+      std::bind_front(&upper_layer::are_free_keys_claimed, upper_.get(), std::ref(sys)));
   topics_->attach(directory_, cfg.state_keys_max);
   if (wire_)
     secure_relaying(*wire_, node, directory_);
   owner_.set_delegate(caf::actor_cast<caf::actor>(sys.spawn<class directory_actor, caf::hidden>(
-      directory_context{cfg, directory_, entities_, topics_, owner_.state(), owner_.event_stream(),
+      directory_context{cfg, directory_, upper_, topics_, owner_.state(), owner_.event_stream(),
                         owner_.view(), caf::actor_cast<caf::actor>(owner_.membership()),
                         owner_.node_thread(), owner_.counter(), owner_.service_thread()})));
 }

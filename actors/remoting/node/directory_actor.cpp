@@ -13,8 +13,6 @@
 #include "actors/cluster/module/module.hpp"
 #include "actors/cluster/serialization/node_identity.hpp"
 #include "actors/cluster/threads/ending.hpp"
-#include "actors/entities/hosts/stats_collector.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/links/relay_router.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"
 #include "actors/remoting/node/node_service.hpp"
@@ -85,7 +83,7 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
   observe_links(post);
   spawner_ = std::make_shared<remote_spawner>(context_.directory, context_.counter);
   shutdown_.emplace(shutdown_driver::dependencies{*this, *wire, directory.local(),
-                                                  directory.remote(), *context_.entities, post,
+                                                  directory.remote(), *context_.upper, post,
                                                   directory.is_client()});
   wire->start(
       [this, post](const std::shared_ptr<peer_connection>& link) {
@@ -161,7 +159,7 @@ void directory_actor::dismiss_spawned() {
 }
 
 void directory_actor::on_exit() {
-  context_.entities->clear();
+  context_.upper->clear();
   context_.directory->remote().clear();
   if (spawner_)
     spawner_->terminate_all();
@@ -230,8 +228,8 @@ directory_actor::behavior_type directory_actor::make_behavior() {
 
 void directory_actor::open() {
   auto& directory = *context_.directory;
-  gate_ = spawn_node_service(
-      system(), {spawner_, context_.topics, caf::weak_actor_ptr{ctrl()}, context_.service_thread});
+  gate_ = spawn_node_service(system(), {spawner_, context_.topics, context_.upper,
+                                        caf::weak_actor_ptr{ctrl()}, context_.service_thread});
   if (const auto* owner = cluster_module::of(system()))
     owner->supervision().watch(gate_, "node service actor");
   directory.wire()->exposed().give(gate_, remoting::gate_number);
@@ -316,8 +314,7 @@ void directory_actor::start_relaying(const actor_directory::executor& post) {
     context_.directory->remote().drain(link->node(), actor_down_cause::withdrawn, {});
   };
   routes_.emplace(
-      wire, dials_, call, on_leaving,
-      [this] { return !context_.entities->stats().local().empty(); },
+      wire, dials_, call, on_leaving, [this] { return context_.upper->is_host(); },
       detail::connection_watchdog{wire, {is_client(context_.cfg), member_of, on_stuck}});
 }
 

@@ -12,11 +12,11 @@
 #include "actors/cluster/membership/shared_view.hpp"
 #include "actors/cluster/state/in_turn.hpp"
 #include "actors/cluster/threads/actor_thread.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/clients/client_guide.hpp"
 #include "actors/remoting/clients/client_links.hpp"
 #include "actors/remoting/clients/client_subscriptions.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/remoting/extension/upper_layer.hpp"
 #include "actors/remoting/flow/dial_queue.hpp"
 #include "actors/remoting/links/route_supervisor.hpp"
 #include "actors/remoting/messages/directory_messages.hpp"
@@ -30,7 +30,7 @@ namespace caf_gossip {
 struct directory_context {
   config cfg;
   std::shared_ptr<actor_directory> directory;
-  std::shared_ptr<entity_types> entities;
+  std::shared_ptr<upper_layer> upper;
   std::shared_ptr<topic_registry> topics;
   std::shared_ptr<shared_gossiper> state;
   event_stream_actor_handle events;

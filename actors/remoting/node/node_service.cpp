@@ -8,10 +8,9 @@
 #include <caf/message_handler.hpp>
 
 #include "actors/cluster/errors/error.hpp"
-#include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/types/gate_handlers.hpp"
 #include "actors/remoting/delivery/inline_dispatcher.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "actors/remoting/topics/topic_channel.hpp"
 #include "seam/sending.hpp"
 
@@ -44,6 +43,7 @@ public:
         spawn_service_(caf::actor_cast<caf::strong_actor_ptr>(
             system().spawn<caf::hidden + caf::lazy_init>(spawn_service, context.spawner))),
         topics_(std::move(context.topics)),
+        upper_(std::move(context.upper)),
         directory_actor_(std::move(context.directory_actor)) {}
 
   [[nodiscard]] actor_thread* fallback_thread() const override { return own_thread(); }
@@ -66,7 +66,7 @@ protected:
           return to_result(subscribe_client(*topics_, request));
         },
     };
-    return handlers.or_else(entity_handlers(this));
+    return handlers.or_else(std::exchange(upper_, nullptr)->gate_handlers(this));
   }
 
   void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) override {
@@ -83,6 +83,8 @@ protected:
 private:
   const caf::strong_actor_ptr spawn_service_;
   std::shared_ptr<topic_registry> topics_;
+  /// Until `make_behavior`.
+  std::shared_ptr<const upper_layer> upper_;
   const caf::weak_actor_ptr directory_actor_;
 };
 

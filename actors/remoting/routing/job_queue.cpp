@@ -22,8 +22,8 @@
 
 #include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/threads/ending.hpp"
-#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/delivery/passed_message.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"

@@ -5,10 +5,8 @@
 #include <caf/sec.hpp>
 #include <caf/timespan.hpp>
 
-#include "actors/entities/region/shard_region.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/messages/directory_messages.hpp"
-#include "caf_gossip/entities/entity_core.hpp"
 #include "seam/errors.hpp"
 #include "seam/sending.hpp"
 
@@ -36,11 +34,7 @@ void shutdown_driver::on_drain_request(const caf::node_id& peer, void_promise pr
 
 drain_sample shutdown_driver::sample() const {
   drain_sample result{.responses_sent = deps_.wire.counters().responses_sent};
-  for (const auto& type : deps_.entities.all())
-    type.region->decide([&result](const entity_core& core, time_point) {
-      result.entity_backlog += core.handoff_backlog();
-      result.awaits_hosts = result.awaits_hosts || core.awaits_hosts();
-    });
+  deps_.upper.add_backlog(result);
   for (const auto& peer : deps_.wire.peers()) {
     result.requests_in_flight += peer->requests_in_flight();
     for (const auto& stream : peer->streams())
@@ -52,9 +46,9 @@ drain_sample shutdown_driver::sample() const {
 void shutdown_driver::execute(shutdown_step step) {
   switch (step) {
     case shutdown_step::hand_over_entities:
-      return hand_over_entities();
+      return begin_handovers();
     case shutdown_step::end_migration:
-      if (auto migrated = deps_.entities.finish_leave(deps_.self.context()); !migrated)
+      if (auto migrated = deps_.upper.finish_leave(deps_.self.context()); !migrated)
         result_ = std::move(migrated);
       return;
     case shutdown_step::drain_peers:
@@ -66,29 +60,17 @@ void shutdown_driver::execute(shutdown_step step) {
     case shutdown_step::finish:
       return finish();
     case shutdown_step::hurry_entities:
-      return hurry_entities();
+      return deps_.upper.hurry_leave(limits_.stall / 2);
   }
 }
 
-void shutdown_driver::hand_over_entities() {
-  for (const auto& type : deps_.entities.all()) {
+void shutdown_driver::begin_handovers() {
+  for (const auto& handover : deps_.upper.handovers()) {
     const auto task = core_.add_task();
-    compat::request(&deps_.self, type.manager, limits_.drain, hand_over{})
-        .then([this, task,
-               region = type.region] { region->subscriptions().delay_leave(token_for(task)); },
+    compat::request(&deps_.self, handover.manager, limits_.drain, hand_over{})
+        .then([this, task, delay_leave = handover.delay_leave] { delay_leave(token_for(task)); },
               [this, task](const caf::error&) { complete_later(task); });
   }
-}
-
-/// In the manager's mailbox, this follows the `hand_over` that begins the leave.
-void shutdown_driver::hurry_entities() {
-  const duration rest = limits_.stall / 2;
-  for (const auto& type : deps_.entities.all())
-    compat::tell(type.manager, directory_call{[region = type.region, rest] {
-                   region->drive(nullptr, [rest](entity_core& core, time_point now) {
-                     core.hurry_leave(rest, now);
-                   });
-                 }});
 }
 
 void shutdown_driver::drain_peers() {

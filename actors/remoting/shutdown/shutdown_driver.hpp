@@ -16,11 +16,11 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/cluster/errors/error.hpp"
-#include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/local_registry.hpp"
 #include "actors/remoting/directory/remote_registry.hpp"
+#include "actors/remoting/extension/upper_layer.hpp"
 #include "actors/remoting/links/remoting.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/planes/graceful_shutdown.hpp"
@@ -35,7 +35,7 @@ public:
     remoting& wire;
     local_registry& local;
     remote_registry& remote;
-    const entity_types& entities;
+    const upper_layer& upper;
     local_registry::executor post;
     bool is_client = false;
   };
@@ -57,8 +57,7 @@ private:
 
   [[nodiscard]] drain_sample sample() const;
   void execute(shutdown_step step);
-  void hand_over_entities();
-  void hurry_entities();
+  void begin_handovers();
   void drain_peers();
   void stop_singletons();
   void finish();

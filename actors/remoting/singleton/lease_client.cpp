@@ -7,9 +7,8 @@
 
 #include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/time/virtual_time.hpp"
-#include "actors/entities/messages/type_ids.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "actors/remoting/singleton/storage_worker.hpp"
-#include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"
 
@@ -49,11 +48,10 @@ void lease_client::release(std::uint64_t tenure, caf::actor manager, callback do
 }
 
 void lease_client::call(std::function<result()> request, caf::actor manager, callback done) {
-  auto job = [store = store_, request = std::move(request), manager = std::move(manager),
-              done = std::move(done)] {
+  auto job = [request = std::move(request), manager = std::move(manager), done = std::move(done)] {
     result outcome;
     if (const auto thrown = thrown_by([&] { outcome = request(); }))
-      outcome = fail(errc::invalid_state, describe_store(*store) + " has thrown: " + *thrown);
+      outcome = fail(errc::invalid_state, "the store of the lease has thrown: " + *thrown);
     compat::tell(manager, directory_call{[done, outcome] { done(outcome); }});
   };
   compat::tell(worker_, directory_call{std::move(job)});

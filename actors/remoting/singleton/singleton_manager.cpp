@@ -10,11 +10,10 @@
 
 #include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/state/library_state.hpp"
-#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/directory/state_gaps.hpp"
-#include "actors/stores/store_backend.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"
@@ -28,6 +27,11 @@ constexpr std::chrono::milliseconds look_interval{100};
 
 /// A map from the name of a singleton to the identity of its store.
 constexpr std::string_view lease_store_key = "caf.lease";
+
+/// Returns null unless the store can hold a lease.
+std::shared_ptr<conditional_store> lease_store_of(const std::shared_ptr<entity_store>& store) {
+  return std::dynamic_pointer_cast<conditional_store>(store);
+}
 
 std::string manager_name(const std::string& name) {
   return std::string{singleton_prefix} + name;
@@ -52,7 +56,7 @@ expected<void> check_lease_options(const singleton_options& options, bool needs_
         "a singleton whose factory takes a fencing token requires singleton_options::store");
   if (!options.store)
     return {};
-  if (!conditional_store_of(options.store))
+  if (!lease_store_of(options.store))
     return fail(errc::invalid_argument,
                 "singleton_options::store cannot hold a lease; expected a conditional_store, such "
                 "as sqlite_store or postgres_store");
@@ -84,7 +88,7 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
       rule_(how.settle, singleton_policy(settings, how)),
       lease_duration_(how.lease_duration),
       lease_(how.store ? how.lease_duration : lease_rule::duration_min) {
-  if (auto store = conditional_store_of(how.store))
+  if (auto store = lease_store_of(how.store))
     store_ = std::make_unique<lease_client>(system(), std::move(store), name_, node_.self().id,
                                             lease_duration_);
   compat::set_down_handler(*this, [this](caf::scheduled_actor*, const caf::down_msg& what) {

@@ -5,7 +5,7 @@
 
 #include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/threads/spawn_blocking.hpp"
-#include "actors/entities/messages/type_ids.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 
 namespace caf_gossip {
 

@@ -6,10 +6,10 @@
 #include <caf/attachable.hpp>
 #include <caf/message.hpp>
 
-#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/messages/topic_messages.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "actors/remoting/topics/topic_relay.hpp"
 #include "caf_gossip/base/text/printable.hpp"

@@ -4,7 +4,7 @@
 
 #include "actors/remoting/topics/topic_channel.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/entities.hpp"
+#include "caf_gossip/detail/subscription_keeper.hpp"
 
 namespace caf_gossip {
 
@@ -24,11 +24,11 @@ expected<void> topic_handle::set_subscribed(const any_actor& subscriber, bool is
   const auto& actor = subscriber.get();
   if (!actor)
     return invalid("the subscriber is a null handle; expected an actor");
-  if (auto* body = dynamic_cast<entity_body*>(actor->get())) {
+  if (auto* keeper = dynamic_cast<subscription_keeper*>(actor->get())) {
     if (!is_self)
       return invalid("got the handle of an entity's activation; expected the entity's `self`, in "
                      "one of its handlers");
-    return body->home()->set_subscribed(name(), is_subscribed);
+    return keeper->set_subscribed(name(), is_subscribed);
   }
   if (is_subscribed)
     return channel_->subscribe(actor).map([](bool) {});

@@ -7,9 +7,9 @@
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
 
-#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/flow/byte_count.hpp"
+#include "actors/remoting/messages/type_ids.hpp"
 #include "seam/actors.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"

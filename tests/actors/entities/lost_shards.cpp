@@ -10,8 +10,8 @@
 
 #include "actors/entities/admin/entity_findings.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "tests/actors/test_kit/failure_text.hpp"
 #include "tests/support/captured_stderr.hpp"

@@ -1,5 +1,6 @@
 #include "actors/caf_0_17/remoting/links/received_values.hpp"
 
+#include <atomic>
 #include <memory>
 #include <type_traits>
 
@@ -8,9 +9,6 @@
 #include <caf/detail/type_erased_value_impl.hpp>
 #include <caf/make_type_erased_value.hpp>
 #include <caf/serializer.hpp>
-
-#include "actors/entities/messages/entity_messages.hpp"
-#include "actors/entities/messages/type_ids.hpp"
 
 namespace caf_gossip {
 
@@ -26,15 +24,21 @@ auto visit_received(Variant& value, const InPlace& in_place, const Boxed& boxed)
                                   : visit_received<Index + 1>(value, in_place, boxed);
 }
 
-/// Each message for an entity has a header. In place, it would double the size of all values.
-class header_box final : public caf::detail::type_erased_value_impl<entity_header>,
-                         public recycled<header_box> {};
+std::atomic<received_value::box_factory> make_frequent_box{nullptr};
 
 } // namespace
 
+void received_value::set_box_factory(box_factory make) {
+  make_frequent_box = make;
+}
+
 bool received_value::emplace(std::string_view type_name) {
-  if (type_name == caf::type_name<entity_header>::value) {
-    box(std::make_unique<header_box>());
+  if (!type_name.starts_with('@')) { // It is not built in.
+    const auto make = make_frequent_box.load(std::memory_order_relaxed);
+    auto value = make != nullptr ? make(type_name) : nullptr;
+    if (!value)
+      return false;
+    box(std::move(value));
     return true;
   }
   const auto is = [&]<class T>(std::string_view name, std::type_identity<T>) {

@@ -24,6 +24,12 @@ namespace caf_gossip {
 /// Holds the most common built-in types in place, and any other type in a box.
 class received_value {
 public:
+  /// Boxes a frequent type of a higher layer faster than CAF does. Returns null for other types.
+  using box_factory = caf::type_erased_value_ptr (*)(std::string_view type_name);
+
+  /// For the whole process.
+  static void set_box_factory(box_factory make);
+
   /// Returns false, and does nothing, if the caller has to look up this type and `box` it.
   [[nodiscard]] bool emplace(std::string_view type_name);
   /// `value` is not null.

@@ -3,8 +3,8 @@
 
 #include "actors/caf_1/remoting/links/stream_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/module/actor_extensions.hpp"
 #include "actors/entities/node/entity_services.hpp"
-#include "actors/remoting/module/remoting_extension.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/errors.hpp"
 
@@ -15,6 +15,7 @@ namespace caf_gossip {
 void node_module::init_global_meta_objects() {
   member_module::init_global_meta_objects();
   caf::init_global_meta_objects<public_actor_types>();
+  caf::init_global_meta_objects<caf::id_block::caf_gossip_remoting>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_actors>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_actors_local>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_streams>();
@@ -34,9 +35,6 @@ namespace {
 } // namespace
 
 /// The call makes a static link include the initializer above.
-std::shared_ptr<void> bind_actor_layers(caf::actor_system_config&,
-                                        const std::shared_ptr<topic_registry>&) {
-  return nullptr;
-}
+void add_actor_types(caf::actor_system_config&) {}
 
 } // namespace caf_gossip

@@ -17,6 +17,7 @@
 
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/detail/subscription_keeper.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -31,9 +32,9 @@
 namespace caf_gossip {
 
 /// What a node needs of an entity, whatever its type.
-class entity_body {
+class entity_body : public subscription_keeper {
 public:
-  virtual ~entity_body() = default;
+  expected<void> set_subscribed(const std::string& topic, bool is_subscribed) final;
   virtual caf::scheduled_actor& as_actor() = 0;
   /// Does what any actor would do with the message.
   virtual caf::invoke_message_result handle(caf::mailbox_element& what) = 0;
@@ -75,6 +76,10 @@ public:
   /// The factory has returned, without an exception.
   virtual void behavior_made(entity_body&) {}
 };
+
+inline expected<void> entity_body::set_subscribed(const std::string& topic, bool is_subscribed) {
+  return home()->set_subscribed(topic, is_subscribed);
+}
 
 #if CAF_GOSSIP_CAF_1
 

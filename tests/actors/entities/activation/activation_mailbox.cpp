@@ -9,8 +9,8 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entity_context.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"

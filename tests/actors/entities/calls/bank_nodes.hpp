@@ -10,8 +10,8 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/transaction.hpp"

@@ -10,8 +10,8 @@
 #include <sqlite3.h>
 
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/once.hpp"

@@ -12,7 +12,7 @@
 #include "actors/entities/feed/follower_table.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/node/entity_services.hpp"
-#include "actors/entities/types/entity_types.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "tests/support/captured_stderr.hpp"

@@ -12,7 +12,7 @@
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/hosts/stats_collector.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
-#include "actors/entities/types/entity_types.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/state/store/key.hpp"

@@ -12,8 +12,8 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/cluster/errors/error.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
 #include "caf_gossip/entities.hpp"

@@ -1,3 +1,4 @@
+#include "actors/entities/module/actor_extensions.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 

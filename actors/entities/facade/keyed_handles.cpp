@@ -1,12 +1,9 @@
 // The handles that `once` and `transaction` return.
-#include "actors/entities/calls/keyed_handles.hpp"
-
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,8 +14,11 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/call_retrier.hpp"
+#include "actors/entities/calls/keyed_target.hpp"
 #include "actors/entities/ids/entity_ref.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
+#include "actors/entities/region/region_proxy.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/reminder_codec.hpp"
 #include "actors/entities/serialization/state_schema.hpp"
@@ -26,7 +26,7 @@
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
 #include "actors/entities/transactions/transaction_request.hpp"
-#include "actors/entities/types/entity_types.hpp"
+#include "actors/entities/transactions/transaction_table.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/remoting.hpp"
@@ -38,38 +38,6 @@
 namespace caf_gossip {
 
 namespace {
-
-constexpr std::size_t idempotency_key_bytes_max = 1024;
-
-struct keyed_target {
-  /// One of these two is set, unless `once` has got another handle.
-  std::shared_ptr<shard_region> region{};
-  std::string transaction{};
-  actor_interface interface {};
-  std::optional<std::string> key{};
-  once_options options{};
-
-  /// The minimum; see `receipt_expiry`.
-  [[nodiscard]] std::chrono::milliseconds key_lifetime(bool is_from_entity = false) const {
-    using namespace std::chrono_literals;
-    return options.key_lifetime.value_or(key || is_from_entity ? 24h : 10min);
-  }
-
-  [[nodiscard]] expected<void> check() const {
-    if (!region && transaction.empty())
-      return fail(errc::invalid_argument,
-                  "once needs a handle from `entities` or `transaction` on this node");
-    if (key && (key->empty() || key->size() > idempotency_key_bytes_max))
-      return fail(errc::invalid_argument, "an idempotency key must have 1 to "
-                                              + std::to_string(idempotency_key_bytes_max)
-                                              + " bytes");
-    if (options.retry_for.count() <= 0 || key_lifetime() <= options.retry_for
-        || key_lifetime() > std::chrono::years{100})
-      return fail(errc::invalid_argument, "retry_for must be 1ms or more, and key_lifetime longer "
-                                          "than retry_for and at most 100 years");
-    return {};
-  }
-};
 
 /// A handler that blocks for the response cannot finish its turn first.
 bool is_blocking_call(const caf::mailbox_element& element) {
@@ -127,20 +95,14 @@ void watch_blocking_call(caf::actor_system& sys, entity_activation& entity, retr
   after_commit(sys, entity, std::move(log_loss), false);
 }
 
-class keyed_handle final : public compat::mailboxless_actor {
+class keyed_handle final : public keyed_target_holder {
 public:
-  keyed_handle(caf::actor_config& cfg, keyed_target target)
-      : compat::mailboxless_actor(cfg), target_(std::move(target)) {}
+  using keyed_target_holder::keyed_target_holder;
 
   static caf::strong_actor_ptr make(caf::actor_system& sys, keyed_target target) {
     caf::actor_config cfg;
     return caf::make_actor<keyed_handle, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
                                                                 &sys, cfg, std::move(target));
-  }
-
-  [[nodiscard]] const keyed_target& target() const { return target_; }
-  [[nodiscard]] std::set<std::string> message_types() const override {
-    return target_.region ? target_.region->type().interface : target_.interface;
   }
 
 private:
@@ -151,18 +113,18 @@ private:
       return;
     if (module == nullptr || !module->directory() || !module->directory()->wire())
       return turn_back(*element, to_caf({errc::not_started, "this node has no entities"}));
-    if (!target_.region && element->sender)
+    if (!target().region && element->sender)
       if (auto* const caller = dynamic_cast<entity_body*>(element->sender->get()))
         if (auto* const activation = dynamic_cast<entity_activation*>(caller->home()))
           activation->note_transaction(*caller, element->mid);
-    if (!target_.region && !element->sender && entity_activation::running() != nullptr)
+    if (!target().region && !element->sender && entity_activation::running() != nullptr)
       entity_activation::running()->renewal().effects().note_transaction(0);
     auto* const entity = entity_activation::running();
     const bool is_blocking = entity != nullptr && is_blocking_call(*element);
-    const auto call = target_.check().and_then([&] { return make_call(*element); });
+    const auto call = target().check().and_then([&] { return make_call(*element); });
     if (!call)
       return module->directory()->wire()->give_up(*element, to_caf(call.error()));
-    auto submit = [service = module->entities().calls().retrier(sys),
+    auto submit = [service = module->entities().retrier(sys),
                    added = *call](const caf::error& failure) {
       if (failure && !added->caller.has_requester()
           && failure_of(failure).effect == detail::call_outcome::rolled_back)
@@ -182,9 +144,9 @@ private:
   expected<std::shared_ptr<retried_call>> make_call(caf::mailbox_element& element) const {
     auto& sys = home_system();
     auto content = compat::copy_content(element);
-    auto name = target_.transaction;
-    if (target_.region) {
-      const auto key = target_.region->type().key_of(content);
+    auto name = target().transaction;
+    if (target().region) {
+      const auto key = target().region->type().key_of(content);
       if (!key)
         return tl::unexpected<error>{key.error()};
       name.assign(key->begin(), key->end());
@@ -197,10 +159,10 @@ private:
     if (!request)
       return tl::unexpected<error>{request.error()};
     auto call =
-        std::make_shared<retried_call>(element, sys.clock().now() + target_.options.retry_for);
-    if (!target_.options.retry_for.is_set())
-      call->schedule.allow_failover(sys.clock().now(), target_.key_lifetime());
-    call->region = target_.region;
+        std::make_shared<retried_call>(element, sys.clock().now() + target().options.retry_for);
+    if (!target().options.retry_for.is_set())
+      call->schedule.allow_failover(sys.clock().now(), target().key_lifetime());
+    call->region = target().region;
     call->request = std::move(*request);
     call->target = std::move(name);
     call->trace = detail::trace_scope::current();
@@ -210,22 +172,22 @@ private:
   /// A handler that runs again repeats its calls with the same keys.
   [[nodiscard]] expected<keyed_request> make_request(const std::string& name,
                                                      std::string message) const {
-    auto* const caller = target_.key ? nullptr : entity_activation::running();
+    auto* const caller = target().key ? nullptr : entity_activation::running();
     const auto derivation = caller == nullptr
                                 ? std::nullopt
                                 : caller->machine().derive_key(
                                     caller->original_id(),
-                                    target_.region ? target_.region->name() + '\0' + name : name);
+                                    target().region ? target().region->name() + '\0' + name : name);
     if (!derivation)
       return tl::unexpected<error>{derivation.error()};
     const auto& derived = *derivation;
     const auto* outer = derived ? caller->machine().handled_call() : nullptr;
     return expiry(derived.has_value()).map([&](wake_time expires_at) {
-      return keyed_request{derived       ? 'd' + *derived
-                           : target_.key ? detail::chosen_key_prefix + *target_.key
-                                         : "",
+      return keyed_request{derived        ? 'd' + *derived
+                           : target().key ? detail::chosen_key_prefix + *target().key
+                                          : "",
                            expires_at,
-                           outer != nullptr ? outer->needs_lookup : derived || target_.key,
+                           outer != nullptr ? outer->needs_lookup : derived || target().key,
                            std::move(message)};
     });
   }
@@ -233,19 +195,19 @@ private:
   [[nodiscard]] expected<wake_time> expiry(bool is_derived) const {
     auto* const caller = entity_activation::running();
     const bool is_from_entity = caller != nullptr && caller->region().config().has_effects();
-    detail::key_facts facts{.lifetime = target_.key_lifetime(is_from_entity),
-                            .is_chosen = target_.key.has_value(),
+    detail::key_facts facts{.lifetime = target().key_lifetime(is_from_entity),
+                            .is_chosen = target().key.has_value(),
                             .is_derived = is_derived,
-                            .has_default_lifetime = !target_.options.key_lifetime};
+                            .has_default_lifetime = !target().options.key_lifetime};
     const auto now = detail::store_time_of_day(home_system()) / std::chrono::milliseconds{1};
     if (!is_from_entity)
       return detail::receipt_expiry(facts, now);
     facts.message = caller->machine().handled_message();
     facts.outer = caller->machine().handled_call();
     facts.can_hold = can_hold_receipts(caller->region());
-    if (target_.key)
+    if (target().key)
       if (const auto own = caller->machine().idempotency_key(caller->original_id()))
-        facts.is_derived = target_.key->find(*own) != std::string::npos;
+        facts.is_derived = target().key->find(*own) != std::string::npos;
     auto result = detail::receipt_expiry(facts, now);
     if (!result) // The handler must not take it for a refusal.
       caller->turn().fail(result.error());
@@ -254,12 +216,11 @@ private:
 
   [[nodiscard]] bool can_hold_receipts(shard_region& callers) const {
     const auto database =
-        target_.region ? target_.region->storage().inbox_database().value_or("")
-                       : callers.services().entities().calls().database_of(target_.transaction);
+        target().region
+            ? target().region->storage().inbox_database().value_or("")
+            : callers.services().entities().transactions().database_of(target().transaction);
     return callers.store().traits().batching != nullptr && database == callers.store().identity();
   }
-
-  const keyed_target target_;
 };
 
 expected<void> check_participant(shard_region* region, const detail::participant_type& type,
@@ -286,14 +247,6 @@ expected<void> check_participant(shard_region* region, const detail::participant
 
 } // namespace
 
-std::optional<std::string> transaction_behind(const caf::strong_actor_ptr& handle) {
-  const auto* keyed =
-      handle ? dynamic_cast<const keyed_handle*>(without_trace(handle)->get()) : nullptr;
-  if (keyed == nullptr || keyed->target().key || keyed->target().transaction.empty())
-    return std::nullopt;
-  return keyed->target().transaction;
-}
-
 caf::strong_actor_ptr detail::make_keyed_handle(const caf::strong_actor_ptr& target,
                                                 std::optional<std::string> key,
                                                 const once_options& options) {
@@ -306,7 +259,7 @@ caf::strong_actor_ptr detail::make_keyed_handle(const caf::strong_actor_ptr& tar
     return make_traced_handle(make_keyed_handle(binding->target, std::move(key), options),
                               binding->context);
   const auto* keyed = dynamic_cast<const keyed_handle*>(target->get());
-  auto result = keyed != nullptr ? keyed->target() : keyed_target{entity_types::region_of(target)};
+  auto result = keyed != nullptr ? keyed->target() : keyed_target{region_of(target)};
   if (key)
     result.key = std::move(key);
   if (options.retry_for.is_set())
@@ -339,18 +292,18 @@ detail::add_transaction(caf::actor_system& sys, const std::string& name,
   std::vector<std::shared_ptr<shard_region>> regions;
   for (const auto& handle : handles) {
     const auto& type = definition.types.at(regions.size());
-    auto* const region = regions.emplace_back(entity_types::region_of(handle)).get();
+    auto* const region = regions.emplace_back(region_of(handle)).get();
     if (const auto valid = check_participant(region, type, regions.front().get()); !valid)
       return fail(valid.error().code, "transaction " + in_quotes(name) + ": " + valid.error().text);
     regions.back() = region->retain();
     if (!regions.back())
       return fail(errc::already_stopped, "this node is terminating");
   }
-  auto& calls = regions.front()->services().entities().calls();
+  auto& table = regions.front()->services().entities().transactions();
   const auto hosted = std::make_shared<const hosted_transaction>(
       hosted_transaction{name, std::move(definition), std::move(regions)});
   return find_transaction(sys, name, {})
-      .and_then([&](const auto&) { return calls.add(sys, hosted); })
+      .and_then([&](const auto&) { return table.add(sys, hosted); })
       .and_then([&] { return find_transaction(sys, name, hosted->definition.interface); });
 }
 

@@ -1,4 +1,4 @@
-#include "actors/entities/spans/traced_envelope.hpp"
+#include "actors/entities/region/traced_envelope.hpp"
 
 #include <utility>
 
@@ -46,9 +46,14 @@ trace_context load_context(shard_region& region, std::string_view stored) {
   return context;
 }
 
+void describe_entity_span(const entity_span& span, std::string_view operation,
+                          const shard_region& region, const std::string& key, span_kind kind) {
+  span.describe(operation, region.name(), region.type().key_type, key, kind);
+}
+
 void trace_rejection(shard_region& region, const entity_message& message, const error& reason) {
   const entity_span span{region.system(), context_in(*message.payload), message.payload->arrival};
-  span.describe("mailbox", region, message.header.key);
+  describe_entity_span(span, "mailbox", region, message.header.key);
   span.fail(reason);
   span.finish();
 }

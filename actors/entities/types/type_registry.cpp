@@ -1,27 +1,27 @@
-#include "actors/entities/types/entity_types.hpp"
+#include "actors/entities/types/type_registry.hpp"
 
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <utility>
 
-#include <caf/actor_config.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/exit_reason.hpp>
-#include <caf/make_actor.hpp>
 
 #include "actors/cluster/errors/error.hpp"
+#include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/admission/key_type_check.hpp"
+#include "actors/entities/calls/call_retrier.hpp"
 #include "actors/entities/hosts/entity_peers.hpp"
 #include "actors/entities/hosts/stats_collector.hpp"
 #include "actors/entities/inspection/entity_inspector.hpp"
-#include "actors/entities/json/json_projection.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/region/json_projection.hpp"
+#include "actors/entities/region/region_proxy.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/spans/traced_handle.hpp"
+#include "actors/entities/services/call_starter.hpp"
 #include "actors/entities/types/region_manager.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
@@ -39,28 +39,6 @@
 namespace caf_gossip {
 
 namespace {
-
-/// The handle that users hold and hosts publish. It has no mailbox, and does not terminate with an
-/// actor that is linked to it.
-class region_proxy final : public compat::mailboxless_actor {
-public:
-  region_proxy(caf::actor_config& cfg, std::shared_ptr<shard_region> region)
-      : compat::mailboxless_actor(cfg), region_(std::move(region)) {}
-
-  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) override {
-    region_->current().receive(std::move(element), ctx);
-  }
-  [[nodiscard]] std::set<std::string> message_types() const override {
-    return region_->current().type().interface;
-  }
-  [[nodiscard]] const char* name() const override { return "caf_gossip.region_proxy"; }
-  [[nodiscard]] std::shared_ptr<shard_region> region() const {
-    return region_->current().shared_from_this();
-  }
-
-private:
-  const std::shared_ptr<shard_region> region_;
-};
 
 expected<void> check_entity_options(const config& node, const std::string& name,
                                     const entity_kind_type& type, const entity_options& options) {
@@ -163,11 +141,16 @@ std::shared_ptr<key_type_check> store_check_of(const std::shared_ptr<shard_regio
 
 } // namespace
 
-entity_types::entity_types() : stats_(std::make_shared<detail::stats_collector>()) {}
+type_registry::type_registry()
+    : transactions_([this](shard_region& region) {
+        const std::lock_guard guard{mutex_};
+        return executor_for(region.system(), region.store(), true);
+      }),
+      stats_(std::make_shared<detail::stats_collector>()) {}
 
-expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const std::string& name,
-                                                  entity_kind_type type,
-                                                  const entity_options& options) {
+expected<caf::strong_actor_ptr> type_registry::add(caf::actor_system& sys, const std::string& name,
+                                                   entity_kind_type type,
+                                                   const entity_options& options) {
   auto& module = *entity_services::of(sys);
   if (const auto valid = check_entity_options(*module.status(), name, type, options).and_then([&] {
         return check_against_hosts(sys, *module.directory(), *this, name, type);
@@ -197,14 +180,12 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
       return tl::unexpected<error>{admitted.error()};
     sender = known->second;
   }
+  region_features& features = *this;
   const auto region =
-      std::make_shared<shard_region>(sys, name, std::move(type), options, host_wakeups_);
+      std::make_shared<shard_region>(sys, name, std::move(type), options, features, host_wakeups_);
   if (keeps_json)
     region->storage().keep_json(options.store);
-  caf::actor_config cfg;
-  auto proxy = sender ? sender->proxy
-                      : caf::make_actor<region_proxy, caf::strong_actor_ptr>(
-                          sys.next_actor_id(), sys.node(), &sys, cfg, region);
+  auto proxy = sender ? sender->proxy : make_region_proxy(region);
   const auto manager = sys.spawn<region_manager, caf::hidden + caf::lazy_init>(
       region, proxy, profile_of(*region, options), store_check_of(region, options));
   module.add(manager);
@@ -229,8 +210,8 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
   return proxy;
 }
 
-void entity_types::replace(std::unique_lock<std::mutex>& guard, const entry& sender,
-                           const entry& hosted, std::shared_ptr<store_executor> executor) {
+void type_registry::replace(std::unique_lock<std::mutex>& guard, const entry& sender,
+                            const entry& hosted, std::shared_ptr<store_executor> executor) {
   const auto& name = hosted.region->name();
   types_.at(name) = {sender.region, sender.proxy, sender.manager, hosted.promised, true};
   guard.unlock(); // The sender's executor may need the lock.
@@ -243,14 +224,9 @@ void entity_types::replace(std::unique_lock<std::mutex>& guard, const entry& sen
   hosted.region->services().retire(sender.manager);
 }
 
-std::shared_ptr<store_executor> entity_types::transaction_executor(shard_region& region) {
-  const std::lock_guard guard{mutex_};
-  return executor_for(region.system(), region.store(), true);
-}
-
-std::shared_ptr<store_executor> entity_types::executor_for(caf::actor_system& sys,
-                                                           const store_adapter& store,
-                                                           bool is_for_transactions) {
+std::shared_ptr<store_executor> type_registry::executor_for(caf::actor_system& sys,
+                                                            const store_adapter& store,
+                                                            bool is_for_transactions) {
   const bool is_shared = is_for_transactions || store.traits().batching != nullptr;
   const auto* const key = store.traits().conditional;
   if (const auto known = shared_executors_.find(key); is_shared && known != shared_executors_.end())
@@ -266,28 +242,31 @@ std::shared_ptr<store_executor> entity_types::executor_for(caf::actor_system& sy
   return executor;
 }
 
-std::shared_ptr<shard_region> entity_types::find(const std::string& name) const {
+std::shared_ptr<shard_region> type_registry::find(const std::string& name) const {
   const std::lock_guard guard{mutex_};
   const auto found = types_.find(name);
   return found == types_.end() ? nullptr : found->second.region;
 }
 
-std::shared_ptr<shard_region> entity_types::region_of(const caf::strong_actor_ptr& handle) {
-  const auto* proxy = handle ? dynamic_cast<const region_proxy*>(handle->get()) : nullptr;
-  if (proxy != nullptr)
-    return proxy->region();
-  const auto* binding = trace_binding_of(handle);
-  return binding != nullptr ? region_of(binding->target) : nullptr;
-}
-
-caf::actor entity_types::hosting_manager(const std::string& name) const {
+caf::actor type_registry::hosting_manager(const std::string& name) const {
   const std::lock_guard guard{mutex_};
   const auto found = types_.find(name);
   const bool is_hosted = found != types_.end() && found->second.region->type().make;
   return is_hosted ? found->second.manager : caf::actor{};
 }
 
-caf::actor entity_types::inspector(caf::actor_system& sys) {
+caf::actor type_registry::retrier(caf::actor_system& sys) {
+  const std::lock_guard guard{mutex_};
+  if (retrier_ || is_closed_)
+    return retrier_;
+  if (auto* module = entity_services::of(sys)) {
+    retrier_ = sys.spawn<call_retrier, caf::hidden>(module->directory());
+    module->add(retrier_);
+  }
+  return retrier_;
+}
+
+caf::actor type_registry::inspector(caf::actor_system& sys) {
   const std::lock_guard guard{mutex_};
   if (auto* module = entity_services::of(sys); module != nullptr && !inspector_ && !is_cleared_) {
     inspector_ = spawn_entity_inspector(sys, module->directory());
@@ -296,7 +275,7 @@ caf::actor entity_types::inspector(caf::actor_system& sys) {
   return inspector_;
 }
 
-std::vector<entity_types::entry> entity_types::all() const {
+std::vector<entity_types::entry> type_registry::all() const {
   std::vector<entry> result;
   const std::lock_guard guard{mutex_};
   result.reserve(types_.size());
@@ -305,7 +284,7 @@ std::vector<entity_types::entry> entity_types::all() const {
   return result;
 }
 
-std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node) const {
+std::optional<not_ready_reason> type_registry::why_not_ready(const cluster& node) const {
   for (const auto& known : all()) {
     const auto& name = known.region->name();
     const auto service = detail::service_name(name);
@@ -332,7 +311,7 @@ std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node)
   return std::nullopt;
 }
 
-expected<void> entity_types::await_admission(std::chrono::milliseconds limit) const {
+expected<void> type_registry::await_admission(std::chrono::milliseconds limit) const {
   const auto deadline = std::chrono::steady_clock::now() + clamp_limit(limit);
   expected<void> result;
   for (const auto& known : all()) {
@@ -349,40 +328,18 @@ expected<void> entity_types::await_admission(std::chrono::milliseconds limit) co
   return result;
 }
 
-expected<void> entity_types::finish_leave(detail::execution_unit* ctx) const {
-  std::string states;
-  std::string work;
-  for (const auto& known : all()) {
-    const auto add = [&](std::string& counts, std::size_t count) {
-      if (count > 0)
-        counts += (counts.empty() ? "" : ", ") + std::to_string(count) + " of type "
-                  + in_quotes(known.region->name());
-    };
-    add(states, known.region->finish_leave(ctx));
-    known.region->decide([&](entity_core& core, time_point) { add(work, core.unfinished_work()); });
-  }
-  if (states.empty() && work.empty())
-    return {};
-  std::string text = "the node has stopped, but ";
-  if (!states.empty())
-    text += "entity states were neither handed over nor saved: " + states
-            + "; they are treated as after a crash. A leave needs a reachable host or a "
-              "working store, and enough time (gossip.shutdown-timeout, "
-              "gossip.leave-timeout)"
-            + (work.empty() ? "" : ". Also, ");
-  if (!work.empty())
-    text += "it has interrupted work that was waiting for a response: " + work
-            + "; `gossipctl doctor` reports it once a host runs these entities. Use "
-              "request_durable, or set a longer gossip.shutdown-timeout";
-  return fail(errc::invalid_state, std::move(text));
-}
-
-void entity_types::close() {
-  calls_.clear();
+void type_registry::close() {
+  std::unique_lock guard{mutex_};
+  is_closed_ = true;
+  const auto retrier = std::exchange(retrier_, nullptr);
+  guard.unlock();
+  if (retrier)
+    compat::send_exit(retrier);
+  transactions_.clear();
   feeds_.clear();
   for (const auto& known : all())
     compat::send_exit(known.manager);
-  std::unique_lock guard{mutex_};
+  guard.lock();
   const auto workers = std::exchange(store_workers_, {});
   shared_executors_.clear();
   guard.unlock();
@@ -390,7 +347,7 @@ void entity_types::close() {
     compat::send_exit(worker);
 }
 
-void entity_types::clear() {
+void type_registry::clear() {
   close();
   stats_->stop();
   control_.close();
@@ -402,6 +359,21 @@ void entity_types::clear() {
   guard.unlock();
   if (inspector)
     compat::send_exit(inspector);
+}
+
+std::shared_ptr<hosted_activation> type_registry::activate(std::shared_ptr<shard_region> region,
+                                                           entity_action::activate& action) {
+  return std::make_shared<entity_activation>(std::move(region), std::move(action.key),
+                                             std::move(action.state), std::move(action.items));
+}
+
+void type_registry::start_call(shard_region& region, entity_action::start_call&& action) {
+  start_call_attempt(region, std::move(action));
+}
+
+void type_registry::loans_granted(const std::string& type,
+                                  const std::vector<detail::loan_ref>& loans) {
+  transactions_.granted(type, loans);
 }
 
 } // namespace caf_gossip

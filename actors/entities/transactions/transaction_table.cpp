@@ -1,31 +1,19 @@
-#include "actors/entities/calls/call_services.hpp"
+#include "actors/entities/transactions/transaction_table.hpp"
 
 #include <utility>
 
-#include "actors/entities/calls/call_retrier.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/transactions/coordinator_actor.hpp"
-#include "actors/entities/types/entity_types.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {
 
-caf::actor call_services::retrier(caf::actor_system& sys) {
-  const std::lock_guard guard{mutex_};
-  if (retrier_ || is_cleared_)
-    return retrier_;
-  if (auto* module = entity_services::of(sys)) {
-    retrier_ = sys.spawn<call_retrier, caf::hidden>(module->directory());
-    module->add(retrier_);
-  }
-  return retrier_;
-}
-
-expected<void> call_services::add(caf::actor_system& sys,
-                                  const std::shared_ptr<const hosted_transaction>& transaction) {
+expected<void>
+transaction_table::add(caf::actor_system& sys,
+                       const std::shared_ptr<const hosted_transaction>& transaction) {
   auto& region = *transaction->regions.front();
   auto& module = region.services();
   const auto& name = transaction->name;
@@ -42,8 +30,9 @@ expected<void> call_services::add(caf::actor_system& sys,
   }
   for (const auto& participant : transaction->regions)
     service_actor::post<coordinator_actor>(
-        coordinator, [participant, executor = module.entities().transaction_executor(*participant)](
-                         auto& actor) { actor.add_type(participant, executor); });
+        coordinator, [participant, executor = executor_of_(*participant)](auto& actor) {
+          actor.add_type(participant, executor);
+        });
   transactions_[name] = transaction;
   const auto entry = coordinator_actor::make_entry(coordinator, transaction);
   transaction_marks marks{.database_number = number};
@@ -57,13 +46,13 @@ expected<void> call_services::add(caf::actor_system& sys,
   return published;
 }
 
-std::string call_services::database_of(const std::string& transaction) {
+std::string transaction_table::database_of(const std::string& transaction) {
   const std::lock_guard guard{mutex_};
   const auto found = transactions_.find(transaction);
   return found == transactions_.end() ? "" : found->second->regions.front()->store().identity();
 }
 
-std::optional<error> call_services::refusal_of(const std::string& transaction) {
+std::optional<error> transaction_table::refusal_of(const std::string& transaction) {
   const std::lock_guard guard{mutex_};
   if (const auto found = transactions_.find(transaction); found != transactions_.end())
     for (const auto& region : found->second->regions)
@@ -72,7 +61,8 @@ std::optional<error> call_services::refusal_of(const std::string& transaction) {
   return std::nullopt;
 }
 
-void call_services::granted(const std::string& type, const std::vector<detail::loan_ref>& loans) {
+void transaction_table::granted(const std::string& type,
+                                const std::vector<detail::loan_ref>& loans) {
   if (loans.empty())
     return;
   std::unique_lock guard{mutex_};
@@ -83,15 +73,12 @@ void call_services::granted(const std::string& type, const std::vector<detail::l
                                            [=](auto& actor) { actor.granted(type, loans); });
 }
 
-void call_services::clear() {
+void transaction_table::clear() {
   std::unique_lock guard{mutex_};
   is_cleared_ = true;
-  const auto retrier = std::exchange(retrier_, nullptr);
   const auto databases = std::exchange(databases_, {});
   const auto transactions = std::exchange(transactions_, {});
   guard.unlock();
-  if (retrier)
-    compat::send_exit(retrier);
   for (const auto& [identity, known] : databases)
     compat::send_exit(known.coordinator);
 }

@@ -1,4 +1,4 @@
-#include "actors/entities/module/node_tracer.hpp"
+#include "actors/entities/node/node_tracer.hpp"
 
 #include <cstdlib>
 #include <iostream>

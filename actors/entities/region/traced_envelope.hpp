@@ -1,10 +1,12 @@
 /// The trace context of a message on its way between regions.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include <caf/mailbox_element.hpp>
 
+#include "actors/entities/spans/entity_span.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/trace_context.hpp"
@@ -19,6 +21,11 @@ class shard_region;
 
 /// Decodes the context of an inbox row, and counts a context that was dropped.
 [[nodiscard]] trace_context load_context(shard_region& region, std::string_view stored);
+
+/// See `entity_span::describe`.
+void describe_entity_span(const entity_span& span, std::string_view operation,
+                          const shard_region& region, const std::string& key,
+                          span_kind kind = span_kind::internal);
 
 /// Record a span for a message that reaches no handler.
 void trace_rejection(shard_region& region, const entity_message& message, const error& reason);

@@ -1,7 +1,6 @@
 #include <caf/actor_system_config.hpp>
 
 #include "actors/caf_0_17/remoting/topics/topic_group.hpp"
-#include "actors/entities/messages/type_ids.hpp"
 #include "actors/remoting/module/remoting_extension.hpp"
 
 namespace caf_gossip {
@@ -17,10 +16,8 @@ struct topic_factory {
 
 } // namespace
 
-std::shared_ptr<void> bind_actor_layers(caf::actor_system_config& cfg,
-                                        const std::shared_ptr<topic_registry>& topics) {
-  cfg.add_message_types<public_actor_types>();
-  cfg.add_message_types<caf::id_block::caf_gossip_actors>();
+std::shared_ptr<void> bind_topics(caf::actor_system_config& cfg,
+                                  const std::shared_ptr<topic_registry>& topics) {
   cfg.group_module_factories.emplace_back(topic_factory{topics});
   const auto is_this_factory = [topics](const auto& known) {
     const auto* factory = known.template target<topic_factory>();

@@ -1,12 +1,14 @@
-/// The retrier and the transaction coordinators of one node. Each is spawned at its first use.
+/// The transactions that one node has registered, with a coordinator for each database.
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <caf/actor.hpp>
@@ -17,13 +19,18 @@
 
 namespace caf_gossip {
 
+class shard_region;
+class store_executor;
 struct hosted_transaction;
 
 /// Thread-safe. No region is locked under `mutex_`.
-class call_services {
+class transaction_table {
 public:
-  /// Returns a `call_retrier`; null after `clear`.
-  [[nodiscard]] caf::actor retrier(caf::actor_system& sys);
+  /// Gets a retained region.
+  using executor_source = std::function<std::shared_ptr<store_executor>(shard_region&)>;
+
+  explicit transaction_table(executor_source executor_of) : executor_of_(std::move(executor_of)) {}
+
   /// Publishes the transaction. Errors: already_started, already_stopped, and those of `publish`.
   [[nodiscard]] expected<void> add(caf::actor_system& sys,
                                    const std::shared_ptr<const hosted_transaction>& transaction);
@@ -41,8 +48,8 @@ private:
     std::size_t number = 0;
   };
 
+  const executor_source executor_of_;
   std::mutex mutex_;
-  caf::actor retrier_;
   /// By the identity of the store.
   std::map<std::string, database> databases_;
   std::map<std::string, std::shared_ptr<const hosted_transaction>> transactions_;

@@ -1,4 +1,4 @@
-#include "actors/entities/json/json_projection.hpp"
+#include "actors/entities/region/json_projection.hpp"
 
 #include <array>
 #include <atomic>
