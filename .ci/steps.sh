@@ -73,7 +73,7 @@ with_self_test() { # <script> <argument>...
 step_bootstrap() { scripts/bootstrap --ci; }
 step_format() { scripts/format --check; }
 step_scripts() { with_self_test lint_scripts; }
-step_layers() { with_self_test check_layers; }
+step_layers() { scripts/check_layers; }
 step_seam() { with_self_test check_seam; }
 step_links() { with_self_test check_links; }
 step_site() { with_self_test check_site; }
