@@ -1,5 +1,4 @@
-/// Executes the requests of the store port on one store. No other code asks what kind of store it
-/// has.
+/// Executes the requests of the store port on one store.
 #pragma once
 
 #include <memory>
