@@ -9,6 +9,7 @@
 #include <boost/test/unit_test.hpp>
 #include <sqlite3.h>
 
+#include "actors/entities/feed/feed_services.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
