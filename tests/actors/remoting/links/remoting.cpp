@@ -21,9 +21,16 @@ struct no_network final : net::letter_network {
   void stop() override {}
 };
 
+std::shared_ptr<class remoting> make_remoting(caf::actor_system& sys,
+                                              std::size_t waiting_bytes_max) {
+  const message_rules no_upper_layer{[](const caf::mailbox_element&) { return caf::message{}; },
+                                     [](const detail::message_content&) { return false; }};
+  return std::make_shared<class remoting>(sys, std::make_shared<no_network>(), no_upper_layer,
+                                          waiting_bytes_max);
+}
+
 struct wire_fixture : reaching_nodes {
-  std::shared_ptr<class remoting> sut =
-      std::make_shared<class remoting>(nodes[0]->sys(), std::make_shared<no_network>(), 1);
+  std::shared_ptr<class remoting> sut = make_remoting(nodes[0]->sys(), 1);
 
   std::uint64_t sender_number = 0;
   message_receiver::route_cache routes;
@@ -176,7 +183,7 @@ BOOST_AUTO_TEST_CASE(counts_what_waits_for_all_actors_and_for_all_connections_to
   std::array<counting_actor, 3> roles;
   std::vector<caf::actor> all;
   sut->stop();
-  sut = std::make_shared<class remoting>(nodes[0]->sys(), std::make_shared<no_network>(), most);
+  sut = make_remoting(nodes[0]->sys(), most);
   for (auto& role : roles) {
     const auto who = caf::actor_cast<caf::strong_actor_ptr>(all.emplace_back(role.in(*nodes[0])));
     const auto far = sut->peer_of(caf_node_of(std::to_string(all.size())))->proxy_of(9, {});
@@ -221,7 +228,7 @@ BOOST_AUTO_TEST_CASE(keeps_the_reasons_of_so_many_linked_actors) {
 
 BOOST_AUTO_TEST_CASE(releases_the_messages_that_an_actor_has_read_without_further_mail) {
   sut->stop();
-  sut = std::make_shared<class remoting>(nodes[0]->sys(), std::make_shared<no_network>(), 1 << 20U);
+  sut = make_remoting(nodes[0]->sys(), 1 << 20U);
   counting_actor role;
   auto receiver = role.in(*nodes[0]);
   const auto number = sut->exposed().give(caf::actor_cast<caf::strong_actor_ptr>(receiver));
