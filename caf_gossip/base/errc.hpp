@@ -109,10 +109,97 @@ inline constexpr std::uint8_t protocol_errc_count = 27;
 /// Returns the code of a number read from outside, or nothing from `errc_count` on.
 [[nodiscard]] std::optional<errc> to_errc(std::uint8_t value);
 
-/// A code for programs and a text for people.
+/// Why a request has failed, where the code does not say it. The numbers travel: append only.
+enum class failure_cause : std::uint8_t {
+  /// The code says all that is known.
+  none,
+  /// Another owner has the entity, or has changed it in the store.
+  conflict,
+  /// The store has failed, or has not responded in time.
+  store,
+  /// A turn has failed, or the entity could not start, or has dropped the request.
+  handler,
+  /// The receiver has responded with an error of its own.
+  application,
+  /// The entity is parked.
+  parked,
+  /// The request was shed for its age.
+  expired,
+  /// A living host has reported that the receiver has terminated.
+  receiver_exit,
+  /// The idempotency key has the receipt of a different request.
+  key_mismatch,
+  /// The coordinator cannot read the arguments of a transaction, or the state of a participant.
+  unreadable,
+  /// The host lacks a type or the handler for a keyed request, as during a rollout.
+  unknown_message,
+  /// The handler has committed a reply token for this key, and has not replied yet.
+  deferred,
+  /// An earlier request with this key has not finished.
+  in_progress,
+};
+
+/// Whether a failed request has committed at its last receiver. The numbers travel.
+enum class call_outcome : std::uint8_t {
+  not_run,
+  rolled_back,
+  committed,
+  /// The error is final, but does not tell whether the library or a handler has made it.
+  refused,
+  /// The request may have taken effect, or may still do so.
+  unknown,
+};
+
+namespace detail {
+
+[[nodiscard]] constexpr failure_cause implied_cause(errc code) {
+  return code == errc::application_error   ? failure_cause::application
+         : code == errc::entity_failed     ? failure_cause::handler
+         : code == errc::write_conflict    ? failure_cause::conflict
+         : code == errc::store_unavailable ? failure_cause::store
+                                           : failure_cause::none;
+}
+
+[[nodiscard]] constexpr call_outcome implied_outcome(errc code, failure_cause cause) {
+  const bool is_doubtful = code == errc::timeout || code == errc::network_error
+                           || code == errc::not_started || code == errc::already_stopped
+                           || code == errc::send_failed || code == errc::unreachable
+                           || code == errc::connection_refused || code == errc::outcome_unknown;
+  switch (cause) {
+    case failure_cause::none:
+    case failure_cause::unknown_message:
+    case failure_cause::in_progress:
+      return is_doubtful ? call_outcome::unknown : call_outcome::refused;
+    case failure_cause::handler:
+      return is_doubtful ? call_outcome::unknown : call_outcome::rolled_back;
+    case failure_cause::application:
+      return call_outcome::committed;
+    case failure_cause::parked:
+    case failure_cause::expired:
+    case failure_cause::unreadable:
+      return call_outcome::not_run;
+    case failure_cause::conflict:
+    case failure_cause::store:
+    case failure_cause::receiver_exit:
+    case failure_cause::key_mismatch:
+    case failure_cause::deferred:
+      break;
+  }
+  return call_outcome::unknown;
+}
+
+} // namespace detail
+
+/// A text for people, and the other fields for programs. An omitted field follows from the fields
+/// before it.
 struct error {
   errc code = errc::none;
   std::string text;
+  failure_cause cause = detail::implied_cause(code);
+  /// It assumes that the request was delivered; see `not_delivered`.
+  call_outcome outcome = detail::implied_outcome(code, cause);
+  /// The request has waited for a store with standby servers, whose outage is likely to end.
+  bool awaits_failover = false;
 
   friend bool operator==(const error&, const error&) = default;
 };

@@ -60,6 +60,8 @@ struct entity_census {
   std::uint64_t scan_failing = 0;
   /// Shards that it refuses to run, because no member has their states.
   std::uint64_t lost_shards = 0;
+  /// `problem` reports a failed call of the store.
+  bool is_store_problem = false;
 
   friend bool operator==(const entity_census&, const entity_census&) = default;
 };

@@ -49,6 +49,8 @@ struct entity_config {
   store_kind store = store_kind::none;
   /// Names the store in errors.
   std::string store_name = "the store";
+  /// The store has standby servers.
+  bool has_failover = false;
   /// The delay of write-behind. Nothing selects write-through, which needs a conditional store.
   std::optional<duration> save_after{};
   bool stale_reads = false;
@@ -107,13 +109,14 @@ struct entity_config {
   }
   /// Does the core need each change and each response of an activation?
   [[nodiscard]] bool tracks_changes() const { return has_store() || replicas > 0; }
-  /// `doctor` finds it in the gossiped problem of a host.
-  static constexpr const char* store_failure_infix = " has failed: ";
+  /// Returns the error of a request that has waited for the store in vain.
+  [[nodiscard]] error store_error(errc code, std::string text) const {
+    return {code, std::move(text), failure_cause::store, call_outcome::unknown, has_failover};
+  }
   /// Returns "STORE has failed: CAUSE", and names the store only once.
   [[nodiscard]] std::string store_failure(const std::string& cause) const {
     const auto name = store_name + ": ";
-    return store_name + store_failure_infix
-           + cause.substr(cause.starts_with(name) ? name.size() : 0);
+    return store_name + " has failed: " + cause.substr(cause.starts_with(name) ? name.size() : 0);
   }
 };
 

@@ -414,11 +414,15 @@ entity_census entity_core::stats() const {
   if (last_input_ > last_progress_ + config_.wait)
     result.stalled_shards = result.coming.size() + result.going.size();
   if (auto problem = standing_.may_run ? storage_.problem() : stopped_error().text;
-      !problem.empty())
+      !problem.empty()) {
     result.problem = std::move(problem);
-  if (awaits_states_since_ < last_input_ - config_.wait)
+    result.is_store_problem = standing_.may_run;
+  }
+  if (awaits_states_since_ < last_input_ - config_.wait) {
+    result.is_store_problem = false;
     result.problem = "this node lacks the shared state of a majority; check for blocked members "
                      "and broken links";
+  }
   return result;
 }
 

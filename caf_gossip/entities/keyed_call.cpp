@@ -63,8 +63,11 @@ expected<std::string> read_receipt(const keyed_call& call, std::string_view rece
                    errc::invalid_state, "a release with other message versions has used the "
                                         "idempotency key, for this request or a different request")}
                : fail_with(errc::invalid_argument, failure_cause::key_mismatch,
-                           call.has_hash_table ? "unless only the order of a hash table differs, "
-                                               : "");
+                           std::string{call.has_hash_table
+                                           ? "unless only the order of a hash table differs, "
+                                           : ""}
+                               + "the idempotency key was used for a different request; use one "
+                                 "key per request");
   if (receipt.size() == request_hash_bytes)
     return tl::unexpected<error>{
         unknown_outcome(errc::invalid_state, "the handler has run and returned a promise, but its "

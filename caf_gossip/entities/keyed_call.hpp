@@ -52,11 +52,13 @@ struct keyed_call {
 
 /// Is replayed while a reply token holds the receipt. It is the only replay that a caller retries.
 [[nodiscard]] inline error response_deferred() {
-  return {errc::timeout, "the entity has deferred its response, and has not replied yet"};
+  return {errc::timeout, "the entity has deferred its response, and has not replied yet",
+          failure_cause::deferred};
 }
 
 [[nodiscard]] inline error call_in_progress() {
-  return {errc::invalid_state, "an earlier request with this key has not finished"};
+  return {errc::invalid_state, "an earlier request with this key has not finished",
+          failure_cause::in_progress};
 }
 
 } // namespace caf_gossip::detail

@@ -11,7 +11,6 @@
 
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/statements/statements.hpp"
-#include "caf_gossip/entities/storage/failover_mark.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/postgres/primary_server.hpp"
@@ -231,9 +230,9 @@ BOOST_AUTO_TEST_CASE(preparing_waits_for_a_table_only_until_the_lock_timeout) {
 }
 
 BOOST_AUTO_TEST_CASE(only_a_store_with_several_servers_announces_failovers) {
-  BOOST_TEST(!detail::has_failover_mark(connect().pool.description()));
+  BOOST_TEST(!connect().pool.has_failover());
   const pooled_host host{listed_after(pooler.port()), {.timeout = std::chrono::minutes{1}}};
-  BOOST_TEST(detail::has_failover_mark(host.pool.to_error({}).text));
+  BOOST_TEST(host.pool.has_failover());
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -218,7 +218,10 @@ http_response doctor(admin_context& at, const admin_request& request) {
     findings.insert(findings.begin(), stuck_workers_finding());
   json result = json::array();
   for (const auto& one : findings)
-    result.push_back({{"what", one.what}, {"advice", one.advice}, {"types", one.types}});
+    result.push_back({{"what", one.what},
+                      {"advice", one.advice},
+                      {"types", one.types},
+                      {"topic", to_string(one.topic)}});
   return json_answer(result);
 }
 

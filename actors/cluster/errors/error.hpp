@@ -14,6 +14,7 @@
 #include <caf/typed_response_promise.hpp>
 #include <caf/unit.hpp>
 
+#include "actors/cluster/errors/error_context.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/refused.hpp"
@@ -36,22 +37,18 @@ using void_promise = caf::typed_response_promise<void>;
 
 using compat::fulfil;
 
-/// Returns the text that the context of an error begins with, or else prints the context.
-[[nodiscard]] std::string text_of_context(const caf::message& context);
-
-[[nodiscard]] detail::entity_failure failure_of(const caf::error& failure);
+/// Like `from_caf(failure).outcome`, but `not_run` if the request was not delivered.
+[[nodiscard]] call_outcome outcome_of(const caf::error& failure);
 
 /// Returns the refusal from which `to_caf` has made this error.
 [[nodiscard]] std::optional<refused> refusal_in(const caf::error& failure);
 
-/// For an error that the application has made: its text sets no cause.
-[[nodiscard]] caf::error as_own_error(const caf::error& failure);
-/// For an error that a handler has received and responds with. That handler commits, so the result
-/// reports no rollback.
+/// For an error with which an actor responds, and which it may have received. That actor has run,
+/// so the result reports neither a rollback nor a shed request. An unknown outcome stays.
 [[nodiscard]] caf::error as_passed_on(const caf::error& failure);
 
-/// For the error of a keyed request. If the host does not know the message, the result ends with
-/// `rollout_hint`, and `from_caf` makes it wrong_interface. Other errors stay.
+/// For the error of a keyed request. If the host does not know the message, the result has the
+/// cause `unknown_message`, and `from_caf` makes it wrong_interface. Other errors stay.
 [[nodiscard]] caf::error with_rollout_hint(const caf::error& failure);
 
 /// Returns the error such that `not_delivered` is true for it.

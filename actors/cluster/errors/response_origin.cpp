@@ -30,15 +30,9 @@ bool response_origin::is_library(const caf::error& failure) {
          && from_caf(*delivered_library_error) == from_caf(failure);
 }
 
-caf::error as_actor_error(const caf::error& failure) {
-  // Without its cause, a possible commit could count as a refusal.
-  return not_delivered(failure) || failure_of(failure).is_commit_in_doubt ? as_passed_on(failure)
-                                                                          : as_own_error(failure);
-}
-
 caf::error received_error(const caf::mailbox_element& response) {
   const auto& failure = response.content().get_as<caf::error>(0);
-  return failure && response.sender ? as_actor_error(failure) : failure;
+  return failure && response.sender ? as_passed_on(failure) : failure;
 }
 
 } // namespace caf_gossip

@@ -1,4 +1,4 @@
-/// Tells the library's errors from those of the application, whose text must set no cause.
+/// Tells the library's errors from those that an actor has made or passed on.
 #pragma once
 
 #include <optional>
@@ -26,11 +26,7 @@ private:
   const caf::error* outer_ = nullptr;
 };
 
-/// For an error of an actor that may have made it or passed it on. Only a library error that is
-/// undelivered, or whole and in doubt, keeps its cause. The result never reports a rollback.
-[[nodiscard]] caf::error as_actor_error(const caf::error& failure);
-
-/// Returns the error that is the content of `response`, without a cause that only its text claims.
+/// Returns the error that is the content of `response`, `as_passed_on` if an actor has sent it.
 [[nodiscard]] caf::error received_error(const caf::mailbox_element& response);
 
 } // namespace caf_gossip

@@ -1,14 +1,25 @@
 /// What `doctor` reports: a problem, and what an operator can do about it.
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <set>
 #include <string>
+#include <string_view>
 
 namespace caf_gossip {
 
-/// The gossiped findings that `doctor` treats specially.
-enum class finding_topic : std::uint8_t { other, paused_wakeups, parked_entity };
+/// The findings that `doctor` or the dashboard treats specially.
+enum class finding_topic : std::uint8_t { other, paused_wakeups, parked_entity, calls };
+
+/// By `finding_topic`. They are gossiped, and shown by `GET /v1/doctor`.
+inline constexpr std::array<std::string_view, 4> finding_topic_names{"other", "paused_wakeups",
+                                                                     "parked_entity", "calls"};
+
+[[nodiscard]] constexpr std::string_view to_string(finding_topic topic) {
+  return finding_topic_names.at(static_cast<std::size_t>(topic));
+}
 
 struct finding {
   std::string what;
@@ -25,7 +36,6 @@ struct finding {
   /// Whom it concerns. Hosts do not gossip these.
   std::set<std::string> types{};
   std::set<std::string> hosts{};
-  /// Travels as the advice; `findings_in` decodes it.
   finding_topic topic = finding_topic::other;
 
   friend bool operator==(const finding&, const finding&) = default;

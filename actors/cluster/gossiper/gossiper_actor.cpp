@@ -365,7 +365,8 @@ void gossiper_actor::report_leave(const expected<void>& result) {
   context_.supervision->set_leave_result(result);
   if (result)
     return;
-  const auto& [code, text] = result.error();
+  const auto code = result.error().code;
+  const auto& text = result.error().text;
   compat::send(this, context_.events, publish_events{{shutdown_failed{{}, code, text}}});
   if (context_.cfg.log_file != "stderr")
     std::cerr << "caf_gossip: the leave has failed: " + text + '\n';

@@ -23,7 +23,6 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/remoting/links/remoting.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
@@ -242,9 +241,10 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
                               detail::execution_unit* ctx) {
   std::optional<error> rejection;
   if (!machine_.passivation().has_taken_input())
-    rejection = detail::encode_failure(errc::invalid_state, detail::failure_cause::handler,
-                                       "the entity " + region_->reports().printed_id(key_)
-                                           + " has terminated before its first message: " + reason);
+    rejection = error{errc::invalid_state,
+                      "the entity " + region_->reports().printed_id(key_)
+                          + " has terminated before its first message: " + reason,
+                      failure_cause::handler};
   std::unique_lock guard{mutex_};
   streaming_actor_ = nullptr;
   enqueued_.clear();

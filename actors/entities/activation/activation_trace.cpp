@@ -126,9 +126,9 @@ void activation_trace::note_reminder_set(const std::string& name) {
 
 // -- the end of a turn ----------------------------------------------------------------------------
 
-void activation_trace::fail(const error& failure) {
+void activation_trace::fail(const error& failure, bool is_exception) {
   if (turn_)
-    turn_->span.fail(failure);
+    turn_->span.fail(failure, is_exception);
 }
 
 void activation_trace::describe_turn(const compat::message_signature& signature) {

@@ -62,8 +62,8 @@ public:
                                       const entity_envelope* envelope);
   void begin_reminder(caf::scheduled_actor& self, const std::string& name);
   void note_reminder_set(const std::string& name);
-  /// For a failure that is no rollback.
-  void fail(const error& failure);
+  /// For an exception, and for a failure that is no rollback.
+  void fail(const error& failure, bool is_exception = false);
   /// Unless the actor has skipped the input.
   void end_handler(const compat::message_signature& signature) {
     if (turn_)

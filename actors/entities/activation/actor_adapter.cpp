@@ -86,12 +86,12 @@ detail::response_facts response_facts_of(const caf::mailbox_element& response) {
     return facts;
   const auto failure = received_error(response);
   using outcome = detail::response_outcome;
-  const auto decoded = failure_of(failure);
+  const auto decoded = fields_of(failure);
   const auto code = decoded.code;
   if (failure)
-    facts.outcome = decoded.cause == detail::failure_cause::key_mismatch ? outcome::key_mismatch
-                    : decoded.effect == detail::call_outcome::unknown    ? outcome::unknown
-                                                                         : outcome::refused;
+    facts.outcome = decoded.cause == failure_cause::key_mismatch   ? outcome::key_mismatch
+                    : outcome_of(failure) == call_outcome::unknown ? outcome::unknown
+                                                                   : outcome::refused;
   if (failure == caf::sec::unexpected_message || code == errc::wrong_interface)
     facts.excuse = detail::delay_reason::unknown_message;
   else if (code != errc::application_error && code != errc::entity_failed

@@ -108,15 +108,15 @@ void durable_attempt::become_requester(caf::mailbox_element& request) {
 void durable_attempt::respond(const caf::message* content) {
   caf::message checked;
   if (content != nullptr && content->match_elements<caf::error>()) {
-    checked = caf::make_message(without_false_cause(*activation_, content->get_as<caf::error>(0)));
+    checked = caf::make_message(as_receiver_error(content->get_as<caf::error>(0)));
     content = &checked;
   }
   auto result = detail::is_request(message_->payload) ? response_of(home_system(), content)
                                                       : result_of(*message_, content);
   if (result.is_error() && content->match_elements<caf::error>()) {
-    const auto effect = failure_of(content->get_as<caf::error>(0)).effect;
-    result.is_unknown = effect == detail::call_outcome::unknown;
-    result.is_not_run = effect == detail::call_outcome::not_run;
+    const auto effect = outcome_of(content->get_as<caf::error>(0));
+    result.is_unknown = effect == call_outcome::unknown;
+    result.is_not_run = effect == call_outcome::not_run;
   }
   activation_->post_result(work_, std::move(result));
 }

@@ -473,6 +473,7 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
     const error failure{errc::entity_failed,
                         "its handler has thrown: " + thrown_by([] { throw; }).value_or("")};
     turn().fail(failure);
+    trace_.fail(failure, true);
     call.thrown = actor_control::handle_exception(body.as_actor());
     if (cannot_recover)
       body.as_actor().quit(caf::sec::runtime_error);
@@ -692,11 +693,9 @@ void entity_activation::post_result(const detail::work_ref& work, detail::handle
 caf::error entity_activation::to_response(const error& failure) const {
   const auto label = region_->reports().label(key_);
   if (failure.code != errc::entity_failed)
-    return to_caf({failure.code, label + failure.text});
-  return caf::make_error(caf::sec::runtime_error,
-                         detail::encode_failure(failure.code, detail::failure_cause::handler,
-                                                label + "the entity has failed: " + failure.text)
-                             .text);
+    return to_caf(detail::with_prefix(label, failure));
+  return to_caf(caf::sec::runtime_error,
+                detail::with_prefix(label + "the entity has failed: ", failure));
 }
 
 void entity_activation::count_failure(request_failure kind, const std::string& text) const {

@@ -224,10 +224,10 @@ private:
                           content](const caf::error& failure) {
       if (!failure)
         region->waiters().respond(key, token, content);
-      else if (failure_of(failure).effect != detail::call_outcome::rolled_back)
+      else if (outcome_of(failure) != call_outcome::rolled_back)
         region->waiters().respond(key, token,
                                   caf::make_message(to_caf(detail::unknown_outcome(
-                                      errc::timeout, from_caf(failure).text))));
+                                      detail::as_in_doubt(from_caf(failure))))));
     };
     after_commit(sys, activation_, respond);
   }

@@ -21,11 +21,9 @@ namespace caf_gossip {
 namespace {
 
 caf::error dropped_request() {
-  return caf::make_error(
-      caf::sec::request_receiver_down,
-      detail::encode_failure(errc::not_started, detail::failure_cause::handler,
-                             "the entity received the request, but dropped it or terminated")
-          .text);
+  return to_caf(caf::sec::request_receiver_down,
+                {errc::not_started, "the entity received the request, but dropped it or terminated",
+                 failure_cause::handler});
 }
 
 const caf::error* error_in(const caf::mailbox_element& element) {
@@ -38,11 +36,11 @@ detail::handler_result keyed_result_of(const caf::error* failure) {
     return {};
   if (compat::is_broken_promise(*failure))
     return {detail::result_kind::dropped};
-  const auto decoded = failure_of(*failure);
+  const auto outcome = outcome_of(*failure);
   return {.kind = detail::result_kind::refusal,
-          .text = decoded.text,
-          .is_unknown = decoded.effect == detail::call_outcome::unknown,
-          .is_not_run = decoded.effect == detail::call_outcome::not_run};
+          .text = from_caf(*failure).text,
+          .is_unknown = outcome == call_outcome::unknown,
+          .is_not_run = outcome == call_outcome::not_run};
 }
 
 void replace_content(caf::mailbox_element_ptr& response, caf::message content) {
@@ -99,19 +97,8 @@ std::unique_ptr<held_response> make_callback_output(caf::actor_system& sys,
 
 } // namespace
 
-caf::error without_false_cause(const entity_activation& activation, const caf::error& failure) {
-  if (!failure || response_origin::is_library(failure))
-    return failure;
-  if (!activation.is_in_handler())
-    return as_actor_error(failure);
-  const auto* input = activation.running_message();
-  if (const auto* received = input != nullptr ? error_in(*input) : nullptr)
-    // The handler may have moved from the received error.
-    if (*received ? cause_of(received_error(*input)) == cause_of(failure) : !input->sender)
-      return as_passed_on(failure);
-  // A continuation may have kept the error of an earlier response.
-  return input != nullptr && input->mid.is_response() ? as_actor_error(failure)
-                                                      : as_own_error(failure);
+caf::error as_receiver_error(const caf::error& failure) {
+  return response_origin::is_library(failure) ? failure : as_passed_on(failure);
 }
 
 void held_response::complete(const std::optional<error>& failure, detail::execution_unit* ctx) {
@@ -129,7 +116,7 @@ void held_response::complete(const std::optional<error>& failure, detail::execut
   if (failure && !element_->mid.is_request()) { // CAF would terminate the receiver of the error.
     source_->report_withheld_result(failure->text);
   } else if (failure) {
-    const error reason{is_in_doubt ? errc::timeout : failure->code, failure->text};
+    const auto reason = is_in_doubt ? detail::as_in_doubt(*failure) : *failure;
     answer_request(*element_, nullptr, caf::make_message(source_->to_response(reason)), ctx);
   } else if (compat::stages_of(*element_).empty() && error_in(*element_) == nullptr) {
     element_->mid = element_->mid.response_id();
@@ -175,7 +162,7 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
   if (!is_first && (id_.is_request() || previous == request_status::cancelled))
     return;
   if (const auto* unchecked = error_in(*response))
-    replace_content(response, caf::make_message(without_false_cause(*activation_, *unchecked)));
+    replace_content(response, caf::make_message(as_receiver_error(*unchecked)));
   const auto* failure = error_in(*response);
   if (failure != nullptr && !id_.is_request() && !activation_->is_in_handler()
       && cause_of(*failure) != errc::application_error) {
@@ -264,7 +251,7 @@ void response_interceptor::report_rollback(const caf::error& reason, detail::exe
   }
   const auto respond = [receiver = requester(), id = id_, reason](const caf::error& failure) {
     fail_request(receiver, id,
-                 failure_of(failure).cause == detail::failure_cause::handler ? reason : failure);
+                 fields_of(failure).cause == failure_cause::handler ? reason : failure);
   };
   auto held = make_callback_output(home_system(), *activation_, respond);
   held->call = std::move(keyed);

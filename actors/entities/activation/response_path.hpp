@@ -24,10 +24,9 @@ namespace caf_gossip {
 
 class entity_activation;
 
-/// For an error that has just reached a stage of the activation, on any thread. A text that the
-/// entity or its delegate has written sets no cause in the result.
-[[nodiscard]] caf::error without_false_cause(const entity_activation& activation,
-                                             const caf::error& failure);
+/// For an error that has just reached a stage of an activation, on any thread. Only the library's
+/// own error for a delegated request reports a rollback.
+[[nodiscard]] caf::error as_receiver_error(const caf::error& failure);
 
 class held_response final : public held_output, public recycled<held_response> {
 public:

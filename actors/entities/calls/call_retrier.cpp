@@ -36,7 +36,7 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
   // After a dropped promise, the receipt tells whether its turn has committed. A host that reports
   // an exit has not crashed; a restarted host does so for each actor in an outdated registry.
   const bool has_host_survived =
-      not_delivered(failure) || failure_of(failure).cause != detail::failure_cause::none;
+      not_delivered(failure) || fields_of(failure).cause != failure_cause::none;
   return has_host_survived ? transient : disconnect;
 }
 
@@ -44,8 +44,7 @@ detail::call_end call_end_of(const retried_call& call, const caf::error& failure
   if (call.schedule.is_in_doubt())
     return detail::call_end::unknown;
   // A coordinator that cannot read the arguments has not looked for the receipt of an earlier run.
-  if (const auto decoded = failure_of(failure);
-      !call.region && decoded.has_rollout_hint && decoded.cause == detail::failure_cause::none)
+  if (!call.region && fields_of(failure).cause == failure_cause::unknown_message)
     return detail::call_end::shed;
   const auto kind = classify_attempt(failure);
   const bool is_final =
@@ -53,11 +52,15 @@ detail::call_end call_end_of(const retried_call& call, const caf::error& failure
   return detail::classify_end(from_caf(failure), !is_final);
 }
 
-/// The parentheses keep the earlier error's cause from becoming the cause of the timeout.
+caf::error unknown_after(std::string_view prefix, const caf::error& last) {
+  return to_caf(
+      detail::unknown_outcome(detail::with_prefix(prefix, detail::as_in_doubt(from_caf(last)))));
+}
+
 caf::error timeout_of(const retried_call& call) {
   std::string text = "no response has arrived within retry_for";
   if (call.last_error)
-    text += " (an earlier attempt has failed: " + failure_of(call.last_error).text + ")";
+    text += " (an earlier attempt has failed: " + from_caf(call.last_error).text + ")";
   return to_caf({errc::timeout, std::move(text)});
 }
 
@@ -233,20 +236,17 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
                                          nullptr);
   if (!call.schedule.is_in_doubt())
     return give_up(entry, with_rollout_hint(failure));
-  const auto text =
-      (call.schedule.may_crash_hosts()
-           ? "it is not retried after three lost connections, because it may crash its hosts; "
-           : "")
-      + from_caf(failure).text;
-  give_up(entry, to_caf(detail::unknown_outcome(errc::timeout, text)));
+  const auto* prefix =
+      call.schedule.may_crash_hosts()
+          ? "it is not retried after three lost connections, because it may crash its hosts; "
+          : "";
+  give_up(entry, unknown_after(prefix, failure));
 }
 
 void call_retrier::fail_call(retried_call& call, caf::error failure) {
   const bool is_repeated = call.on_end && call.on_end(call_end_of(call, failure));
   if (is_repeated && !call.schedule.is_in_doubt())
-    failure = to_caf(detail::unknown_outcome(
-        errc::timeout,
-        "an earlier or later run of the call may take effect:  " + from_caf(failure).text));
+    failure = unknown_after("an earlier or later run of the call may take effect: ", failure);
   if (call.on_outcome)
     call.on_outcome(tl::unexpected<error>{from_caf(failure)});
   else if (call.caller.has_requester())

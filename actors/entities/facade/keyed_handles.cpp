@@ -87,7 +87,7 @@ void watch_blocking_call(caf::actor_system& sys, entity_activation& entity, retr
                    caller = entity.shared_from_this()](const caf::error& failure) {
     const detail::trace_scope scope{trace};
     if (failure && watched->may_have_effect()
-        && (!reports_rollback || failure_of(failure).effect != detail::call_outcome::rolled_back))
+        && (!reports_rollback || outcome_of(failure) != call_outcome::rolled_back))
       caller->reports().report_missed(
           caller->key(), 1,
           watched->origin() + " has failed after the call had left: " + from_caf(failure).text);
@@ -127,7 +127,7 @@ private:
     auto submit = [service = module->entities().retrier(sys),
                    added = *call](const caf::error& failure) {
       if (failure && !added->caller.has_requester()
-          && failure_of(failure).effect == detail::call_outcome::rolled_back)
+          && outcome_of(failure) == call_outcome::rolled_back)
         return; // The call is undone with its turn, which is no loss.
       service_actor::post<call_retrier>(service, [added, failure](auto& retrier) {
         failure ? retrier.fail_call(*added, as_not_delivered(failure)) : retrier.add(added);

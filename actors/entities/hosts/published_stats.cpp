@@ -10,7 +10,6 @@
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/state_access.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -21,10 +20,37 @@ namespace {
 using health_values = std::map<std::string, std::uint64_t>;
 using finding_texts = std::vector<std::map<std::string, std::string>>;
 
-finding_topic topic_of(std::string_view advice) {
-  if (advice == paused_wakeups_advice)
-    return finding_topic::paused_wakeups;
-  return advice == parked_entity_advice ? finding_topic::parked_entity : finding_topic::other;
+/// In `caf.health`, beside each problem.
+constexpr const char* store_problem_key = "store_problem";
+
+// Nodes of 0.7.0 publish neither that key nor a topic, and derive both from these texts.
+
+constexpr std::string_view store_problem_tag = " has failed: ";
+
+std::string_view frozen_advice(finding_topic topic) {
+  return topic == finding_topic::paused_wakeups
+             ? "run `gossipctl wakeups resume HOST`, and unset gossip.wakeups-paused"
+         : topic == finding_topic::parked_entity
+             ? "fix the handler, and then run `gossipctl entities resume TYPE ID`"
+             : "";
+}
+
+finding_topic topic_in_texts(std::string_view what, std::string_view advice) {
+  for (const auto topic : {finding_topic::paused_wakeups, finding_topic::parked_entity})
+    if (advice == frozen_advice(topic))
+      return topic;
+  return what.starts_with("calls to ") || what.starts_with("interrupted keyed calls")
+             ? finding_topic::calls
+             : finding_topic::other;
+}
+
+finding_topic topic_in(finding_texts::value_type& texts) {
+  if (!texts.contains("topic"))
+    return topic_in_texts(texts["what"], texts["advice"]);
+  const auto* name = std::ranges::find(finding_topic_names, texts["topic"]);
+  return name == finding_topic_names.end()
+             ? finding_topic::other
+             : static_cast<finding_topic>(name - finding_topic_names.begin());
 }
 
 expected<merged_map> entries_of_type(const state_access& node, std::string_view key,
@@ -49,15 +75,26 @@ encoded_stats encode_stats(const entity_census& stats) {
   for (const auto& field : health_fields)
     if (stats.*field.value > 0)
       values.emplace(field.name, stats.*field.value);
-  return {to_bytes(stats).value_or(byte_buffer{}),
+  if (!stats.problem.empty())
+    values.emplace(store_problem_key, stats.is_store_problem ? 1 : 0);
+  auto census = stats;
+  if (stats.is_store_problem && stats.problem.find(store_problem_tag) == std::string::npos)
+    census.problem.insert(0, "the store" + std::string{store_problem_tag});
+  return {to_bytes(census).value_or(byte_buffer{}),
           values.empty() ? byte_buffer{} : to_bytes(values).value_or(byte_buffer{})};
 }
 
 expected<entity_census> decode_stats(const encoded_stats& encoded) {
   auto stats = from_bytes<entity_census>(encoded.census);
-  if (!stats || encoded.health.empty())
+  if (!stats)
     return stats;
-  const auto values = from_bytes<health_values>(encoded.health).value_or(health_values{});
+  const auto values = encoded.health.empty()
+                          ? health_values{}
+                          : from_bytes<health_values>(encoded.health).value_or(health_values{});
+  const auto source = values.find(store_problem_key);
+  stats->is_store_problem = source != values.end()
+                                ? source->second > 0
+                                : stats->problem.find(store_problem_tag) != std::string::npos;
   for (const auto& field : health_fields)
     if (const auto found = values.find(std::string{field.name}); found != values.end())
       (*stats).*field.value = found->second;
@@ -66,9 +103,7 @@ expected<entity_census> decode_stats(const encoded_stats& encoded) {
 
 problem_source problem_source_of(const entity_census& host) {
   // Loads and writes can fail while the probe works.
-  const bool names_store =
-      host.problem.find(entity_config::store_failure_infix) != std::string::npos;
-  if (host.store_failing > 0 || (host.store_failures > 0 && names_store))
+  if (host.store_failing > 0 || (host.store_failures > 0 && host.is_store_problem))
     return problem_source::store;
   return host.problem.empty() ? problem_source::none : problem_source::other;
 }
@@ -132,7 +167,10 @@ void publish_entity_findings(state_access& node, const std::string& type,
                              const std::vector<finding>& findings) {
   finding_texts texts;
   for (const auto& found : findings) {
-    texts.push_back({{"what", found.what}, {"advice", found.advice}});
+    const auto frozen = frozen_advice(found.topic);
+    texts.push_back({{"what", found.what},
+                     {"advice", frozen.empty() ? found.advice : std::string{frozen}},
+                     {"topic", std::string{to_string(found.topic)}}});
     if (!found.delivery_cause.empty())
       texts.back()["delivery_cause"] = found.delivery_cause;
     if (!found.cause.empty())
@@ -171,7 +209,7 @@ expected<std::vector<finding>> findings_in(const byte_buffer& value) {
                         text.contains("symptom"),
                         {},
                         {},
-                        topic_of(text["advice"])});
+                        topic_in(text)});
     return result;
   });
 }

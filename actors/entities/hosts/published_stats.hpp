@@ -33,13 +33,6 @@ inline constexpr std::string_view entity_reports_key = "caf.reports";
 /// The map key under `entity_reports_key`.
 inline constexpr const char* entity_report_format = "v1";
 
-/// On the wire, these stand for a `finding_topic`. The other text of a finding may quote the
-/// application.
-inline constexpr const char* paused_wakeups_advice =
-    "run `gossipctl wakeups resume HOST`, and unset gossip.wakeups-paused";
-inline constexpr const char* parked_entity_advice =
-    "fix the handler, and then run `gossipctl entities resume TYPE ID`";
-
 /// Values of `finding::cause` that `doctor` knows.
 inline constexpr const char* store_outage_cause = "store_outage";
 inline constexpr const char* store_timeout_cause = "store_unavailable";
@@ -82,7 +75,6 @@ bool publish_if_changed(state_access& node, std::string_view key, const std::str
 [[nodiscard]] expected<entity_census> decode_stats(const encoded_stats& encoded);
 
 enum class problem_source : std::uint8_t { none, store, other };
-/// Decodes `entity_census::problem`.
 [[nodiscard]] problem_source problem_source_of(const entity_census& host);
 
 /// Writes `entity_reports_key` unless this node has it.

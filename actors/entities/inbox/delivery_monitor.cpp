@@ -5,7 +5,7 @@
 
 #include "actors/entities/monitoring/delay_limits.hpp"
 #include "actors/entities/services/call_status.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
+#include "caf_gossip/base/error_tags.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"

@@ -261,8 +261,8 @@ void inbox_commands::complete(deletion& task, const expected<void>& result) {
   if (result)
     task.finish(std::move(task.pages->response()));
   else
-    task.finish(
-        fail(result.error().code, (disposal.empty() ? "" : disposal + "; ") + result.error().text));
+    task.finish(tl::unexpected<error>{
+        with_prefix(disposal.empty() ? "" : disposal + "; ", result.error())});
 }
 
 } // namespace caf_gossip::detail

@@ -242,7 +242,8 @@ expected<void> message_pages::list(const std::vector<inbox_row>& rows) {
         row.age_ms, row.attempts, row.last_error, row.payload.size()});
     if (row.key == call_queue_key() && is_request(row.payload))
       message.idempotency_key = key_of_call(row.id, row.sender);
-    message.kind = durable_kind(row.payload);
+    message.kind =
+        kind_of(row.payload) == message_kind::report ? "report" : durable_kind(row.payload);
     if (const auto request = decode_request(row.payload))
       message.context = reminder_to_json(system_, request->context).value_or("");
     if (auto content = durable_to_json(system_, row.payload); !content)

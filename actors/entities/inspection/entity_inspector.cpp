@@ -41,10 +41,10 @@ namespace {
 constexpr std::chrono::milliseconds inspection_retry{50};
 
 error host_error(const node_id& host, const caf::error& failure) {
-  const auto reason = from_caf(failure);
-  return {reason.code, "host " + in_quotes(host)
-                           + (failure == caf::sec::request_timeout ? " did not respond in time"
-                                                                   : ": " + reason.text)};
+  const auto subject = "host " + in_quotes(host);
+  return failure == caf::sec::request_timeout
+             ? error{errc::timeout, subject + " did not respond in time"}
+             : detail::with_prefix(subject + ": ", from_caf(failure));
 }
 
 /// Did the host itself reject the request? Other errors come from a host that is leaving or gone.
@@ -90,7 +90,7 @@ private:
     time_point deadline;
 
     void reject(const error& reason) {
-      promise.deliver(to_caf({reason.code, "cannot " + task + ": " + reason.text}));
+      promise.deliver(to_caf(detail::with_prefix("cannot " + task + ": ", reason)));
     }
   };
 

@@ -8,7 +8,6 @@
 
 #include "actors/entities/monitoring/region_reports.hpp"
 #include "actors/entities/tracing/trace_scope.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -214,7 +213,7 @@ bool entity_faults::is_holding() {
 
 std::string entity_faults::describe(std::string_view text,
                                     const compat::message_signature* message) const {
-  return without_controls(detail::untagged(text))
+  return without_controls(text)
          + (message ? "; message " + printable(compat::to_text(system_, *message)) : "");
 }
 
@@ -285,15 +284,18 @@ void entity_faults::add_notices(const host_notices& notices, std::vector<finding
   result.insert(result.end(), notices.delivery.begin(), notices.delivery.end());
   const auto& parked = notices.parked;
   for (const auto& entity : std::span{parked}.first(std::min(parked.size(), named_max)))
-    result.push_back(
-        {"entity " + reports_.printed_id(entity.key) + " is parked: " + printable(entity.reason),
-         parked_entity_advice});
+    result.push_back({.what = "entity " + reports_.printed_id(entity.key)
+                              + " is parked: " + printable(entity.reason),
+                      .advice = "fix the handler, and then run `gossipctl entities resume TYPE ID`",
+                      .topic = finding_topic::parked_entity});
   if (parked.size() > named_max)
     result.push_back({std::to_string(parked.size() - named_max) + " more entities are parked",
                       "list them with `gossipctl entities parked`"});
   if (notices.are_wakeups_paused)
-    result.push_back({"wakeups are paused: no reminder fires, and no entity is reactivated",
-                      paused_wakeups_advice});
+    result.push_back(
+        {.what = "wakeups are paused: no reminder fires, and no entity is reactivated",
+         .advice = "run `gossipctl wakeups resume HOST`, and unset gossip.wakeups-paused",
+         .topic = finding_topic::paused_wakeups});
   if (!notices.rival_cluster.empty())
     result.push_back({"a second cluster uses the same database: " + printable(notices.rival_cluster)
                           + "; " + (notices.has_claim ? "this" : "that")

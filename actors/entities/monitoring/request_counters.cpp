@@ -1,6 +1,5 @@
 #include "actors/entities/monitoring/request_counters.hpp"
 
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/calls/retry_schedule.hpp"
 
 namespace caf_gossip {
@@ -30,14 +29,14 @@ bool is_shed(request_failure kind) {
 } // namespace
 
 request_failure failure_kind_of(const error& failure) {
-  using detail::failure_cause;
-  switch (detail::decode_failure(failure).cause) {
+  switch (failure.cause) {
     case failure_cause::store:
       return request_failure::store_unavailable;
     case failure_cause::conflict:
       return request_failure::write_conflict;
     case failure_cause::handler:
     case failure_cause::unreadable:
+    case failure_cause::unknown_message:
       return request_failure::handler_failed;
     case failure_cause::application:
       return request_failure::application_error;
@@ -48,6 +47,8 @@ request_failure failure_kind_of(const error& failure) {
     case failure_cause::none:
     case failure_cause::receiver_exit:
     case failure_cause::key_mismatch:
+    case failure_cause::deferred:
+    case failure_cause::in_progress:
       break;
   }
   return failure.code == errc::limit_reached ? request_failure::overloaded

@@ -39,7 +39,7 @@ void shard_region::receive(const member_ref& from, const detail::entity_notice& 
 
 void shard_region::run(entity_action::replay& action, const action_context& context) {
   const bool is_deferred =
-      !action.response && action.response.error() == detail::response_deferred();
+      !action.response && action.response.error().cause == failure_cause::deferred;
   trace_replay(*this, *action.request);
   answer_request(static_cast<entity_envelope&>(*action.request).element(), nullptr,
                  is_deferred ? caf::make_message(to_caf(action.response.error()))

@@ -106,6 +106,7 @@ entity_config entity_config_for(const config& node, const std::string& name,
   result.store = conditional != nullptr ? store_kind::conditional : store_kind::unconditional;
   result.has_groups = traits.transactional != nullptr;
   result.store_name = conditional != nullptr ? conditional->description() : "the custom store";
+  result.has_failover = conditional != nullptr && conditional->has_failover();
   if (options.save_after)
     result.save_after = clamp_limit(*options.save_after);
   else // Replicas could only save a load.
@@ -475,7 +476,7 @@ void shard_region::shed(const std::string& key, const caf::mailbox_element& mess
   const auto signature = compat::signature_of(message.content());
   monitor_.count_failure(kind, key, reason.text, &signature);
   const detail::trace_scope untraced{{}}; // The requester may send for other requests.
-  wire().give_up(message, to_caf({reason.code, reports_.label(key) + reason.text}));
+  wire().give_up(message, to_caf(detail::with_prefix(reports_.label(key), reason)));
 }
 
 // -- queries --------------------------------------------------------------------------------------
@@ -668,9 +669,8 @@ void shard_region::run(entity_action::reject& action, const action_context&) {
                            action.message.header.key, action.reason.text, nullptr);
   }
   trace_rejection(*this, action.message, action.reason);
-  wire().give_up(
-      *for_region(std::move(action.message)),
-      to_caf({action.reason.code, detail::type_text(name_) + ": " + action.reason.text}));
+  wire().give_up(*for_region(std::move(action.message)),
+                 to_caf(detail::with_prefix(detail::type_text(name_) + ": ", action.reason)));
 }
 
 // -- actions: activations -------------------------------------------------------------------------

@@ -103,7 +103,7 @@ expected<std::string> encode_response(caf::actor_system& sys, const caf::message
         .map_error([](const error& failure) {
           return error{failure.code, "the response cannot be stored: " + failure.text};
         });
-  const auto failure = as_delivered(response).get_as<caf::error>(0);
+  const auto failure = to_tagged(as_delivered(response).get_as<caf::error>(0));
   const auto [code, category] = compat::number_of(failure);
   const auto number = caf::make_message(code, category);
   if (!failure || failure.context().empty())
@@ -145,9 +145,9 @@ caf::message decode_response(caf::actor_system& sys, std::string_view bytes) {
   if (bytes.front() != detail::payload_prefix::error || values->size() < 2
       || !values->match_element<std::uint8_t>(0) || !values->match_element<std::uint64_t>(1))
     return std::move(*values);
-  return caf::make_message(
+  return caf::make_message(from_external(
       compat::error_of({values->get_as<std::uint8_t>(0), values->get_as<std::uint64_t>(1)},
-                       decode_after_prefix(sys, bytes, 2).value_or(caf::message{})));
+                       decode_after_prefix(sys, bytes, 2).value_or(caf::message{}))));
 }
 
 expected<std::string> encode_durable(caf::actor_system& sys, const caf::message& content) {

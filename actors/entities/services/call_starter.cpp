@@ -45,11 +45,11 @@ class attempt_span {
 public:
   explicit attempt_span(entity_span span) : span_(std::move(span)) {}
 
-  void finish(const std::optional<error>& failure) {
+  void finish(const std::optional<error>& failure, bool is_exception = false) {
     if (is_finished_.exchange(true))
       return;
     if (failure)
-      span_.fail(*failure);
+      span_.fail(*failure, is_exception);
     span_.finish();
   }
 
@@ -113,8 +113,12 @@ void on_provider_response(const running_attempt& attempt, const caf::message& re
   if (failure == caf::sec::request_receiver_down)
     return attempt.finish(outcome_kind::failure,
                           "the service's actor has terminated, or is unreachable");
-  if (failure == errc::entity_failed || failure == caf::sec::runtime_error)
+  if (failure == errc::entity_failed || failure == caf::sec::runtime_error) {
     region->monitor().log_exception(attempt.call.queue, from_caf(failure).text);
+    if (attempt.span) // The provider may also have passed on the error of an entity, with its id.
+      attempt.span->finish(from_caf(failure), failure == errc::entity_failed
+                                                  || cause_of(failure) != errc::entity_failed);
+  }
   if (failure && !refusal_in(failure))
     return attempt.finish(outcome_kind::failure, from_caf(failure).text, from_caf(failure).code);
   if (auto encoded = encode_outcome(region->system(), response))

@@ -6,7 +6,7 @@
 
 #include "actors/entities/ids/id_text.hpp"
 #include "actors/entities/monitoring/delay_limits.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
+#include "caf_gossip/base/error_tags.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -51,6 +51,7 @@ std::optional<finding> queue_finding(const queue_status& queue) {
   const auto oldest = "; the oldest is call " + std::to_string(calls.oldest_position);
   const auto target = queue.kind + " " + in_quotes(queue.name);
   finding found{queue.name.empty() ? "interrupted keyed calls" : "calls to " + target, {}, target};
+  found.topic = finding_topic::calls;
   // A provider's errors do not come from the store.
   found.is_symptom = queue.kind != "service" || (calls.oldest_error.empty() && calls.overdue == 0);
   if (!calls.oldest_error.empty() && (age >= long_delay || calls.oldest_sent_at == 0)) {

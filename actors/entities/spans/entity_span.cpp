@@ -88,18 +88,13 @@ void entity_span::set_attribute(const char* key, span_value value) const {
 }
 
 /// The library's texts name entities, so by default only the text of an exception is exported.
-void entity_span::fail(const error& failure) const {
+void entity_span::fail(const error& failure, bool is_exception) const {
   if (!recording_ || recording_->record.error)
     return;
   auto& text = recording_->record.error.emplace(to_string(failure.code));
   set_attribute("error.type", text);
-  if (recording_->tracer->records_entity_ids())
+  if (is_exception || recording_->tracer->records_entity_ids())
     text = failure.text;
-  else if (const auto exception = failure.text.rfind("thrown: "); exception != std::string::npos)
-    text = failure.text.substr(exception);
-  else if (const auto unhandled = failure.text.rfind("unhandled exception of "); // CAF 1.x
-           unhandled != std::string::npos)
-    text = failure.text.substr(unhandled);
 }
 
 void entity_span::finish(time_point end) const {

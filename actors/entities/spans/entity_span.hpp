@@ -35,7 +35,7 @@ public:
   void append_to_name(const std::string& text) const;
   void set_attribute(const char* key, span_value value) const;
   /// The first failure counts.
-  void fail(const error& failure) const;
+  void fail(const error& failure, bool is_exception = false) const;
   void finish(time_point end = never) const;
 
   /// Returns a span with the same subject and attributes.

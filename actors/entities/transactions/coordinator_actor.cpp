@@ -10,10 +10,8 @@
 #include "actors/cluster/time/virtual_time.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
-#include "caf_gossip/entities/storage/failover_mark.hpp"
 #include "seam/messages.hpp"
 
 namespace caf_gossip {
@@ -108,11 +106,10 @@ void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& 
     call->start_span(detail::decode_context(request.get_as<std::string>(is_durable ? 2 : 1)));
   // An excluded host may have another database than the owners.
   if (!std::ranges::all_of(transaction->regions, &shard_region::is_admitted))
-    call->reject(
-        detail::encode_failure(
-            errc::invalid_state, detail::failure_cause::store,
-            "its coordinator does not host all its entity types now; see gossipctl entities"),
-        false, context());
+    call->reject({errc::invalid_state,
+                  "its coordinator does not host all its entity types now; see gossipctl entities",
+                  failure_cause::store},
+                 false, context());
   else if (const auto decoded = call->decode(request.get_as<keyed_request>(0), is_durable);
            !decoded)
     call->reject(decoded.error(), false, context());
@@ -180,14 +177,9 @@ void coordinator_actor::complete(detail::transaction_response& outcome) {
                     + "it is busy or migrating, or its owner "
                     + in_quotes(region.owner(outcome.late->key).value_or("")) + " is unreachable";
   }
-  // A late participant may wait for the store too, even if this host's calls succeed. The core does
-  // not know the store's name.
-  const auto& store = types_.begin()->second.region->config().store_name;
-  const bool may_wait_for_store =
-      outcome.late || detail::decode_failure(failure).cause == detail::failure_cause::store;
-  if (may_wait_for_store && detail::has_failover_mark(store)
-      && !detail::has_failover_mark(failure.text))
-    failure.text.insert(0, store + ": ");
+  // A late participant may wait for the store too, even if this host's calls succeed.
+  failure.awaits_failover = (outcome.late || failure.cause == failure_cause::store)
+                            && types_.begin()->second.region->config().has_failover;
   call.reject(failure, outcome.is_in_doubt, context());
 }
 

@@ -85,8 +85,8 @@ public:
   }
 
   [[nodiscard]] const expected<void>& all_sent() const { return all_sent_; }
-  [[nodiscard]] tl::unexpected<error>
-  blame(const error& failure, detail::failure_cause cause = detail::failure_cause::none) const {
+  [[nodiscard]] tl::unexpected<error> blame(const error& failure,
+                                            failure_cause cause = failure_cause::handler) const {
     return detail::fail_with(errc::entity_failed, cause,
                              region_.reports().label(key_) + failure.text);
   }
@@ -105,8 +105,7 @@ private:
 };
 
 auto unreadable_arguments(std::string text) {
-  return detail::fail_with(errc::invalid_argument, detail::failure_cause::unreadable,
-                           std::move(text));
+  return detail::fail_with(errc::invalid_argument, failure_cause::unreadable, std::move(text));
 }
 
 } // namespace
@@ -139,10 +138,12 @@ void transaction_request::finish_span(const error* failure) const {
 
 expected<void> transaction_request::decode(const keyed_request& request, bool is_durable) {
   auto arguments = load_stored_values(system(), request.message, 0);
-  if (!arguments) // Callers of all releases try another coordinator after this code.
-    return unreadable_arguments(
-        arguments.error().text
-        + (arguments.error().code == errc::wrong_interface ? detail::rollout_hint : ""));
+  // Callers of all releases try another coordinator after this code.
+  if (!arguments && arguments.error().code == errc::wrong_interface)
+    return detail::fail_with(errc::invalid_argument, failure_cause::unknown_message,
+                             arguments.error().text + detail::rollout_hint);
+  if (!arguments)
+    return unreadable_arguments(arguments.error().text);
   arguments_ = std::move(*arguments);
   const auto ids = transaction_->definition.ids_in(arguments_);
   if (!ids)
@@ -217,16 +218,15 @@ transaction_request::call_function(std::vector<detail::participant_copy*>& bound
   run_end_ = monitor.now();
   monitor.end_turn(probe, sample, run_end_);
   if (thrown)
-    run_span.fail({errc::entity_failed, "thrown: " + *thrown});
+    run_span.fail({errc::entity_failed, "thrown: " + *thrown}, true);
   run_span.finish();
   refusal_.reset();
   if (thrown)
-    return detail::fail_with(errc::entity_failed, detail::failure_cause::none,
-                             "its function has thrown: " + *thrown);
+    return fail(errc::entity_failed, "its function has thrown: " + *thrown);
   if (!result.match_elements<caf::error>())
     return result;
   refusal_ = from_caf(result.get_as<caf::error>(0)).text;
-  return caf::make_message(as_own_error(result.get_as<caf::error>(0)));
+  return caf::make_message(as_passed_on(result.get_as<caf::error>(0)));
 }
 
 expected<detail::transaction_output>
@@ -236,7 +236,7 @@ transaction_request::run(std::span<const std::optional<entity_record>> records) 
   for (std::size_t index = 0; index < records.size(); ++index) {
     auto& copy = copies.emplace_back(*regions_[index], participants[index].key);
     if (const auto loaded = copy.load(records[index]); !loaded)
-      return copy.blame(loaded.error(), detail::failure_cause::unreadable);
+      return copy.blame(loaded.error(), failure_cause::unreadable);
   }
   std::vector<detail::participant_copy*> bound;
   bound.reserve(positions_.size());
@@ -282,15 +282,16 @@ void transaction_request::respond(expected<std::string> response, detail::execut
 
 void transaction_request::reject(const error& failure, bool is_in_doubt,
                                  detail::execution_unit* ctx) {
-  const auto text = "transaction " + in_quotes(transaction_->name) + ": " + failure.text;
+  const auto reason =
+      detail::with_prefix("transaction " + in_quotes(transaction_->name) + ": ", failure);
   finish_span(&failure);
   const detail::trace_scope scope{span_.context()}; // For the log.
   if (!participants.empty() && failure.code != errc::invalid_argument)
     regions_.front()->monitor().count_failure(
-        attempt_failure_kind_of(failure, static_cast<bool>(queued)), participants.front().key, text,
-        nullptr);
+        attempt_failure_kind_of(failure, static_cast<bool>(queued)), participants.front().key,
+        reason.text, nullptr);
   // Only an error that is retried leaves the caller in doubt.
-  caller_->fail(to_caf({is_in_doubt ? errc::timeout : failure.code, text}),
+  caller_->fail(to_caf(is_in_doubt ? detail::as_in_doubt(reason) : reason),
                 is_in_doubt || failure.code == errc::entity_failed, ctx);
 }
 

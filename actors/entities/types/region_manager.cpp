@@ -252,8 +252,10 @@ void region_manager::publish_stats() {
   auto probe = region_->storage().status();
   update_fitness(probe.failure);
   auto stats = region_->stats();
-  if (admission_ && !admission_->problem().empty())
+  if (admission_ && !admission_->problem().empty()) {
     stats.problem = admission_->problem();
+    stats.is_store_problem = false;
+  }
   stats.refused += inspection_->rejected();
   const bool is_store_slow =
       region_->store().monitor().add_to(stats, std::chrono::steady_clock::now());

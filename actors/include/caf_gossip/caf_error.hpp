@@ -17,7 +17,7 @@ CAF_ERROR_CODE_ENUM(caf_gossip::errc, "gossip")
 
 namespace caf_gossip {
 
-/// Returns a CAF error of the category "gossip" with the text as context.
+/// Returns a CAF error of the category "gossip" whose context has the text and the other fields.
 [[nodiscard]] caf::error to_caf(const error& what);
 
 /// Returns our view of any CAF error: ours as they were, CAF's own timeouts as `timeout`, dead

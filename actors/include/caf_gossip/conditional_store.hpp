@@ -33,6 +33,10 @@ public:
   /// Names the database in logs and errors, for example "SQLite file users.db". Must not block.
   [[nodiscard]] virtual std::string description() const = 0;
 
+  /// True if a standby server takes over after a failure. Keyed requests then outlast an outage for
+  /// longer.
+  [[nodiscard]] virtual bool has_failover() const { return false; }
+
   /// Returns the rows of these keys as written; `stored_state{}` for a key that was never written.
   virtual expected<std::vector<stored_state>> load_rows(const std::string& type,
                                                         std::span<const std::string> keys) = 0;

@@ -54,8 +54,8 @@ struct listed_message {
   /// A JSON array of its values. If it is empty, `content_problem` says why.
   std::string content{};
   std::string content_problem{};
-  /// "message", "event", "returned", "request", "withdrawal", "response" or "refusal". The last two
-  /// have the values that the caller's handler gets.
+  /// "message", "event", "returned", "request", "withdrawal", "report" (of interrupted work),
+  /// "response" or "refusal". The last two have the values that the caller's handler gets.
   std::string kind{};
   /// Of a request, like `content`.
   std::string context{};

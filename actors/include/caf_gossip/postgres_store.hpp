@@ -57,6 +57,8 @@ public:
 
   [[nodiscard]] std::string identity() const override;
   [[nodiscard]] std::string description() const override;
+  /// True if the connection string names several servers.
+  [[nodiscard]] bool has_failover() const override;
 
   expected<std::vector<stored_state>> load_rows(const std::string& type,
                                                 std::span<const std::string> keys) override;

@@ -46,7 +46,7 @@ std::shared_ptr<net::letter_network> make_letters(const letters_context& with) {
   how.waiting_bytes_max = cfg.network_bytes_max / 4;
   if (cfg.security_keyring_file.empty() && !with.keys)
     how.features |= wire::link_hello::tls_only;
-  how.features |= wire::detail::compact_feature;
+  how.features |= wire::detail::compact_feature | wire::link_hello::error_fields;
   configure_threads(with.system, cfg, how);
   return net::make_letter_network(with.network, std::move(how));
 }

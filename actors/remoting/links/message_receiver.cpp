@@ -21,6 +21,7 @@
 #include "caf_gossip/caf_error.hpp"
 #include "seam/clock.hpp"
 #include "seam/mailbox.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip {
 
@@ -64,11 +65,13 @@ caf::error message_receiver::deliver(const wire::letter& envelope, peer_connecti
     return {};
   }
   // The requester has to learn that the response is unreadable.
-  if (!message)
-    message = caf::make_message(message.error());
+  const bool is_error = !message || compat::holds_only<caf::error>(*message);
+  if (is_error)
+    message = caf::make_message(message ? from_external(message->get_as<caf::error>(0))
+                                        : message.error());
   auto& content = *message;
   // An actor that responds has seen the request, even if it passes on the error of another one.
-  if (request && id.is_response() && (envelope.sender != 0 || request->may_be_seen))
+  if (is_error && request && id.is_response() && (envelope.sender != 0 || request->may_be_seen))
     content = as_delivered(std::move(content));
   const response_origin source{content, envelope.sender != 0};
   // The result for a one-way message is a response only on the wire.

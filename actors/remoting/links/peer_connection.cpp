@@ -25,10 +25,10 @@
 #include "actors/remoting/links/remoting.hpp"
 #include "actors/remoting/messages/type_ids.hpp"
 #include "actors/remoting/relay/relay_frame.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"
 #include "seam/runtime.hpp"
+#include "seam/type_tests.hpp"
 
 namespace caf_gossip {
 
@@ -70,6 +70,12 @@ void send_signal(net::letter_stream& stream, wire::letter signal, std::vector<ch
   signal.is_notice = true;
   if (stream.send(signal, content).value_or(false))
     stream.flush();
+}
+
+caf::message error_for(const net::letter_stream& stream, const caf::mailbox_element& message) {
+  const auto& failure = message.content().get_as<caf::error>(0);
+  return caf::make_message(stream.has_error_fields() ? with_explicit_fields(failure)
+                                                     : to_tagged(failure));
 }
 
 /// A message that is too long with its trace context travels without it. `counters` is null if the
@@ -183,7 +189,10 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
   auto& content = scratch.bytes();
   wire::letter envelope{wire::letter_kind::message, target};
   if (const auto failure =
-          encode_to_fit(*wire_, message, content, envelope.category, &wire_->counters()))
+          stream && compat::holds_only<caf::error>(message.content())
+              ? wire_->codec().encode_checked(error_for(*stream, message), content,
+                                              envelope.category)
+              : encode_to_fit(*wire_, message, content, envelope.category, &wire_->counters()))
     return reject(target, message, failure);
   const auto number = track_request(target, message);
   if (!number)
@@ -313,7 +322,8 @@ void peer_connection::write(wire::letter signal, std::vector<char> content) {
 void peer_connection::write_failure(std::uint64_t requester, caf::message_id response,
                                     const caf::error& reason) {
   std::vector<char> content;
-  (void)wire_->encode(caf::make_message(reason), content);
+  // Each release reads the tags, and the connection may not exist yet.
+  (void)wire_->encode(caf::make_message(to_tagged(reason)), content);
   wire::letter envelope{wire::letter_kind::message, requester};
   envelope.message_id = response.integer_value();
   std::unique_lock guard{mutex_};
@@ -747,9 +757,10 @@ void peer_connection::on_exit(std::uint64_t number, const caf::error& reason) {
       reason == caf::exit_reason::unknown && proxy && !remote_proxy::of(proxy).was_used();
   if (reason && !is_echo && in_flight_ > 0)
     fail(wire_->requests().take_all(this, number),
-         caf::make_error(
-             caf::sec::request_receiver_down,
-             detail::encode_failure(errc::not_started, detail::failure_cause::receiver_exit).text));
+         to_caf(caf::sec::request_receiver_down,
+                {errc::not_started,
+                 "the actor terminated before it responded; it may have received the request",
+                 failure_cause::receiver_exit}));
   if (!proxy)
     return;
   remote_proxy::of(proxy).kill_proxy(nullptr, reason);

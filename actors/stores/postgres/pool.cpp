@@ -7,7 +7,6 @@
 
 #include "actors/stores/postgres/connection/pooler_probe.hpp"
 #include "actors/stores/postgres/statements/schema.hpp"
-#include "caf_gossip/entities/storage/failover_mark.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -290,8 +289,11 @@ const char* pool::preamble_for(const connection& database) const {
 }
 
 std::string pool::description() const {
-  const auto& target = connector_.target();
-  return target.description().append(target.servers.size() > 1 ? detail::failover_mark : "");
+  return connector_.target().description();
+}
+
+bool pool::has_failover() const {
+  return connector_.target().servers.size() > 1;
 }
 
 error pool::to_error(const failure& cause) const {

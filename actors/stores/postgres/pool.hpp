@@ -93,8 +93,8 @@ public:
   [[nodiscard]] hold_sweep& holds() { return holds_; }
   [[nodiscard]] schema_warnings& warnings() { return warnings_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
-  /// Ends with `detail::failover_mark` if the connection string names several servers.
   [[nodiscard]] std::string description() const;
+  [[nodiscard]] bool has_failover() const;
   [[nodiscard]] replication_horizon& horizon() { return horizon_; }
   [[nodiscard]] detail::json_renderers& renderers() { return renderers_; }
 

@@ -44,6 +44,10 @@ std::string postgres_store::description() const {
   return pool_->description();
 }
 
+bool postgres_store::has_failover() const {
+  return pool_->has_failover();
+}
+
 expected<std::vector<stored_state>> postgres_store::load_rows(const std::string& type,
                                                               std::span<const std::string> keys) {
   return detail::load_rows_of(*this, {type, keys});

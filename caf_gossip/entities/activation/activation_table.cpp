@@ -6,7 +6,6 @@
 #include <iterator>
 #include <utility>
 
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"
 
 namespace caf_gossip::detail {
@@ -43,7 +42,10 @@ activation_table::acquire(shard_id shard, const std::string& key, work_kind kind
     return target;
   const auto access = filter_->access_to(key);
   if (access == crash_guard::access::reject)
-    return encode_failure(errc::invalid_state, failure_cause::parked);
+    return error{errc::invalid_state,
+                 "the entity is parked, because its host has crashed during its reactivation; see "
+                 "gossipctl doctor",
+                 failure_cause::parked};
   if (access == crash_guard::access::buffer)
     return block(shard, key, kind, blocked_by::factory);
   if (kind == work_kind::suspect && target->suspension == suspension_state::suspended)

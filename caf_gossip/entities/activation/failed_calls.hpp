@@ -12,7 +12,7 @@
 #include <string>
 #include <utility>
 
-#include "caf_gossip/base/failure_cause.hpp"
+#include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/calls/receipt_table.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
 
@@ -45,11 +45,11 @@ public:
       if (next == step::wait && lane_.deadline() > limit)
         break;
       if (next == step::replay)
-        failure = encode_failure(errc::timeout, failure_cause::conflict,
-                                 "the key has a receipt, but a turn has failed: " + failure.text);
+        failure = {errc::timeout, "the key has a receipt, but a turn has failed: " + failure.text,
+                   failure_cause::conflict};
       else if (next != step::run)
-        failure = encode_failure(errc::timeout, failure_cause::store,
-                                 "cannot read the receipt after a failed turn: " + failure.text);
+        failure = {errc::timeout, "cannot read the receipt after a failed turn: " + failure.text,
+                   failure_cause::store};
       gate.release(shard, lane_, lane_.first_position(), failure);
     }
     assert(calls_.empty() == lane_.empty());

@@ -5,8 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "caf_gossip/base/failure_cause.hpp"
-
 namespace caf_gossip::detail {
 
 namespace {
@@ -38,10 +36,9 @@ std::optional<error> message_buffer::overflow_of(shard_id shard, std::size_t byt
   else
     return std::nullopt;
   const auto cause = storage_.problem();
-  return encode_failure(errc::limit_reached,
-                        cause.empty() ? failure_cause::none : failure_cause::store,
-                        waiting + " are already buffered at the entity's owner"
-                            + (cause.empty() ? "" : ": " + cause));
+  waiting += " are already buffered at the entity's owner";
+  return cause.empty() ? error{errc::limit_reached, waiting}
+                       : config_.store_error(errc::limit_reached, waiting + ": " + cause);
 }
 
 std::size_t message_buffer::buffered_one_way() const {
@@ -249,18 +246,18 @@ time_point message_buffer::expire_messages(shard_id shard, time_point now) {
       return false;
     }
     const auto found = activations.find(entry.message.header.key);
-    std::string reason = "the entity has not migrated in time: a member does not respond, or an "
-                         "entity of its shard is still busy";
+    error reason{errc::timeout,
+                 "the entity has not migrated in time: a member does not respond, or an "
+                 "entity of its shard is still busy"};
     if (found != activations.end() && found->second->is == activation_phase::loading)
-      reason = encode_failure(errc::timeout, failure_cause::store,
-                              "the entity was not loaded in time: " + storage_.delay_cause())
-                   .text;
+      reason = config_.store_error(errc::timeout,
+                                   "the entity was not loaded in time: " + storage_.delay_cause());
     else if (placement_.is_running(shard))
-      reason = "the entity was not activated in time: it waits for an entity that does not "
-               "terminate, or does not load";
+      reason.text = "the entity was not activated in time: it waits for an entity that does not "
+                    "terminate, or does not load";
     else
-      reason = expiry_reason(std::move(reason));
-    reject(std::move(entry.message), {errc::timeout, std::move(reason)});
+      reason.text = expiry_reason(std::move(reason.text));
+    reject(std::move(entry.message), std::move(reason));
     return true;
   });
   return next;

@@ -7,8 +7,6 @@
 #include <utility>
 #include <variant>
 
-#include "caf_gossip/base/failure_cause.hpp"
-
 namespace caf_gossip::detail {
 
 shard_host::shard_host(const entity_config& config, shard_placement& placement,
@@ -102,10 +100,10 @@ receipt_table::step shard_host::admit_call(shard_id shard, entity_message& messa
   }
   auto [next, response] = inboxes_.receipts().admit(key, call);
   // The earlier request may wait for the store, which the caller has to know to await a failover.
-  if (next == step::reject && response.error() == call_in_progress())
+  if (next == step::reject && response.error().cause == failure_cause::in_progress)
     if (const auto problem = storage_.problem(); !problem.empty())
-      response = fail_with(errc::invalid_state, failure_cause::store,
-                           response.error().text + ": " + problem);
+      response = tl::unexpected<error>{
+          config_.store_error(errc::invalid_state, response.error().text + ": " + problem)};
   if (next == step::reject)
     buffer_.reject(std::move(message), std::move(response.error()));
   else if (next == step::replay)
@@ -264,8 +262,8 @@ void shard_host::apply(storage_progress progress, time_point now) {
     buffer_.take_if(shard, [&](entity_message& message) {
       const bool is_affected = message.header.key == key;
       if (is_affected)
-        buffer_.reject(std::move(message), encode_failure(state.error().code, failure_cause::store,
-                                                          state.error().text));
+        buffer_.reject(std::move(message),
+                       config_.store_error(state.error().code, state.error().text));
       return is_affected;
     });
     remove(table_.find(key), now);

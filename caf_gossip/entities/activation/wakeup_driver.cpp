@@ -401,6 +401,7 @@ time_point wakeup_driver::next_wakeup(duration horizon) const {
 void wakeup_driver::add_to(entity_census& stats) const {
   stats.overdue_reminders = wakeups_.overdue(wall(last_tick_));
   stats.problem = poller_.problem();
+  stats.is_store_problem = !stats.problem.empty();
 }
 
 } // namespace caf_gossip::detail

@@ -2,7 +2,6 @@
 
 #include <cassert>
 
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/open_calls.hpp"
 
 namespace caf_gossip::detail {
@@ -63,8 +62,8 @@ std::vector<std::string> receipt_table::finish(const expected<effect_rows>& rows
       continue;
     auto& current = calls_.at({keys.emplace_back(in_flight_[index].key), call->id}).current;
     if (!rows)
-      current = {step::reject, fail_with(rows.error().code, failure_cause::store,
-                                         config_.store_failure(rows.error().text))};
+      current = {step::reject, tl::unexpected<error>{config_.store_error(
+                                   rows.error().code, config_.store_failure(rows.error().text))}};
     else if (const auto& receipt = rows->receipts[index])
       current = verdict_for_receipt(*call, *receipt);
     else

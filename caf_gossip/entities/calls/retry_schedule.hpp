@@ -7,10 +7,7 @@
 #include <optional>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/entities/keyed_call.hpp"
-#include "caf_gossip/entities/storage/failover_mark.hpp"
 
 namespace caf_gossip::detail {
 
@@ -28,9 +25,9 @@ enum class attempt_failure : std::uint8_t {
 
 /// For the error of a host or a coordinator.
 [[nodiscard]] inline attempt_failure classify_failure(const error& reason) {
-  if (reason == response_deferred())
+  const auto cause = reason.cause;
+  if (cause == failure_cause::deferred)
     return attempt_failure::awaits_reply;
-  const auto cause = decode_failure(reason).cause;
   if (cause == failure_cause::handler || cause == failure_cause::parked
       || cause == failure_cause::unreadable || cause == failure_cause::application
       || reason.code == errc::invalid_argument)
@@ -65,7 +62,7 @@ public:
   /// For the error of any attempt, before `failed`. The later deadline also holds after the
   /// failover, while the hosts catch up.
   void note_error(const error& reason) {
-    if (failover_deadline_ && has_failover_mark(reason.text))
+    if (failover_deadline_ && reason.awaits_failover)
       deadline_ = std::max(deadline_, *failover_deadline_);
   }
 

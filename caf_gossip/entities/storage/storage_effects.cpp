@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
 
 namespace caf_gossip {
@@ -41,8 +40,8 @@ expected<void> storage_queue::admit_effects(shard_id shard, const std::string& k
                            && found->second.effects->bytes >= detail::turn_effects::bytes_max;
   if (!is_row_full && effect_bytes_ < effect_bytes_max)
     return {};
-  return detail::fail_with(errc::limit_reached, detail::failure_cause::store,
-                           "too many receipts and durable messages wait: " + delay_cause());
+  return tl::unexpected<error>{config_.store_error(
+      errc::limit_reached, "too many receipts and durable messages wait: " + delay_cause())};
 }
 
 void storage_queue::take_group(row_entry& entry, detail::write_request& request, time_point now) {

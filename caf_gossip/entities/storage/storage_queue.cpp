@@ -5,7 +5,6 @@
 #include <iterator>
 #include <variant>
 
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 
 namespace caf_gossip {
@@ -241,11 +240,11 @@ time_point storage_queue::expire_responses(shard_id shard, time_point limit, tim
   auto next = never;
   if (!config_.has_store() || !gate_.holds(shard))
     return next;
-  const bool is_revoked = placement_.is_revoked(shard);
-  const auto failure = detail::encode_failure(
-      errc::timeout, is_revoked ? detail::failure_cause::conflict : detail::failure_cause::store,
-      "the request was processed, but the store has not confirmed it: "
-          + (is_revoked ? "this node no longer owns the entity" : delay_cause()));
+  const std::string text = "the request was processed, but the store has not confirmed it: ";
+  const auto failure = placement_.is_revoked(shard)
+                           ? error{errc::timeout, text + "this node no longer owns the entity",
+                                   failure_cause::conflict}
+                           : config_.store_error(errc::timeout, text + delay_cause());
   auto& rows = shards_[shard].rows;
   for (auto position = rows.begin(); position != rows.end();) {
     auto& entry = *position++; // `reschedule` may erase it
@@ -579,9 +578,10 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
         key});
   }
   discard(entry,
-          detail::encode_failure(errc::invalid_state, detail::failure_cause::conflict,
-                                 "the request was processed, but " + cause + " the entity in "
-                                     + config_.store_name + "; the entity reloads its state"),
+          {errc::invalid_state,
+           "the request was processed, but " + cause + " the entity in " + config_.store_name
+               + "; the entity reloads its state",
+           failure_cause::conflict},
           progress);
 }
 

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 
 namespace caf_gossip::detail {
@@ -80,12 +79,13 @@ public:
   void note_unreachable() { failures_.insert(chosen_); }
   /// Returns true if the chosen member has turned out to be unable.
   bool note_error(const error& reason) {
-    const auto cause = decode_failure(reason).cause;
-    if (cause == failure_cause::store) // Another member may reach the store.
+    if (reason.cause == failure_cause::store) // Another member may reach the store.
       note_unreachable();
-    if (cause == failure_cause::unreadable)
+    const bool is_unable =
+        reason.cause == failure_cause::unreadable || reason.cause == failure_cause::unknown_message;
+    if (is_unable)
       unable_.insert(chosen_);
-    return cause == failure_cause::unreadable;
+    return is_unable;
   }
 
 private:

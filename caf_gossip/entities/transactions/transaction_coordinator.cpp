@@ -406,11 +406,12 @@ void transaction_coordinator::loaded(expected<transaction_rows> rows, time_point
   assert(phase_ == round_phase::loading && (!rows || rows->rows.size() == loading_.size()));
   if (!rows) {
     pace_.note_failure();
-    const auto& [code, text] = rows.error();
+    const auto& failure = rows.error();
     for (auto& entry : round_)
       entry.batch_size_max = round_.size() / 2;
     if (round_.size() == 1)
-      respond(round_, round_.begin(), fail_with(code, failure_cause::store, text), false);
+      respond(round_, round_.begin(), fail_with(failure.code, failure_cause::store, failure.text),
+              false);
     requeue(round_);
     return run_round({}, now);
   }

@@ -33,7 +33,8 @@ std::optional<error> mailbox_overflow(const entity_config& config, mailbox_load 
 std::optional<error> arrival_expiry(const entity_config& config, mailbox_load own,
                                     duration waited) {
   if (config.request_age_max && waited > *config.request_age_max && own.messages > 0)
-    return encode_failure(errc::timeout, failure_cause::expired, "the entity has had no turn");
+    return error{errc::timeout, "the entity has had no turn for longer than request_age_max",
+                 failure_cause::expired};
   return std::nullopt;
 }
 

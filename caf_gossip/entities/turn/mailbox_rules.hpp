@@ -6,7 +6,6 @@
 #include <string>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 
@@ -50,7 +49,8 @@ template <class HasCallerEnded>
 [[nodiscard]] std::optional<error> request_expiry(const entity_config& config, duration waited,
                                                   const HasCallerEnded& has_caller_ended) {
   if (config.request_age_max && waited > *config.request_age_max)
-    return encode_failure(errc::timeout, failure_cause::expired, "the request has waited");
+    return error{errc::timeout, "the request has waited for longer than request_age_max",
+                 failure_cause::expired};
   // A caller that terminates right after its request may still want the effect.
   if (waited > config.wait && has_caller_ended())
     return error{errc::timeout, "the request's caller has terminated while the request waited"};

@@ -3,7 +3,6 @@
 #include <cassert>
 #include <utility>
 
-#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
@@ -12,7 +11,7 @@ namespace caf_gossip::detail {
 call_end classify_end(const error& failure, bool is_retryable) {
   if (is_retryable)
     return call_end::given_up;
-  const auto effect = decode_failure(failure).effect;
+  const auto effect = failure.outcome;
   if (failure.code == errc::limit_reached || failure.code == errc::invalid_config
       || effect == call_outcome::not_run)
     return call_end::shed;

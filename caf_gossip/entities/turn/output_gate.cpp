@@ -3,8 +3,6 @@
 #include <cassert>
 #include <utility>
 
-#include "caf_gossip/base/failure_cause.hpp"
-
 namespace caf_gossip {
 
 output_gate::output_gate(const entity_config& config, entity_actions& actions)
@@ -17,9 +15,10 @@ output_gate::condition output_gate::admit(turn_output& output, bool is_fenced, b
   const bool needs_replicas =
       config_.waits_for_replicas() || (output.is_barrier && config_.replicas > 0);
   if (!output.failure && (is_fenced || (is_revoked && (config_.has_store() || needs_replicas))))
-    output.failure = detail::encode_failure(
-        errc::invalid_state, detail::failure_cause::conflict,
-        "the request was processed by an activation that no longer owns the entity");
+    output.failure =
+        error{errc::invalid_state,
+              "the request was processed by an activation that no longer owns the entity",
+              failure_cause::conflict};
   if (!output.failure && (needs_store || needs_replicas))
     return needs_store ? condition::store : condition::replicas;
   actions_.emplace_back(

@@ -23,9 +23,8 @@ expected<std::string> decode_model_value(const std::string& bytes) {
 }
 
 bool has_unknown_outcome(const model_response& response) {
-  return !response.value
-         && detail::decode_failure(response.value.error(), response.was_delivered).effect
-                == detail::call_outcome::unknown;
+  return !response.value && response.was_delivered
+         && response.value.error().outcome == call_outcome::unknown;
 }
 
 model_context::model_context(const actor_environment& services, entity_action::activate& action)

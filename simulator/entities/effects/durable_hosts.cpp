@@ -305,7 +305,7 @@ void durable_hosts::execute(region&, entity_action::respond& action) {
 void durable_hosts::execute(region& self, entity_action::replay& action) {
   ++replays;
   const bool is_deferred =
-      !action.response && action.response.error() == detail::response_deferred();
+      !action.response && action.response.error().cause == failure_cause::deferred;
   callers.respond(self.number, model_request::of(*action.request).id,
                   {action.response, true, !is_deferred});
 }

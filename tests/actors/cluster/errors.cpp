@@ -8,6 +8,7 @@
 #include <caf/pec.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/cluster/errors/error.hpp"
 #include "seam/errors.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 
@@ -34,6 +35,55 @@ BOOST_AUTO_TEST_CASE(come_back_as_they_went) {
     const error without_text{code, ""};
     BOOST_TEST(from_caf(to_caf(without_text)) == without_text);
   }
+}
+
+BOOST_AUTO_TEST_CASE(keep_their_fields_in_caf_and_between_nodes) {
+  for (const auto& failure :
+       {error{errc::timeout, "x", failure_cause::store, call_outcome::unknown, true},
+        error{errc::entity_failed, "x", failure_cause::handler, call_outcome::unknown},
+        error{errc::invalid_state, "x", failure_cause::in_progress},
+        error{errc::invalid_state, "the outcome is unknown: x (with failover) [write_conflict]"}})
+    for (const bool is_undelivered : {false, true}) {
+      const auto sent = is_undelivered ? as_not_delivered(to_caf(failure)) : to_caf(failure);
+      const auto received = from_external(with_explicit_fields(sent));
+      BOOST_TEST((from_caf(sent) == failure && from_caf(received) == failure), failure.text);
+      BOOST_TEST(received.context().size() == sent.context().size());
+      BOOST_TEST(not_delivered(received) == is_undelivered);
+    }
+}
+
+BOOST_AUTO_TEST_CASE(have_the_context_of_the_release_when_tagged) {
+  const auto rollback = to_caf(caf::sec::runtime_error, {errc::entity_failed, "x"});
+  const auto tagged = to_tagged(rollback);
+  BOOST_REQUIRE(tagged == caf::sec::runtime_error && tagged.context().size() == 1U);
+  BOOST_TEST(text_of_context(tagged.context()) == "x [entity_failed]");
+  BOOST_TEST(cause_of(tagged) == errc::application_error);
+  BOOST_TEST((from_caf(from_external(tagged)) == from_caf(rollback)));
+
+  const auto shed =
+      to_tagged(as_not_delivered(to_caf({errc::limit_reached, "x", failure_cause::store})));
+  BOOST_TEST((shed.context().size() == 2U && not_delivered(shed)));
+  BOOST_TEST(text_of_context(shed.context()) == "x [store_unavailable]");
+  BOOST_TEST(not_delivered(from_external(shed)));
+  BOOST_TEST(cause_of(from_external(shed)) == errc::store_unavailable);
+
+  const auto unhandled =
+      with_rollout_hint(caf::make_error(caf::sec::unexpected_message, std::string{"x"}));
+  BOOST_TEST(cause_of(from_external(to_tagged(unhandled))) == errc::wrong_interface);
+  const auto own = caf::make_error(caf::sec::runtime_error, std::string{"x [entity_failed]"}, 7);
+  BOOST_TEST(text_of_context(to_tagged(own).context()) == "x [entity_failed] ");
+}
+
+BOOST_AUTO_TEST_CASE(report_no_rollback_once_an_actor_passes_them_on) {
+  const auto passed_on = [](const caf::error& failure) { return from_caf(as_passed_on(failure)); };
+  error failure{errc::entity_failed, "x"};
+  BOOST_TEST((passed_on(to_caf(failure)) == error{errc::application_error, "x"}));
+  BOOST_TEST(
+      (passed_on(to_caf(caf::sec::runtime_error, failure)).outcome == call_outcome::committed));
+  failure.outcome = call_outcome::unknown;
+  BOOST_TEST((passed_on(to_caf(failure)).outcome == call_outcome::unknown));
+  BOOST_TEST((passed_on(to_caf({errc::timeout, "x", failure_cause::expired}))
+              == error{errc::timeout, "x"}));
 }
 
 // S5.1.2: code 0 is no error in CAF.

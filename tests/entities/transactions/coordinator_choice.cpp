@@ -55,8 +55,8 @@ BOOST_AUTO_TEST_SUITE(coordinator_choice)
 
 BOOST_AUTO_TEST_CASE(an_unreadable_call_visits_each_member_once_and_a_leaving_member_last) {
   for (const auto code : {errc::invalid_argument, errc::entity_failed}) {
-    BOOST_TEST(asked_members({code, "too new [unreadable]"}) == "adbc");
-    BOOST_TEST(asked_members({code, "thrown"}) == "a");
+    BOOST_TEST(asked_members({code, "too new", failure_cause::unreadable}) == "adbc");
+    BOOST_TEST(asked_members({code, "thrown [unreadable]"}) == "a");
   }
   BOOST_TEST(asked_members({errc::limit_reached, "overloaded"}) == "a");
 }
@@ -65,7 +65,7 @@ BOOST_AUTO_TEST_CASE(the_oldest_release_is_asked_first_and_then_the_newest) {
   detail::coordinator_choice choice;
   BOOST_TEST((choice.rank("b", false, 1) < choice.rank("a", false, 2)));
   choice.choose("b");
-  choice.note_error({errc::entity_failed, "too new [unreadable]"});
+  choice.note_error({errc::entity_failed, "too new", failure_cause::unreadable});
   BOOST_TEST((choice.rank("a", false, 2) < choice.rank("c", false, 1)));
 }
 
@@ -103,7 +103,7 @@ BOOST_AUTO_TEST_CASE(the_lowest_member_decides_between_different_numberings) {
 BOOST_AUTO_TEST_CASE(an_unreadable_call_of_any_database_continues_from_the_other_end) {
   detail::coordinator_choice choice;
   choice.choose("b");
-  choice.note_error({errc::entity_failed, "too new [unreadable]"});
+  choice.note_error({errc::entity_failed, "too new", failure_cause::unreadable});
   BOOST_TEST(coordinators("abcd", 3, {}, choice) == "ddd");
 }
 

@@ -104,6 +104,11 @@ public:
     return arrived() && !**result_ ? (*result_)->error().text : std::string{};
   }
 
+  /// Has the code `none` unless an error has arrived.
+  [[nodiscard]] error failure() const {
+    return arrived() && !**result_ ? (*result_)->error() : error{};
+  }
+
   /// Throws unless there is a successful answer.
   [[nodiscard]] std::add_lvalue_reference_t<const T> value() const {
     return result_->value().value();

@@ -60,13 +60,13 @@ function confirm_command({ verb, subject, warning, has_reason }, run) {
 }
 
 // The selection includes the state, so that a message which another operator has just retried is not discarded.
-export function message_buttons({ type, id, position, state, kind, last_error }) {
+export function message_buttons({ type, id, position, state, kind }) {
   const selection = { id, position, state };
   const question = is_queue(id) ? { verb: "Refuse", subject: `call ${position}`, warning: refusal_warning, has_reason: true } : {
     verb: "Discard", subject: `message ${position} to ${isolated(type)} ${isolated(beginning(id, 60))}`,
     warning: { response: response_warning, refusal: response_warning, event: event_warning }[kind] ?? discard_warning, has_reason: kind === "request",
   };
-  return [!last_error.startsWith("interrupted work") && button("Retry", () => retry(type, selection)),
+  return [kind !== "report" && button("Retry", () => retry(type, selection)),
     button(question.verb, () => confirm_command(question, (reason) => discard(type, { ...selection, reason })), "danger")];
 }
 

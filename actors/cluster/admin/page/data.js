@@ -45,7 +45,7 @@ async function load_rows({ table: name, key, prefix, after }, signal) {
   try {
     return { rows: [await get_contents(path + query_of({ key }), signal, false)] };
   } catch (failure) {
-    if (failure.message.startsWith("state_not_found: ")) return { rows: [] };
+    if (failure.code === "state_not_found") return { rows: [] };
     throw failure;
   }
 }

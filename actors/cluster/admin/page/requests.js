@@ -28,7 +28,7 @@ function refused() {
   sessionStorage.removeItem("token");
 }
 
-// Throws an error with a text for people.
+// Throws an error with a text for people. If the node has refused the request, the error also has its `code` and `text`.
 export async function send(path, { headers, signal, ...options } = {}) {
   const request = new AbortController();
   for (const cause of [signal, AbortSignal.timeout(patience_milliseconds)]) cause?.addEventListener("abort", () => request.abort());
@@ -45,7 +45,8 @@ export async function send(path, { headers, signal, ...options } = {}) {
   if (answer.ok) return answer;
   if (answer.status === 401) throw new Error("the node requires its admin token");
   const problem = await answer.json().catch(() => ({}));
-  throw new Error(problem.detail ?? `${path} failed with status ${answer.status}`);
+  const [, code, text] = /^(\w+): (.*)$/s.exec(problem.detail) ?? [];
+  throw Object.assign(new Error(problem.detail ?? `${path} failed with status ${answer.status}`), { code, text });
 }
 
 export const get_json = async (path, signal) => (await send(path, { signal })).json();
@@ -56,7 +57,7 @@ export async function get_contents(path, signal, is_optional = true) {
   try {
     return parse_exactly(await (await send(path, { signal })).text());
   } catch (failure) {
-    if (is_optional && failure.message.startsWith("disabled: ")) return { unsupported: failure.message.replace("disabled", "Not available") };
+    if (is_optional && failure.code === "disabled") return { unsupported: `Not available: ${failure.text}` };
     throw failure;
   }
 }

@@ -26,7 +26,7 @@ export const queue_table = (queues, is_detailed, empty_text) => table(bad_first(
 const queues_panel = (signal, title, is_shown, empty_text) => panel(signal, { id: "queues", title, sources: [calls] },
   (open) => [queue_table(open.calls.filter(is_shown), true, empty_text), missing_hosts(open)]);
 
-const is_about_calls = ({ types, what }) => types.some(is_service) || /calls to transaction|interrupted keyed calls/.test(what);
+const is_about_calls = ({ types, topic }) => types.some(is_service) || topic === "calls";
 
 export const services_view = (signal) => ({
   panels: [queues_panel(signal, "Services and transactions", () => true, "No member hosts a service, and no transaction has open calls."),

@@ -39,7 +39,7 @@ struct stored_entity_nodes : reaching_nodes {
                                [&](const auto& event) { return mentions(event.reason, part); });
   }
   [[nodiscard]] static errc cause(const answer<int>& response) {
-    return cause_of(error{response.code(), response.text()});
+    return cause_of(response.failure());
   }
 
   std::shared_ptr<table_store> store = std::make_shared<table_store>();

@@ -99,12 +99,15 @@ BOOST_AUTO_TEST_CASE(the_text_of_a_local_or_remote_worker_sets_no_cause) {
         BOOST_TEST(refusal_code == refusal);
       };
       for (const std::string text :
-           {"x [store_unavailable]", "x [write_conflict]", "entity x 1: [entity_failed]"}) {
+           {"x [store_unavailable]", "x [write_conflict]", "entity x 1: [entity_failed]",
+            "entity x 1: [write_conflict]", "the outcome is unknown: x"}) {
         check(to_caf({errc::invalid_state, text}), errc::invalid_state, errc::invalid_state);
+        BOOST_TEST(
+            (from_caf(nodes.request(fronts, id, delegates).error()) == from_caf(worker_error)));
         check(caf::make_error(caf::sec::runtime_error, text), errc::application_error,
               errc::application_error);
       }
-      check(to_caf({errc::invalid_state, "entity payee 1: passed on [write_conflict]"}),
+      check(to_caf({errc::invalid_state, "passed on", failure_cause::conflict}),
             errc::write_conflict, errc::none);
     }
 }

@@ -18,7 +18,6 @@
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -81,9 +80,7 @@ struct failing_coordinator : celled_bank {
     entry = function_actor::make(node.sys(), [this](caf::mailbox_element& element) {
       calls.push_back(std::make_unique<open_request>(element));
       is_marked_as_routed = compat::take_content(element).match_elements<keyed_request, bool>();
-      calls.back()->fail(to_caf(detail::encode_failure(errc::invalid_state,
-                                                       detail::failure_cause::store, "outage")),
-                         false);
+      calls.back()->fail(to_caf({errc::invalid_state, "outage", failure_cause::store}), false);
     });
     const auto& directory = node.services().directory();
     const auto generation = directory->index().find(name)->at(0)->revision;

@@ -1,13 +1,14 @@
 // Without a `retry_for`, keyed calls outlast the outage of a store that fails over.
 #include <chrono>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
-#include "caf_gossip/entities/storage/failover_mark.hpp"
 #include "caf_gossip/once.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/support/failover_store.hpp"
 
 namespace caf_gossip::test {
 
@@ -24,9 +25,12 @@ expected<int> move_money(const account& from, const account& to, int amount) {
 /// The caller has no store.
 struct failing_bank : bank_nodes {
   void start(bool has_failover) {
-    if (has_failover) // The description of this store ends with its path.
-      path += detail::failover_mark;
-    options.store = sqlite_store::open(path).value();
+    if (has_failover) {
+      options.store = std::make_shared<failover_store>(path);
+    } else { // Errors quote the path, from which 0.7.0 would expect a failover.
+      path += " (with failover)";
+      options.store = sqlite_store::open(path).value();
+    }
     const auto local = add_host();
     BOOST_REQUIRE(
         transaction<transfer_handle>(nodes.back()->facade(), "transfer", move_money, local, local));
@@ -100,6 +104,27 @@ BOOST_AUTO_TEST_CASE(calls_also_wait_if_the_type_waits_longer_than_they_retry) {
   for (const auto& response : responses)
     BOOST_TEST(await(response).text() == "");
   BOOST_TEST(std::vector({balance(1), balance(2)}) == std::vector({105, 7}));
+}
+
+BOOST_AUTO_TEST_CASE(calls_also_wait_if_the_errors_travel_as_tagged_texts) {
+  world.wires->has_error_fields = false;
+  start(true);
+  begin_outage();
+  const std::vector<answer<int>> responses{ask(once(accounts), 2, 7),
+                                           ask(once(transfer), 4, 5, 30)};
+  world.advance(100s);
+  end_outage();
+  for (const auto& response : responses)
+    BOOST_TEST(await(response).code() == errc::none);
+}
+
+BOOST_AUTO_TEST_CASE(the_name_of_a_store_announces_no_failover_in_a_tagged_text) {
+  world.wires->has_error_fields = false;
+  start(false);
+  begin_outage();
+  const auto response = ask(once(accounts), 2, 7);
+  world.advance(31s);
+  BOOST_TEST((response.arrived() && response.code() == errc::timeout));
 }
 
 BOOST_AUTO_TEST_CASE(the_outage_of_a_single_server_fails_calls_after_30_seconds) {

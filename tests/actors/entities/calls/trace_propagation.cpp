@@ -254,8 +254,11 @@ BOOST_AUTO_TEST_CASE(a_rollback_is_an_error_and_leaves_no_continuation_or_link) 
   nodes.advance(6s);
   BOOST_TEST(tree_of(nodes.spans(), roots[2])
              == "(call!(handler!(handler(commit) load mailbox) mailbox))");
-  const auto failure = last_span(nodes, "call item").error.value();
-  BOOST_TEST(failure.starts_with("thrown: no stock"), failure);
+  BOOST_TEST(last_span(nodes, "call item").error.value() == "entity_failed");
+  BOOST_TEST(std::ranges::count_if(
+                 nodes.spans(),
+                 [](const auto& span) { return span.error.value_or("").ends_with("no stock"); })
+             == 1);
   const auto reminder = last_span(nodes, "reminder item");
   BOOST_TEST(reminder.link.span_id() == setter.span_id());
   BOOST_TEST((reminder.parent_span_id.empty() && reminder.context.trace_id() != setter.trace_id()));

@@ -521,7 +521,7 @@ BOOST_AUTO_TEST_CASE(messages_flow_again_after_a_deletion_and_after_its_failure)
   nodes.advance(100ms);
   BOOST_TEST(balance(1) == 1);
   nodes.fail_store();
-  BOOST_TEST(mentions(error_text(console.delete_entity<int>("wallet", 1)), "store_unavailable"));
+  BOOST_TEST(cause_of(console.delete_entity<int>("wallet", 1).error()) == errc::store_unavailable);
   nodes.heal_store();
   pay(9, 1);
   nodes.advance(2s);

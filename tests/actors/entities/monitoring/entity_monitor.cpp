@@ -13,7 +13,6 @@
 #include "actors/entities/admin/entity_metrics.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/monitoring/region_reports.hpp"
-#include "caf_gossip/base/failure_cause.hpp"
 #include "seam/mailbox.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
@@ -337,14 +336,30 @@ BOOST_AUTO_TEST_CASE(publishes_the_first_findings_if_all_are_too_large) {
   BOOST_TEST(findings().size() == 10U);
 }
 
+BOOST_AUTO_TEST_CASE(a_finding_keeps_its_topic_whatever_its_texts_say) {
+  using enum finding_topic;
+  auto node = facade(0);
+  const std::string released = "fix the handler, and then run `gossipctl entities resume TYPE ID`";
+  publish_entity_findings(node, name,
+                          {{.what = "x", .advice = "y", .topic = parked_entity},
+                           {.what = "x", .advice = "y", .topic = calls},
+                           {.what = "calls to x", .advice = released}});
+  world.advance(1s);
+  const auto published = published_entity_findings(node);
+  BOOST_REQUIRE(published.size() == 3U);
+  BOOST_TEST((published[0].topic == parked_entity && published[1].topic == calls
+              && published[2].topic == other));
+  BOOST_TEST(published[0].advice == released, "0.7.0 derives the topic from it");
+}
+
 BOOST_AUTO_TEST_CASE(classifies_errors_by_their_cause_before_their_code) {
   using enum request_failure;
-  const auto caused = [](detail::failure_cause cause) {
-    return detail::encode_failure(errc::limit_reached, cause, "x");
+  const auto caused = [](failure_cause cause) {
+    return error{errc::limit_reached, "x [unreadable]", cause};
   };
-  BOOST_TEST((failure_kind_of(caused(detail::failure_cause::store)) == store_unavailable));
-  BOOST_TEST((failure_kind_of(caused(detail::failure_cause::conflict)) == write_conflict));
-  BOOST_TEST((failure_kind_of(caused(detail::failure_cause::handler)) == handler_failed));
+  BOOST_TEST((failure_kind_of(caused(failure_cause::store)) == store_unavailable));
+  BOOST_TEST((failure_kind_of(caused(failure_cause::conflict)) == write_conflict));
+  BOOST_TEST((failure_kind_of(caused(failure_cause::handler)) == handler_failed));
   BOOST_TEST((failure_kind_of({errc::application_error, ""}) == application_error));
   BOOST_TEST((failure_kind_of({errc::limit_reached, ""}) == overloaded));
   BOOST_TEST((failure_kind_of({errc::timeout, ""}) == unavailable));
