@@ -1,6 +1,7 @@
 #include "actors/stores/effect_queries.hpp"
 
 #include <cstddef>
+#include <optional>
 #include <utility>
 
 #include "actors/stores/deletion_markers.hpp"
@@ -19,8 +20,11 @@ public:
       : store_(store), queries_(queries), rows_(queries.size()) {}
 
   expected<std::vector<effect_rows>> execute() {
-    return read(&effect_query::receipts, &effect_rows::receipts,
-                [this](const auto& keys) { return store_.load_receipts(keys); })
+    return call_leases()
+        .and_then([this] {
+          return read(&effect_query::receipts, &effect_rows::receipts,
+                      [this](const auto& keys) { return store_.load_receipts(keys); });
+        })
         .and_then([this] {
           const auto marks = gather(&effect_query::marks);
           return marks.empty() ? expected<void>{} : store_.mark_messages(marks);
@@ -57,6 +61,21 @@ private:
         for (auto left = (queries_[query].*arguments).size(); left > 0; --left)
           (rows_[query].*results).push_back(std::move(found[next++]));
     });
+  }
+
+  expected<void> call_leases() {
+    for (std::size_t query = 0; query < queries_.size(); ++query)
+      for (const auto& [name, holder, term] : queries_[query].leases) {
+        auto& is_refused = rows_[query].is_lease_refused;
+        const auto record = [&](const std::optional<fencing_token>& token) { is_refused = !token; };
+        if (auto called = term ? store_.acquire_lease(name, holder, *term).map(record)
+                               : store_.release_lease(name, holder);
+            !called)
+          return called;
+        if (is_refused)
+          break;
+      }
+    return {};
   }
 
   expected<std::vector<inbox_page>> read_inboxes(std::span<const inbox_query> inboxes) {

@@ -14,6 +14,7 @@
 #include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/detail/batching_support.hpp"
 #include "caf_gossip/detail/json_store.hpp"
+#include "caf_gossip/entities/services/start_permit.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "caf_gossip/transactional_store.hpp"
@@ -68,7 +69,9 @@ public:
   expected<std::optional<fencing_token>> acquire_lease(const std::string& name,
                                                        const std::string& holder,
                                                        std::chrono::milliseconds term) override {
-    hooks_.on_lease(term);
+    // A jump of the clock ends only the leases that their holders have to renew.
+    if (!name.starts_with(pause_lease_prefix) && !name.starts_with(rate_lease_prefix))
+      hooks_.on_lease(term);
     return is_down() ? outage() : store_->acquire_lease(name, holder, term);
   }
   expected<void> release_lease(const std::string& name, const std::string& holder) override {

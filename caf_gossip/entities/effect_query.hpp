@@ -1,9 +1,11 @@
 /// What an entity type asks a `transactional_store` in the lanes `lookup` and `scan`.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
@@ -11,8 +13,16 @@
 
 namespace caf_gossip::detail {
 
-/// The shell executes the parts in this order, and stops at the first failure. Only counts and the
-/// expiry fail by themselves.
+/// As in `conditional_store::acquire_lease`.
+struct lease_call {
+  std::string name;
+  std::string holder;
+  /// Nothing releases the lease.
+  std::optional<std::chrono::milliseconds> term{};
+};
+
+/// The shell executes the leases, and then the other parts in this order. It stops at the first
+/// failure. Only counts and the expiry fail by themselves.
 struct effect_query {
   static constexpr std::size_t expired_receipts_max = 4096;
 
@@ -24,6 +34,8 @@ struct effect_query {
   std::vector<count_query> counted{};
   bool deletes_expired_receipts = false;
   std::size_t expiry_limit = expired_receipts_max;
+  /// A refusal skips the later leases.
+  std::vector<lease_call> leases{};
 };
 
 struct effect_rows {
@@ -35,6 +47,7 @@ struct effect_rows {
   std::size_t deleted_receipts = 0;
   std::optional<error> count_failure{};
   std::optional<error> expiry_failure{};
+  bool is_lease_refused = false;
 
   [[nodiscard]] bool has_failure() const { return count_failure || expiry_failure; }
 };

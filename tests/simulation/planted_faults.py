@@ -52,6 +52,8 @@ FAULTS = [
           "return now + pause - (now + pause).time_since_epoch() % (pause / 4);", "has left the quota"),
     Fault("a handoff without leases", "void call_queue::add_call(",
           "may_be_leased = false;", "has exceeded its concurrency"),
+    Fault("a rate limit in one host's memory", "std::string start_permit::lease_name(",
+          "if (prefix == rate_lease_prefix) return holder_;", "has exceeded its rate limit"),
     Fault("a running attempt taken for none", "void call_withdrawals::add_refusal(",
           "if (call.last_error.empty()) return writer_.add(call.id, {call.sender, shard_of(call.sender.key, shards_),"
           " response_to(call.payload, encode_refusal({errc::withdrawn, {}}))});", "its charge had no attempt"),

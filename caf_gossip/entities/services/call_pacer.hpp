@@ -1,4 +1,4 @@
-/// Decides how fast the attempts of one queue begin. Three things slow them down:
+/// Decides how fast one owner begins the attempts of a queue. Three things slow them down:
 ///
 /// * the configured limit of calls per second;
 /// * a *pause*, which a provider asks for with "retry after";
@@ -6,7 +6,8 @@
 ///   provider has admitted in the second before is then the limit for a while, as in the adaptive
 ///   retry mode of AWS's SDKs. Otherwise all slots would run into the quota after each pause.
 ///
-/// It keeps a limit with the generic cell rate algorithm (GCRA).
+/// It keeps a limit with the generic cell rate algorithm (GCRA). `start_permit` extends the limit
+/// and the pause to all owners.
 ///
 /// Invariant: no attempt begins during a pause, and no second has more attempts than the configured
 /// limit, rounded up.
@@ -35,6 +36,7 @@ public:
   /// 0 is no limit.
   explicit call_pacer(double calls_per_second) : interval_min_(interval_of(calls_per_second)) {}
 
+  [[nodiscard]] static duration interval_of(double calls_per_second);
   [[nodiscard]] time_point next_start() const;
   /// How many attempts may begin now. It is at least 1 from `next_start` on.
   [[nodiscard]] std::size_t allowance(time_point now) const;
@@ -49,7 +51,6 @@ public:
   [[nodiscard]] time_point paused_until() const { return paused_until_; }
 
 private:
-  [[nodiscard]] static duration interval_of(double calls_per_second);
   [[nodiscard]] duration interval(time_point now) const;
   void forget_old_starts(time_point now);
 

@@ -56,20 +56,27 @@ call_queue::call_queue(queue_context& context, const std::string& key)
 
 // -- the shard ------------------------------------------------------------------------------------
 
-void call_queue::note(time_point now) {
+void call_queue::run() {
   is_running_ = true;
-  is_released_ = false;
+  if (std::exchange(is_released_, false)) { // Only the store knows the present pause.
+    pacer_.resume();
+    permit_.forget();
+  }
+}
+
+void call_queue::note(time_point now) {
+  run();
   finder_.note(now);
 }
 
 void call_queue::reread() {
-  is_running_ = true;
-  is_released_ = is_caught_up_ = false;
+  run();
+  is_caught_up_ = false;
   held_until_.clear();
   finder_.rewind();
   // The rejected call may be withdrawn or refused, and then no row shows an operator's retry.
   if (schedule_.failing() == 0)
-    pacer_.resume();
+    end_pause();
 }
 
 std::optional<std::int64_t> call_queue::hold(std::span<const std::int64_t> positions,
@@ -184,12 +191,18 @@ void call_queue::expire(time_point now) {
 void call_queue::throttle(const call_attempt& attempt, const attempt_outcome& outcome,
                           time_point now) {
   pacer_.throttled(outcome.pause, now);
+  permit_.store_pause(pacer_.paused_until());
   if (!schedule_.is_current(attempt))
     return;
   ++report_.failed_attempts;
   schedule_.fail(attempt.call, outcome.content, false, now, now); // The pause is its backoff.
   store(attempt.call, false, {stored_wait::kind::pause, pacer_.paused_until()});
   withdrawals_.maybe_refuse(attempt.call);
+}
+
+void call_queue::end_pause() {
+  pacer_.resume();
+  permit_.end_pause();
 }
 
 void call_queue::fail(inbox_id call, const std::string& text, bool is_crash, time_point now) {
@@ -265,6 +278,14 @@ bool call_queue::may_start() const {
          && writer_.size() < responses_per_slot * settings_.concurrency;
 }
 
+bool call_queue::has_permit(time_point now) const {
+  return permit_.allows(schedule_.known_since(), now);
+}
+
+time_point call_queue::next_paced_start() const {
+  return std::max(pacer_.next_start(), permit_.next_claim());
+}
+
 bool call_queue::may_refuse() const {
   return is_running_ && !context_.is_paused && withdrawals_.has_reads();
 }
@@ -281,8 +302,25 @@ time_point call_queue::lease_check_due() const {
 time_point call_queue::query_due() const {
   if (!writer_.in_doubt().empty() || may_refuse())
     return {};
-  const auto next_start = std::max(schedule_.next_start(), pacer_.next_start());
-  return std::min({search_due(), lease_check_due(), may_start() ? next_start : never});
+  const auto next_start = std::max(schedule_.next_start(), next_paced_start());
+  return std::min(
+      {search_due(), lease_check_due(), permit_.write_due(), may_start() ? next_start : never});
+}
+
+void call_queue::add_lease_calls(std::vector<lease_call>& calls, time_point now) {
+  const bool has_due_call = may_start() && now >= schedule_.next_start();
+  // The calls that a search finds can then start at once. An unused rate lease would delay others.
+  const bool expects_calls = now >= search_due() && settings_.calls_per_second == 0;
+  permit_.fill(calls, (has_due_call || expects_calls) && now >= pacer_.next_start(),
+               schedule_.known_since(), now);
+}
+
+void call_queue::on_lease_calls(const expected<effect_rows>& rows, time_point now) {
+  using outcome = start_permit::outcome;
+  if (rows)
+    permit_.finish(rows->is_lease_refused ? outcome::refused : outcome::granted, now);
+  else
+    permit_.finish(outcome::unknown, now);
 }
 
 bool call_queue::admit(const call_attempt& attempt, time_point now) {
@@ -307,7 +345,7 @@ bool call_queue::admit(const call_attempt& attempt, time_point now) {
 
 void call_queue::add_reads(std::vector<inbox_query>& reads, time_point now) {
   assert(starting_.empty() && verifying_.empty() && checking_leases_.empty() && !is_searching_);
-  const auto allowed = may_start() ? pacer_.allowance(now) : 0;
+  const auto allowed = may_start() && has_permit(now) ? pacer_.allowance(now) : 0;
   while (const auto attempt = starting_.size() < allowed ? schedule_.reserve(now) : std::nullopt)
     if (admit(*attempt, now)) {
       store(attempt->call, true);
@@ -361,8 +399,9 @@ void call_queue::start(const call_attempt& attempt, inbox_page* page, time_point
   } else if (page != nullptr && !has_call(*page, attempt.call)) {
     schedule_.release(attempt);
     schedule_.erase(attempt.call);
+    permit_.suspect_pause();
   } else if (page == nullptr || !is_running_ || is_held(attempt.call, now)
-             || now < pacer_.paused_until()) {
+             || now < pacer_.paused_until() || !permit_.still_allows(now)) {
     schedule_.release(attempt);
     schedule_.postpone(attempt.call, {});
     store(attempt.call, false);
@@ -378,7 +417,8 @@ void call_queue::start(const call_attempt& attempt, inbox_page* page, time_point
 void call_queue::start_unmarked(inbox_message& call, time_point now) {
   if (has_had_mark(call) || is_withdrawable(call) || is_held(call.id, now))
     return;
-  if (!may_start() || now < pacer_.next_start() || !schedule_.is_next(call.id, now))
+  if (!may_start() || !has_permit(now) || now < pacer_.next_start()
+      || !schedule_.is_next(call.id, now))
     return;
   if (const auto attempt = schedule_.reserve(now)) {
     assert(attempt->call == call.id);
@@ -388,6 +428,7 @@ void call_queue::start_unmarked(inbox_message& call, time_point now) {
 }
 
 void call_queue::begin(const call_attempt& attempt, inbox_message call, time_point now) {
+  assert(permit_.still_allows(now));
   schedule_.begin(attempt, now);
   pacer_.started(now);
   context_.actions.emplace_back(entity_action::start_call{
@@ -398,6 +439,7 @@ void call_queue::check_lease(inbox_id call, const inbox_page& page, time_point n
   const auto* known = schedule_.find(call);
   if (known == nullptr || known->current != queued_call::stage::leased)
     return;
+  permit_.suspect_pause();
   if (!has_call(page, call)) {
     schedule_.erase(call);
     withdrawals_.maybe_refuse(call); // It may be parked.
@@ -425,6 +467,8 @@ void call_queue::add_call(const inbox_message& message, bool may_be_leased, time
                    .is_withdrawable = is_service() && is_withdrawable(message),
                    .trace_suffix = trace_suffix_of(keyed ? keyed->trace : message.context)};
   const auto wait = stored_wait::of(message.evidence, context_.wall_offset, now);
+  if (message.has_failed()) // Its wait may seem over to this host's clock.
+    permit_.suspect_pause();
   if (wait.reason == stored_wait::kind::pause) {
     pacer_.pause(std::min<time_point>(wait.until, now + call_pacer::pause_max));
   } else if (wait.reason == stored_wait::kind::lease && may_be_leased) {
@@ -446,10 +490,12 @@ void call_queue::add_calls(inbox_page& page, time_point now) {
     if (known == nullptr) {
       add_call(message, true, now);
       added.push_back(&message);
-    } else if (message.has_failed() && message.attempts == 0 && known->attempts > 0) {
-      // An operator's retry. A row without a last error can precede an unmarked attempt's failure.
+    } else if (message.has_failed() && message.attempts == 0 && message.evidence == 0
+               && known->attempts > 0) {
+      // An operator's retry. A row without a last error can precede an unmarked attempt's failure,
+      // and another owner that takes its mark back leaves evidence.
       schedule_.reset(message.id, now);
-      pacer_.resume();
+      end_pause();
     }
     schedule_.set_generation(message.id, finder_.generation());
   }
@@ -490,7 +536,7 @@ call_report call_queue::report() const {
 void call_queue::add_plans(std::span<const std::int64_t> positions,
                            std::vector<planned_attempt>& plans, time_point now) const {
   const auto add_waiting = [&](std::int64_t position, time_point due) {
-    const auto left = std::max({due, pacer_.next_start(), now}) - now;
+    const auto left = std::max({due, next_paced_start(), now}) - now;
     plans.push_back(
         {inbox_.key, position, false, std::chrono::ceil<std::chrono::milliseconds>(left).count()});
   };

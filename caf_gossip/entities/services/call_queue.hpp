@@ -7,8 +7,8 @@
 ///   exception is a new call to a service that is not withdrawable: the page that finds it can
 ///   start it. No call that this owner has adopted is new, so poison gets its marks.
 /// * The mark of an attempt stays only if a host crashes.
-/// * No attempt begins for a held, leased or withdrawn call, during a pause, or outside a running
-///   shard.
+/// * No attempt begins for a held, leased or withdrawn call, during a pause, without a permit, or
+///   outside a running shard.
 /// * After its release, a queue has only the calls that it has leased: their attempts run here, or
 ///   their responses wait for the store.
 #pragma once
@@ -37,6 +37,7 @@
 #include "caf_gossip/entities/services/call_schedule.hpp"
 #include "caf_gossip/entities/services/call_withdrawals.hpp"
 #include "caf_gossip/entities/services/response_writer.hpp"
+#include "caf_gossip/entities/services/start_permit.hpp"
 #include "caf_gossip/entities/services/stored_wait.hpp"
 
 namespace caf_gossip::detail {
@@ -94,6 +95,10 @@ public:
   // -- the store ----------------------------------------------------------------------------------
 
   [[nodiscard]] time_point query_due() const;
+  /// These two precede `add_reads` and `on_pages`. A type with a service has only one queue.
+  void add_lease_calls(std::vector<lease_call>& calls, time_point now);
+  void on_lease_calls(const expected<effect_rows>& rows, time_point now);
+  [[nodiscard]] bool has_unwritten_pause() const { return permit_.has_unwritten_pause(); }
   /// Adds marks to the context, which must go into the same query.
   void add_reads(std::vector<inbox_query>& reads, time_point now);
   /// One page for each read, or none after a failure.
@@ -113,7 +118,11 @@ public:
 
 private:
   [[nodiscard]] bool is_service() const { return context_.config.service.has_value(); }
+  void run();
   [[nodiscard]] bool may_start() const;
+  [[nodiscard]] bool has_permit(time_point now) const;
+  /// The earliest start that the pacer and the permit leave to any call.
+  [[nodiscard]] time_point next_paced_start() const;
   [[nodiscard]] bool may_refuse() const;
   [[nodiscard]] time_point search_due() const;
   [[nodiscard]] time_point lease_check_due() const;
@@ -132,6 +141,7 @@ private:
   void check_lease(inbox_id call, const inbox_page& page, time_point now);
   void forget_calls_not_in_progress();
   void throttle(const call_attempt& attempt, const attempt_outcome& outcome, time_point now);
+  void end_pause();
   void fail(inbox_id call, const std::string& text, bool is_crash, time_point now);
   void park(inbox_id call, const std::string& reason);
   /// `is_attempt`: stores the call as it would be after a crash.
@@ -145,6 +155,7 @@ private:
   call_finder finder_;
   call_schedule schedule_{settings_};
   call_pacer pacer_{settings_.calls_per_second};
+  start_permit permit_{context_.config, context_.random};
   response_writer writer_;
   /// Stays empty unless the queue belongs to a service.
   call_withdrawals withdrawals_{finder_, schedule_, writer_, context_.config.shards,

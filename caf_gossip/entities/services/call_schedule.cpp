@@ -71,7 +71,7 @@ void call_schedule::add(inbox_id id, queued_call call, time_point now) {
   assert(!calls_.contains(id) && (is_leased || call.current == queued_call::stage::waiting));
   if (!is_leased)
     call.due = now + pause_after_crashes(id, call);
-  call.crashed_at = now;
+  call.added_at = call.crashed_at = now;
   link(id, calls_.emplace_hint(calls_.end(), id, std::move(call))->second);
 }
 

@@ -40,6 +40,7 @@ struct queued_call {
   std::uint32_t attempts = 0;
   /// The attempts in a row during which a host has crashed.
   std::uint8_t crashes = 0;
+  time_point added_at{};
   /// Since then `crashes` has its value.
   time_point crashed_at{};
   /// The last `call_finder::generation` that has found it in the store.
@@ -102,6 +103,10 @@ public:
   /// When `reserve` and `take_timeout` will succeed.
   [[nodiscard]] time_point next_start() const;
   [[nodiscard]] time_point next_timeout() const;
+  /// When the first call was added; `never` without calls.
+  [[nodiscard]] time_point known_since() const {
+    return calls_.empty() ? never : calls_.begin()->second.added_at;
+  }
   /// Like `next_start`, if a slot were free.
   [[nodiscard]] time_point next_due() const;
   /// Of the present attempt of the call; `never` unless that has begun and still has its slot.

@@ -33,6 +33,12 @@ bool call_table::delays_handoff(shard_id shard, duration draining_for) const {
   });
 }
 
+bool call_table::has_unwritten_marks() const {
+  return !context_.marks.empty() || std::ranges::any_of(queues_, [](const auto& entry) {
+    return entry.second.has_unwritten_pause();
+  });
+}
+
 bool call_table::holds_leases() const {
   return std::ranges::any_of(queues_,
                              [](const auto& entry) { return entry.second.holds_leases(); });
@@ -72,6 +78,7 @@ void call_table::fill(effect_query& query, time_point now) {
   assert(reading_.empty());
   for (auto& [key, calls] : queues_) {
     const auto before = query.inboxes.size();
+    calls.add_lease_calls(query.leases, now);
     calls.add_reads(query.inboxes, now);
     reading_.emplace_back(&calls, query.inboxes.size() - before);
   }
@@ -83,6 +90,7 @@ void call_table::finish(expected<effect_rows>& rows, time_point now) {
   auto pages = rows ? std::span{rows->inboxes} : std::span<inbox_page>{};
   for (; !reading_.empty(); reading_.pop_back()) {
     const auto count = rows ? reading_.back().second : 0;
+    reading_.back().first->on_lease_calls(rows, now);
     reading_.back().first->on_pages(pages.last(count), now);
     pages = pages.first(pages.size() - count);
   }

@@ -1,5 +1,5 @@
-/// The call queues of one entity type on one host, and their share of the store's lanes: marks and
-/// reads in `lookup`, tags in `round`, and responses in `respond`.
+/// The call queues of one entity type on one host, and their share of the store's lanes: permits,
+/// marks and reads in `lookup`, tags in `round`, and responses in `respond`.
 #pragma once
 
 #include <cstddef>
@@ -59,7 +59,8 @@ public:
   [[nodiscard]] std::vector<row_id> take_receivers() {
     return std::exchange(context_.receivers, {});
   }
-  [[nodiscard]] bool has_unwritten_marks() const { return !context_.marks.empty(); }
+  /// A pause counts as a mark.
+  [[nodiscard]] bool has_unwritten_marks() const;
   [[nodiscard]] std::vector<call_report> reports() const;
   [[nodiscard]] std::vector<planned_attempt> plans(std::span<const std::int64_t> positions,
                                                    time_point now) const;

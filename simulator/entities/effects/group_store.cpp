@@ -179,8 +179,19 @@ void group_store::apply(const entity_change& change) {
     inboxes.insert(entity, row.tag, message, clock_());
 }
 
+bool group_store::call_lease(const detail::lease_call& call) {
+  auto& [holder, expiry] = leases_[call.name];
+  if (holder != call.holder && expiry > world_.now())
+    return !call.term;
+  holder = call.holder;
+  expiry = call.term ? world_.now() + *call.term : time_point{};
+  return true;
+}
+
 expected<detail::effect_rows> group_store::look_up(const detail::effect_query& query) {
   detail::effect_rows rows;
+  for (const auto& call : query.leases)
+    rows.is_lease_refused = rows.is_lease_refused || !call_lease(call);
   for (const auto& [entity, id] : query.receipts) {
     const auto found = receipts.find({entity, id});
     rows.receipts.push_back(found == receipts.end() ? std::nullopt : std::optional{found->second});

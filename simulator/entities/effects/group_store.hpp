@@ -101,6 +101,8 @@ private:
   }
   [[nodiscard]] bool meets_conditions(const entity_change& change);
   [[nodiscard]] bool accepts(const row_id& entity, write_tag expected_tag);
+  /// Returns false for a refusal.
+  [[nodiscard]] bool call_lease(const detail::lease_call& call);
   void purge();
   write_status try_commit(const commit_group& group);
   void apply(const entity_change& change);
@@ -109,6 +111,8 @@ private:
   const std::function<wake_time()> clock_;
   std::map<std::string, table> tables_;
   std::map<std::string, wakeup_index> wakeups_;
+  /// The holder and the expiry, by name.
+  std::map<std::string, std::pair<std::string, time_point>> leases_;
   std::uint64_t epoch_ = 0;
   /// The epoch from which a tombstone loads like an absent key.
   std::map<row_id, std::uint64_t> stamps_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <deque>
 #include <map>
 #include <string>
 #include <utility>
@@ -238,12 +239,24 @@ private:
 
   // -- call queues --------------------------------------------------------------------------------
 
+  /// The limit holds through all faults.
+  void check_rate(double limit) {
+    while (!recent_attempts_.empty() && recent_attempts_.front() + 1s <= world_.now())
+      recent_attempts_.pop_front();
+    recent_attempts_.push_back(world_.now());
+    if (limit > 0 && static_cast<double>(recent_attempts_.size()) > limit)
+      report("a service has exceeded its rate limit");
+  }
+
   void attempt_call(const actor_environment& owner,
                     const entity_action::start_call& action) override {
     const auto finish = [&owner, action](outcome_kind kind, std::string content) {
       owner.core.finish_call(action, {kind, std::move(content)}, owner.world.now());
     };
     const auto& row = *action.request;
+    const auto& service = owner.core.settings().service;
+    if (service)
+      check_rate(service->calls_per_second);
     if (const auto stored = detail::decode_stored_call(row.payload)) {
       ++stored_attempts_;
       const auto on_end = [finish](const model_response& response, detail::call_end end) {
@@ -268,7 +281,7 @@ private:
               detail::response_to(action.request->payload, encode_model_value(std::string{}));
         owner.core.finish_call(action, std::move(outcome), owner.world.now());
       });
-    const bool is_service = owner.core.settings().service.has_value();
+    const bool is_service = service.has_value();
     const auto on_response = [=, this](const model_response& response, detail::call_end = {}) {
       if (!response.value && is_service && world_.random().below(4) == 0)
         finish(outcome_kind::throttled, response.value.error().text);
@@ -302,6 +315,8 @@ private:
   /// The end of the last partition or pause.
   time_point disturbed_until_{};
   std::uint64_t stored_attempts_ = 0;
+  /// The service's attempts in the last second.
+  std::deque<time_point> recent_attempts_;
 };
 
 } // namespace
@@ -318,6 +333,8 @@ saga_totals run_sagas(simulator& nodes, std::uint32_t hosts) {
   const bool has_rush = random.below(8) == 0;
   if (has_rush)
     config.service = {quota_rush::concurrency, model_provider::timeout, 5min};
+  if (random.below(4) == 0)
+    config.service->calls_per_second = has_rush ? 20 : 4;
   if (random.below(2) == 0) // Otherwise the attempts end before a handoff, and need no lease.
     config.service->handoff_grace = {};
   const bool has_started =

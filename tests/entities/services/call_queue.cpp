@@ -43,6 +43,13 @@ struct queue_host {
     table = new_table();
     queue().note(now);
   }
+  /// A new owner of an empty store.
+  void clear() {
+    stored.clear();
+    leases.clear();
+    starts.clear();
+    restart();
+  }
   std::int64_t add(const std::string& payload, int count = 1) {
     for (; count > 0; --count) {
       ++position;
@@ -75,6 +82,21 @@ struct queue_host {
     pass(300ms);
     table.swap(previous);
   }
+  /// Both owners run, as on the two sides of a partition.
+  void pass_beside(std::unique_ptr<detail::call_table>& other, duration span) {
+    for (const auto end = now + span; now < end;) {
+      const auto step = now;
+      for (int side = 0; side < 2; ++side, table.swap(other)) {
+        now = step;
+        pass(10ms);
+      }
+    }
+  }
+  std::unique_ptr<detail::call_table> new_owner() {
+    auto result = new_table();
+    result->queue(detail::call_queue_key()).note(now);
+    return result;
+  }
   std::unique_ptr<detail::call_table> new_table() {
     auto result =
         std::make_unique<detail::call_table>(config, actions, evidence, deliveries, random);
@@ -83,6 +105,22 @@ struct queue_host {
   }
   detail::planned_attempt plan_of(std::int64_t call) {
     return table->plans(std::vector{call}, now).at(0);
+  }
+  /// As an operator does in the store.
+  void reset_call(std::int64_t call) {
+    stored[call].attempts = 0;
+    stored[call].evidence = 0;
+  }
+  /// The shortest time in which one more than `count` attempts have begun.
+  [[nodiscard]] duration shortest_span(std::size_t count) const {
+    std::vector<time_point> times;
+    for (const auto& [call, attempts] : starts)
+      times.insert(times.end(), attempts.begin(), attempts.end());
+    std::ranges::sort(times);
+    duration shortest = 24h;
+    for (auto index = count; index < times.size(); ++index)
+      shortest = std::min(shortest, times[index] - times[index - count]);
+    return shortest;
   }
   void respond(const entity_action::start_call& call) {
     queue().finish(call, {outcome::response, call.request->payload}, now);
@@ -126,9 +164,23 @@ struct queue_host {
     return true;
   }
 
+  /// Returns false for a refusal.
+  bool call_lease(const detail::lease_call& call) {
+    ++lease_calls;
+    auto& [holder, expiry] = leases[call.name];
+    if (holder != call.holder && expiry > now)
+      return !call.term;
+    holder = call.holder;
+    expiry = call.term ? now + *call.term : time_point{};
+    return true;
+  }
+
   void look_up() {
     detail::effect_query query;
     table->fill(query, now);
+    expected<detail::effect_rows> rows;
+    for (const auto& call : query.leases)
+      rows->is_lease_refused = rows->is_lease_refused || !call_lease(call);
     for (const auto& change : query.marks)
       if (const auto found = stored.find(change.id->position);
           found != stored.end() && !skips_marks) {
@@ -139,7 +191,6 @@ struct queue_host {
         found->second.evidence = change.failure->evidence;
         found->second.last_error = change.failure->text;
       }
-    expected<detail::effect_rows> rows;
     for (const auto& inbox : query.inboxes)
       rows->inboxes.push_back(read(inbox));
     if (on_query)
@@ -204,6 +255,9 @@ struct queue_host {
   bool has_details = true;
   time_point now{1h};
   std::map<std::int64_t, inbox_message> stored;
+  /// The holder and the expiry, by name.
+  std::map<std::string, std::pair<std::string, time_point>> leases;
+  int lease_calls = 0;
   std::int64_t position = 0;
   std::int64_t settled = INT64_MAX;
   write_tag tag = no_row;
@@ -445,7 +499,7 @@ BOOST_AUTO_TEST_CASE(an_operator_ends_a_backoff_or_removes_a_call) {
   pass(1h + 1s);
   stored.erase(1);
   stored[2].payload = stored[3].payload = "ok";
-  stored[2].attempts = 0;
+  reset_call(2);
   queue().reread();
   pass(100ms);
   BOOST_TEST((responses == std::set<std::int64_t>{2} && report().oldest_position == 3));
@@ -521,19 +575,10 @@ BOOST_FIXTURE_TEST_CASE(pauses_and_the_limit_avoid_rejections, quota_host) {
 BOOST_AUTO_TEST_CASE(no_second_exceeds_the_limit) {
   for (const double limit : {0.1, 2.5, 500.0}) {
     config.service = {.concurrency = 64, .calls_per_second = limit};
-    stored.clear();
-    starts.clear();
-    restart();
+    clear();
     add("ok", static_cast<int>(limit * 30));
     pass(32s);
-    std::vector<time_point> times;
-    for (const auto& [call, attempts] : starts)
-      times.push_back(attempts.at(0));
-    std::ranges::sort(times);
-    const auto most = static_cast<std::size_t>(std::ceil(limit));
-    duration shortest = 1h;
-    for (auto index = most; index < times.size(); ++index)
-      shortest = std::min(shortest, times[index] - times[index - most]);
+    const auto shortest = shortest_span(static_cast<std::size_t>(std::ceil(limit)));
     BOOST_TEST((stored.empty() && shortest >= std::max(1.0s, 1.0s / limit)), limit);
   }
 }
@@ -556,7 +601,7 @@ BOOST_AUTO_TEST_CASE(a_pause_holds_all_calls_across_a_crash_until_an_operator_re
   restart();
   pass(1h);
   BOOST_TEST((starts.size() == 2U && plan_of(next + 1).due_in_ms / 60'000 == 22h / 1min));
-  stored[1].attempts = 0;
+  reset_call(1);
   queue().reread();
   pass(1s);
   BOOST_TEST((starts[1].size() == 2U && responses.size() == 2U));
@@ -565,10 +610,9 @@ BOOST_AUTO_TEST_CASE(a_pause_holds_all_calls_across_a_crash_until_an_operator_re
 BOOST_AUTO_TEST_CASE(pauses_neither_park_nor_grow) {
   for (const auto delay : {2s, 0s, -5s}) {
     quota = [delay] { return detail::attempt_outcome{outcome::throttled, "HTTP 429", delay}; };
-    stored.clear();
-    restart();
+    clear();
     const auto call = add("quota");
-    pass(99500ms);
+    pass(100500ms); // A step for the probe follows each pause.
     BOOST_TEST(starts[call].size() == (delay > 0s ? 50U : 100U));
     BOOST_TEST((stored[call].mark == message_mark::none && stored[call].last_error == "HTTP 429"));
   }
@@ -881,7 +925,14 @@ BOOST_AUTO_TEST_CASE(a_page_starts_no_call_during_a_drain_or_a_pause_or_beyond_t
   BOOST_TEST(starts_after([&] { table->drain(shard, now); }) == 0U);
   BOOST_TEST(starts_after([&] { table->set_paused(true); }) == 0U);
   config.service->calls_per_second = 1;
-  BOOST_TEST(starts_after([] {}) == 1U);
+  BOOST_TEST(starts_after([] {}) == 0U); // It has no permit.
+  config.service = {.concurrency = 8, .calls_per_second = 10};
+  clear();
+  add("ok");
+  pass(300ms);
+  add("hang", 2);
+  look_up();
+  BOOST_TEST(actions.size() == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(poison_that_starts_unmarked_is_parked_after_one_more_crash) {
@@ -916,8 +967,7 @@ BOOST_AUTO_TEST_CASE(a_call_that_an_operator_retries_gets_its_mark) {
 BOOST_AUTO_TEST_CASE(a_page_from_before_the_first_failure_is_no_retry_of_an_operator) {
   settled = 0; // Each page repeats the call.
   for (const auto result : {outcome::failure, outcome::throttled, outcome::lost_host}) {
-    stored.clear();
-    restart();
+    clear();
     pass(1s);
     const auto call = add("hang");
     pass(1s);
@@ -946,6 +996,174 @@ BOOST_AUTO_TEST_CASE(an_attempt_of_another_owner_is_never_denied) {
         run_as(stale, [&] { queue().finish(hanging.at(0), {outcome::failure, "down"}, now); });
       BOOST_TEST((refusals == refusal_counts{{errc::outcome_unknown, 1}} && stored.empty()), fault);
     }
+}
+
+// -- the pace of several owners -------------------------------------------------------------------
+
+BOOST_AUTO_TEST_CASE(the_limit_holds_through_migrations_and_crashes_whatever_the_clocks) {
+  for (const double limit : {1.0 / 60, 2.0, 500.0}) {
+    config.service = {.concurrency = 64, .calls_per_second = limit};
+    clear();
+    const auto calls = static_cast<int>(std::ceil(limit * 30)) + 2;
+    add("ok", calls);
+    for (const auto end = now + 5min; now < end && !stored.empty();) {
+      pass(random.below(4000) * 1ms);
+      wall_offset += random.below(2) == 0 ? 1h : -1h;
+      random.below(2) == 0 ? restart() : (void)migrate();
+    }
+    const auto shortest = shortest_span(static_cast<std::size_t>(std::ceil(limit)));
+    BOOST_TEST((stored.empty() && shortest >= std::max(1.0s, 1.0s / limit)), limit);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(two_owners_share_the_limit_and_one_continues_alone) {
+  config.service = {.concurrency = 8, .calls_per_second = 2};
+  clear();
+  add("ok", 60);
+  auto other = new_owner();
+  pass_beside(other, 20s);
+  BOOST_TEST(responses.size() >= 38U);
+  table = std::move(other);
+  pass(15s);
+  BOOST_TEST((stored.empty() && shortest_span(2) >= 1s));
+}
+
+BOOST_AUTO_TEST_CASE(a_frozen_owner_begins_no_attempt_with_its_expired_permit) {
+  config.service->calls_per_second = 1;
+  clear();
+  add("ok", 5);
+  on_query = [&](auto&) { now += report().running > 0 ? 1min : 0min; };
+  while (marks == 0)
+    look_up();
+  BOOST_TEST(actions.empty());
+  on_query = nullptr;
+  pass(6s);
+  BOOST_TEST(stored.empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_store_that_is_slower_than_a_permit_stops_no_service) {
+  config.service->calls_per_second = 1;
+  clear();
+  add("ok", 5);
+  on_query = [&](auto&) { now += 3s; };
+  pass(1min);
+  BOOST_TEST(stored.empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_pause_outlasts_its_call_its_owner_and_a_wrong_clock) {
+  for (const bool is_call_gone : {true, false})
+    for (const duration clock_error : {0h, 2h}) {
+      clear();
+      const auto rejected = add("hang");
+      pass(1s);
+      queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1h}, now);
+      BOOST_TEST(table->has_unwritten_marks());
+      const auto end = now + 1h;
+      pass(1s);
+      if (is_call_gone)
+        stored.erase(rejected);
+      wall_offset += clock_error;
+      restart();
+      const auto next = add("ok");
+      pass(2h);
+      BOOST_TEST((starts[next].at(0) >= end && starts[next].at(0) <= end + 11s));
+    }
+}
+
+BOOST_AUTO_TEST_CASE(a_pause_reaches_the_other_side_of_a_partition_within_a_second) {
+  for (const double limit : {0.0, 20.0}) {
+    config.service = {.concurrency = 2, .retry_max = 1s, .calls_per_second = limit};
+    clear();
+    add("hang");
+    pass(2s);
+    auto other = new_owner();
+    stored.clear();
+    add("fail", 10);
+    table.swap(other); // The second owner gets the permit, and the first is rejected late.
+    pass(5s);
+    table.swap(other);
+    queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1min}, now);
+    pass_beside(other, 1100ms);
+    starts.clear();
+    pass_beside(other, 58s);
+    BOOST_TEST(starts.empty(), limit);
+    pass_beside(other, 3s);
+    BOOST_TEST(!starts.empty(), limit);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_pause_is_stored_although_the_store_fails_at_first) {
+  add("hang");
+  pass(1s);
+  on_query = [&](auto& rows) {
+    leases.clear();
+    rows = fail(errc::timeout, "down");
+  };
+  queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1h}, now);
+  pass(5s);
+  on_query = nullptr;
+  pass(1s);
+  stored.clear();
+  restart();
+  add("ok");
+  pass(59min);
+  BOOST_TEST(responses.empty());
+}
+
+BOOST_AUTO_TEST_CASE(an_operator_ends_the_pause_of_a_previous_owner_for_all_owners) {
+  add("hang");
+  pass(1s);
+  queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1h}, now);
+  auto first = migrate();
+  stored.clear();
+  add("ok");
+  pass(1min);
+  BOOST_TEST(responses.empty());
+  queue().reread();
+  pass(100ms);
+  BOOST_TEST(responses.size() == 1U);
+  table = std::move(first);
+  add("ok");
+  pass(100ms);
+  BOOST_TEST(responses.size() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(a_mark_that_another_owner_takes_back_ends_no_pause) {
+  settled = 0; // Each page repeats the call.
+  add("hang");
+  pass(1s);
+  queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1h}, now);
+  pass(1s);
+  stored[1].attempts = 0;
+  add("ok");
+  pass(59min);
+  BOOST_TEST(responses.empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_pause_that_only_its_row_records_holds) {
+  add("hang");
+  pass(1s);
+  queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1h}, now);
+  pass(1s);
+  leases.clear(); // As after a host of 0.7.0.
+  restart();
+  pass(59min);
+  BOOST_TEST(starts[1].size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(permits_cost_nothing_without_a_limit_and_little_at_a_high_rate) {
+  const auto lease_calls_in_10_s = [&](const std::optional<detail::call_settings>& service) {
+    config.service = service;
+    clear();
+    lease_calls = 0;
+    for (int round = 0; round < 100; ++round, pass(100ms))
+      add("ok", 50);
+    BOOST_TEST(stored.empty());
+    return lease_calls;
+  };
+  BOOST_TEST(lease_calls_in_10_s(std::nullopt) == 0);
+  BOOST_TEST(lease_calls_in_10_s({{.concurrency = 64}}) == 1); // For the adoption.
+  BOOST_TEST(lease_calls_in_10_s({{.concurrency = 64, .calls_per_second = 1000}}) <= 28);
 }
 
 BOOST_AUTO_TEST_CASE(keys_never_change) {

@@ -2,8 +2,10 @@
 #include "caf_gossip/service.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cmath>
+#include <cstdint>
 #include <cstdlib>
 #include <functional>
 #include <map>
@@ -129,6 +131,33 @@ node_id service_host(test_cluster& nodes) {
 void move_service_to_new_host(test_cluster& nodes) {
   for (const auto previous = service_host(nodes); service_host(nodes) == previous;)
     nodes.add_host();
+}
+
+/// The ways in which a service gets another owner, or a second one.
+enum class disruption : std::uint8_t { scale_out, crash, rolling_restart, restart_all, partition };
+
+constexpr std::array disruptions{disruption::scale_out, disruption::crash,
+                                 disruption::rolling_restart, disruption::restart_all,
+                                 disruption::partition};
+
+void disrupt(test_cluster& nodes, disruption kind) {
+  const auto owner = service_host(nodes);
+  switch (kind) {
+    case disruption::scale_out:
+      return move_service_to_new_host(nodes);
+    case disruption::crash:
+      return nodes.crash(owner);
+    case disruption::rolling_restart:
+      for (const auto& host : nodes.hosts()) {
+        nodes.stop(host);
+        nodes.restart(host);
+      }
+      return;
+    case disruption::restart_all:
+      return nodes.restart_all();
+    case disruption::partition:
+      return nodes.partition({owner});
+  }
 }
 
 /// Its actors need 10 s for a call, but no time for the amount 1000.
@@ -281,6 +310,57 @@ BOOST_AUTO_TEST_CASE(a_thousand_calls_use_a_quota_of_20_a_second) {
     BOOST_TEST((chosen == remedy::none ? seconds <= 120 : seconds <= 60 && rejected < 100),
                seconds << " s, " << rejected << " rejections");
     BOOST_TEST(std::ranges::count(log_of(nodes, 1), ';') == 1000);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(the_rate_limit_holds_through_each_disruption) {
+  options.calls_per_second = 1.0 / 30;
+  for (const auto kind : disruptions) {
+    test_cluster nodes{setup(), {.hosts = 3, .seed = 1}};
+    std::vector<std::chrono::system_clock::time_point> starts;
+    charge = [&](int cents) {
+      starts.push_back(nodes.now());
+      return cents;
+    };
+    order(nodes, 1, 0.0, 10);
+    nodes.advance(1s);
+    disrupt(nodes, kind);
+    BOOST_REQUIRE(nodes.advance_until([&] { return starts.size() >= 3; }, 80s));
+    BOOST_TEST((starts[1] - starts[0] >= 30s && starts[2] - starts[1] >= 30s),
+               static_cast<int>(kind));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(both_sides_of_a_partition_share_the_rate_limit) {
+  options.calls_per_second = 2;
+  test_cluster nodes{setup(), {.hosts = 3, .seed = 1}};
+  order(nodes, 1, 0.0, 200);
+  disrupt(nodes, disruption::partition);
+  nodes.advance(20s);
+  int starts = 0;
+  charge = [&](int) { return ++starts; };
+  nodes.advance(20s);
+  BOOST_TEST((starts >= 36 && starts <= 40), starts);
+}
+
+BOOST_AUTO_TEST_CASE(a_pause_holds_through_each_disruption_although_its_call_is_refused) {
+  for (const auto kind : disruptions) {
+    test_cluster nodes{setup(), {.hosts = 3, .seed = 1}};
+    std::vector<std::chrono::system_clock::time_point> starts;
+    charge = [&](int cents) -> service_result<int> {
+      starts.push_back(nodes.now());
+      if (starts.size() == 1)
+        return retry_after{1min, "HTTP 429"};
+      return cents;
+    };
+    order(nodes, 1, 5);
+    nodes.advance(1s);
+    const message_query query{.type = "service:card", .selects_waiting = true, .reason = "late"};
+    BOOST_TEST(nodes.node().discard_messages(query).value().refused_requests == 1U);
+    order(nodes, 2, 6);
+    disrupt(nodes, kind);
+    BOOST_REQUIRE(nodes.advance_until([&] { return starts.size() >= 2; }, 80s));
+    BOOST_TEST((starts[1] - starts[0] >= 1min), static_cast<int>(kind));
   }
 }
 
