@@ -190,7 +190,7 @@ struct release_shard {
   bool is_revoked = false;
 };
 
-/// Follows the last `deliver` for a terminated activation. Call `reaped`.
+/// Follows the last `deliver` for a terminated activation. Call `reaped` or `restart`.
 struct reap {
   std::string key;
   activation_index index = 0;

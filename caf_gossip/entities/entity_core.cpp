@@ -273,6 +273,14 @@ void entity_core::reaped(const std::string& key, std::vector<entity_message> unr
   settle(now);
 }
 
+bool entity_core::restart(const std::string& key, std::vector<entity_message>& unread,
+                          time_point now) {
+  if (!host_.restart(key, unread, now))
+    return false;
+  settle(now);
+  return true;
+}
+
 // -- durable messages and loans -------------------------------------------------------------------
 
 void entity_core::note_sent(std::vector<row_id> receivers, time_point now) {

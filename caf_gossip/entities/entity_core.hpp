@@ -179,6 +179,10 @@ public:
   void terminated(const std::string& key) { host_.table().terminated(key); }
   /// The successor gets the unread messages.
   void reaped(const std::string& key, std::vector<entity_message> unread, time_point now);
+  /// Instead of `reaped`, after a transaction: the shell has a successor with the same index, which
+  /// needs no load and no `activate`. Returns false, and does nothing, if that may not run.
+  [[nodiscard]] bool restart(const std::string& key, std::vector<entity_message>& unread,
+                             time_point now);
 
   // -- wakeups ------------------------------------------------------------------------------------
 
@@ -204,10 +208,6 @@ public:
   void failed_to_start(const std::string& key, const error& reason, time_point now) {
     host_.inboxes().failed_to_start(key, reason, now);
     host_.loans().failed_to_start(key, detail::factory_status::failed, reason.text);
-  }
-  /// The entity must have an activation.
-  [[nodiscard]] activation_index index_of(const std::string& key) {
-    return host_.table().find(key)->index;
   }
   /// Before `terminated`: the factory has quit, or has returned no behavior.
   void factory_declined(const std::string& key) {

@@ -5,13 +5,7 @@
 #include <caf/fwd.hpp>
 #include <caf/message_id.hpp>
 
-#include "caf_gossip/base/time.hpp"
-
 namespace caf_gossip::compat {
-
-/// See `observed_clock`. With CAF 1.x, an observer may also replace the deadline and the action.
-using timer_observer = bool(time_point due, const caf::strong_actor_ptr& receiver,
-                            const caf::mailbox_element& element);
 
 /// False under the policy `testing`, and if the program has brought its own clock.
 [[nodiscard]] bool has_batching_clock(caf::actor_system& sys);

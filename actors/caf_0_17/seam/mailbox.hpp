@@ -191,11 +191,6 @@ caf::strong_actor_ptr push_stage(caf::actor_system& sys, caf::mailbox_element& r
   return false;
 }
 
-/// Does the message carry a function for its receiver to run?
-[[nodiscard]] inline bool is_action(const caf::mailbox_element&) {
-  return false;
-}
-
 /// Sends the error for an exception to the sender of a one-way message, if CAF would.
 inline void report_exception(const caf::strong_actor_ptr& /*stage*/, const caf::error&,
                              detail::execution_unit*) {}

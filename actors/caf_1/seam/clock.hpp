@@ -4,11 +4,7 @@
 #include <caf/fwd.hpp>
 #include <caf/message_id.hpp>
 
-#include "caf_gossip/base/time.hpp"
-
 namespace caf_gossip::compat {
-
-using timer_observer = bool(time_point& due, caf::action& action);
 
 [[nodiscard]] bool has_batching_clock(caf::actor_system& sys);
 

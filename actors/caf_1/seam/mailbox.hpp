@@ -220,10 +220,6 @@ inline bool pop_stage(caf::mailbox_element& request, const caf::strong_actor_ptr
   }
 }
 
-[[nodiscard]] inline bool is_action(const caf::mailbox_element& element) {
-  return element.payload.match_elements<caf::action>();
-}
-
 void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
                       detail::execution_unit* ctx);
 

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -16,7 +17,7 @@ namespace caf_gossip {
 void entity_activation::note_transaction(entity_body& body, caf::message_id request) {
   if (!is_in_handler() && running() != this)
     return;
-  renewal_.effects().note_transaction(actor_control::number_of(request));
+  machine_.note_transaction();
   std::erase_if(transactions_,
                 [&](auto id) { return !actor_control::awaits(body.as_actor(), id); });
   transactions_.push_back(request);
@@ -27,8 +28,7 @@ void entity_activation::suspend(entity_body& body) {
   std::unique_lock guard{mutex_};
   if (!machine_.may_lend(actor_control::has_called_quit(self)))
     return;
-  machine_.passivation().note_delivery();
-  renewal_.effects().note_loan();
+  machine_.passivation().note_signal();
   auto result = turn().begin_loan();
   region_->decide([&](entity_core& core, time_point now) {
     if (result.needs_core)
@@ -56,8 +56,9 @@ void entity_activation::resume(entity_body& body, const std::optional<std::strin
             && (!load_entity_state(body, region_->type(), stored)
                 || !has_entity_state(body, region_->type(), state))))
       return terminate_lent(body);
-    if (has_changed && region_->config().restart_after_transaction)
-      renewal_.note_change(body.as_actor());
+    if (has_changed)
+      machine_.note_change(actor_adapter{body.as_actor(), *region_},
+                           actor_control::is_awaiting(body.as_actor()));
   }
   machine_.end_loan(record.has_value());
   commit(nullptr, body.as_actor().context());
@@ -75,21 +76,13 @@ void entity_activation::terminate_lent(entity_body& body) {
   turn().abandon();
 }
 
-bool entity_activation::restart(caf::scheduled_actor& self) {
-  if (!renewal_.needs_successor() || machine_.is_abandoned() || !turn().recorded_type())
-    return false;
-  const auto successor =
-      std::make_shared<entity_activation>(region_, key_, turn().committed(), nullptr);
-  return region_->replace(successor->key(), successor, self.context(),
-                          [&](const caf::strong_actor_ptr& actor) {
-                            mailbox_.clear();
-                            successor->machine_.succeed(machine_);
-                            successor->awaits_worker_ = awaits_worker_.load();
-                            renewal_.hand_over(successor->renewal_, actor);
-                            renewal_.pass_mailbox(self, *successor, actor);
-                            for (auto& message : take_unread().messages)
-                              successor->deliver(actor, std::move(message), self.context());
-                          });
+std::shared_ptr<hosted_activation> entity_activation::make_successor() {
+  const std::lock_guard guard{mutex_};
+  if (!machine_.allows_successor())
+    return nullptr;
+  auto successor = std::make_shared<entity_activation>(region_, key_, turn().committed(), nullptr);
+  successor->turn().take_items(turn());
+  return successor;
 }
 
 } // namespace caf_gossip

@@ -97,7 +97,7 @@ void entity_activation::run_overtaking(entity_body& body, caf::mailbox_element& 
         compat::make_element(nullptr, caf::make_message_id(), std::exchange(overtaking_, {}));
     guard.unlock();
     self.current_mailbox_element(signal.get());
-    (void)renew_and_admit(body, *signal);
+    (void)admit(body, *signal);
     self.current_mailbox_element(&consumed);
   }
 }

@@ -97,7 +97,8 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
     reports.report_missed(key_, 1,
                           "it had to terminate while it was waiting for a response; a leave waits "
                           "for half of its drain (gossip.shutdown-timeout if set, otherwise "
-                          "gossip.leave-timeout), a rebalance for handoff_timeout");
+                          "gossip.leave-timeout), a rebalance or a restart after a transaction for "
+                          "handoff_timeout");
   machine_.stop();
   begin_turn();
   const auto record = decode_record(turn().committed()).value_or(entity_record{});
@@ -202,12 +203,10 @@ void entity_activation::ended(entity_body& body, const caf::error& reason) {
            && !machine_.is_forgotten())
     region_->reports().report_missed(
         key_, 0, "it has terminated before its first message, and keeps its state: " + text);
-  if (turn().number() == 1 && turn().failure() == nullptr && !renewal_.is_in_factory())
+  if (turn().number() == 1 && turn().failure() == nullptr)
     drive(self.context(), [this](entity_core& core, time_point) { core.factory_declined(key_); });
-  renewal_.clear();
   senders_.clear();
   close(&self, text, self.context());
-  renewal_.effects().release_timers();
 }
 
 bool entity_activation::is_unsubscribed(const entity_message& message) const {
@@ -254,8 +253,6 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
       expects_responses ? std::make_unique<held_response>(shared_from_this(), nullptr) : nullptr);
   submit(guard, result, ctx);
   region_->monitor().remove(probe_);
-  if (self != nullptr && restart(*self))
-    return;
   auto unread = self != nullptr ? drain_mailbox(*self) : std::vector<entity_message>{};
   mailbox_.clear();
   if (machine_.is_abandoned()) { // It no longer changes, because the turn is closed.

@@ -20,6 +20,7 @@
 #include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/message_kind.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/errors.hpp"
@@ -128,7 +129,6 @@ expected<void> entity_activation::restore(entity_body& body) {
                    : region_->defaults().is_reproducible(*type.schema, *state)))
       reproducible = std::move(*state);
   turn().start(reproducible);
-  renewal_.begin_factory(body.as_actor());
   return {};
 }
 
@@ -190,21 +190,9 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   prefetch(*this);
   prefetch(self);
   note_worker(self.context());
-  if (!renewal_.is_enabled())
-    return admit(body, element);
-  const auto result = renew_and_admit(body, element);
+  const auto result = admit(body, element);
   if (has_overtaking_ && result != caf::invoke_message_result::skipped)
     run_overtaking(body, element);
-  return result;
-}
-
-caf::invoke_message_result entity_activation::renew_and_admit(entity_body& body,
-                                                              caf::mailbox_element& element) {
-  if (const auto outcome = renew(body, element))
-    return *outcome;
-  const auto result = admit(body, element);
-  renewal_.end_input(body.as_actor(),
-                     result == caf::invoke_message_result::skipped ? nullptr : &element);
   return result;
 }
 
@@ -214,6 +202,8 @@ caf::invoke_message_result entity_activation::admit(entity_body& body,
   auto& self = body.as_actor();
   auto result = caf::invoke_message_result::skipped;
   auto input = classify(self, element);
+  if (input.has_run)
+    return caf::invoke_message_result::consumed;
   const bool is_lent = machine_.is_lent();
   switch (machine_.admit(input, input.facts)) {
     case verdict::commit_baseline_first:
@@ -222,18 +212,23 @@ caf::invoke_message_result entity_activation::admit(entity_body& body,
     case verdict::run:
       if (is_lent) {
         resume(body, element.content().get_as<resume_signal>(0).record);
-        return caf::invoke_message_result::consumed;
+        result = caf::invoke_message_result::consumed;
+      } else {
+        result = take_measured_turn(body, element, input);
       }
-      result = take_measured_turn(body, element, input);
       break;
     case verdict::absorbed:
       compat::retry_urgent_messages(self);
       return caf::invoke_message_result::consumed;
     case verdict::wait:
-      return result;
+      if (is_lent || !machine_.is_restarting())
+        return result;
+      break;
     case verdict::return_permit:
       drive(self.context(), [this](auto& core, auto now) { core.durable_awaits(key_, now); });
-      return result;
+      if (!machine_.is_restarting())
+        return result;
+      break;
     case verdict::request_permit:
       drive(self.context(), [this](auto& core, auto now) { core.durable_continues(key_, now); });
       return result;
@@ -245,6 +240,10 @@ caf::invoke_message_result entity_activation::admit(entity_body& body,
       terminate(self,
                 machine_.is_abandoned() ? to_response(abandonment_error()) : self.fail_state());
   }
+  if (result == caf::invoke_message_result::skipped && machine_.is_restarting())
+    if (const auto limit = machine_.limit_restart(actor_adapter{self, *region_}))
+      compat::tell_after(caf::strong_actor_ptr{self.ctrl()}, *limit,
+                         passivation_signal{passivation_mode::at_once});
   if (!machine_.is_lent() && !body.waits_for_answers())
     resume_passivation(body, result == caf::invoke_message_result::skipped);
   return result;
@@ -263,38 +262,16 @@ entity_activation::classify(caf::scheduled_actor& self, caf::mailbox_element& el
                  .has_streams = streaming_actor_ != nullptr,
                  .has_quit = actor_control::has_called_quit(self),
                  .is_restoring = first_message_ != nullptr};
-  if (input.kind == detail::input_kind::suspend)
+  if (input.kind == detail::input_kind::suspend) {
     input.facts.awaits_transaction = std::ranges::any_of(
         transactions_, [&](caf::message_id id) { return actor_control::awaits(self, id); });
+  } else if (input.kind == detail::input_kind::durable
+             || input.kind == detail::input_kind::suspect) {
+    const auto& signal = element.content().get_as<durable_signal>(0);
+    input.has_run = signal.has_run && *signal.has_run;
+    input.is_durable_response = detail::is_response(signal.message->payload);
+  }
   return input;
-}
-
-std::optional<caf::invoke_message_result> entity_activation::renew(entity_body& body,
-                                                                   caf::mailbox_element& element) {
-  using enum actor_renewal::verdict;
-  const auto kind = input_kind_of(element, entity_envelope::in(element));
-  if (kind == detail::input_kind::durable)
-    if (const auto& has_run = element.content().get_as<durable_signal>(0).has_run;
-        has_run && *has_run)
-      return caf::invoke_message_result::consumed;
-  const auto verdict = renewal_.check(body, element, kind, open_requests_);
-  if (verdict == restart)
-    stop(body, true);
-  if (verdict == run)
-    return std::nullopt;
-  if (verdict != rerun_factory)
-    return verdict == drop ? caf::invoke_message_result::consumed
-                           : caf::invoke_message_result::skipped;
-  const invocation call{actor_control::checkpoint_of(body.as_actor())};
-  const auto prepare = [&] { turn().prepare(turn_end::normal, [&] { return serialize(body); }); };
-  begin_turn();
-  turn().set_baseline(serialize(body));
-  enter_factory(body, [&] { renewal_.rerun_factory(body, prepare); });
-  finish_turn(body, call);
-  if (turn().is_live())
-    return renew(body, element);
-  resume_passivation(body, true);
-  return caf::invoke_message_result::skipped;
 }
 
 void entity_activation::resume_passivation(entity_body& body, bool has_skipped) {
@@ -462,7 +439,6 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
 
 void entity_activation::call_handler(entity_body& body, caf::mailbox_element& element,
                                      invocation& call) {
-  const std::size_t references = actor_->weak_refs;
   // After an exception, CAF 1.x has dropped the idle handler, or a stream has lost an item.
   const bool cannot_recover =
       compat::holds_only<caf::timeout_msg>(element.content()) || compat::is_stream_message(element);
@@ -485,8 +461,6 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
              && call.thrown.context().match_elements<std::string>())
       call.thrown = to_response({errc::entity_failed, text_of_context(call.thrown.context())});
   }
-  if (renewal_.is_enabled())
-    renewal_.effects().note_references(body.as_actor(), references);
 }
 
 turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation& call) const {

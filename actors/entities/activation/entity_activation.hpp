@@ -25,7 +25,6 @@
 
 #include "actors/entities/activation/activation_trace.hpp"
 #include "actors/entities/activation/actor_control.hpp"
-#include "actors/entities/activation/actor_renewal.hpp"
 #include "actors/entities/activation/mailbox_meter.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/monitoring/entity_monitor.hpp"
@@ -69,9 +68,7 @@ public:
   [[nodiscard]] caf::strong_actor_ptr durability_barrier(caf::actor_system& sys) override;
   [[nodiscard]] caf::strong_actor_ptr type_handle() const override;
   expected<void> set_subscribed(const std::string& topic, bool is_subscribed) override;
-  void behavior_made(entity_body& body) override { renewal_.end_factory(body.as_actor()); }
-  /// Both from any thread.
-  void redirect(caf::mailbox_element_ptr& element) override { renewal_.redirect(element); }
+  /// From any thread.
   void missed(const caf::mailbox_element& element) override;
 
   [[nodiscard]] shard_region& region() const { return *region_; }
@@ -83,10 +80,9 @@ public:
   /// Both only for the calls that need no lock.
   [[nodiscard]] detail::activation_machine& machine() { return machine_; }
   [[nodiscard]] entity_turn& turn() { return machine_.turn(); }
-  [[nodiscard]] actor_renewal& renewal() { return renewal_; }
   [[nodiscard]] activation_trace& trace() { return trace_; }
   [[nodiscard]] bool is_in_factory() const {
-    return (machine_.turn().number() == 1 && !is_in_handler()) || renewal_.is_in_factory();
+    return machine_.turn().number() == 1 && !is_in_handler();
   }
   void request_passivation() { machine_.passivation().request(); }
   void note_read_only() {
@@ -128,6 +124,7 @@ public:
   void close_without_actor(detail::execution_unit* ctx) override;
   void failed_to_spawn(const std::string& exception, detail::execution_unit* ctx) override;
   [[nodiscard]] unread_messages take_unread() override;
+  [[nodiscard]] std::shared_ptr<hosted_activation> make_successor() override;
   void set_trace_cause(const trace_context& parent, time_point arrival) override {
     trace_.set_cause(parent, arrival);
   }
@@ -189,14 +186,14 @@ private:
     /// Since the envelope has arrived on this host.
     duration waited{};
     bool needs_baseline = false;
+    /// A copy of this durable message has overtaken it.
+    bool has_run = false;
   };
 
   // entity_activation.cpp: turns
   [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
   [[nodiscard]] classified_input classify(caf::scheduled_actor& self,
                                           caf::mailbox_element& element) const;
-  /// For a type with effects.
-  caf::invoke_message_result renew_and_admit(entity_body& body, caf::mailbox_element& element);
   caf::invoke_message_result admit(entity_body& body, caf::mailbox_element& element);
   /// Passivates an activation that has put that off for a response.
   void resume_passivation(entity_body& body, bool has_skipped);
@@ -273,10 +270,6 @@ private:
   void suspend(entity_body& body);
   void resume(entity_body& body, const std::optional<std::string>& record);
   void terminate_lent(entity_body& body);
-  /// Returns nothing if the input goes on to the machine.
-  std::optional<caf::invoke_message_result> renew(entity_body& body, caf::mailbox_element& element);
-  /// After `close`. Returns false unless a successor has taken over, unseen by the core.
-  bool restart(caf::scheduled_actor& self);
 
   // activation_termination.cpp
   [[nodiscard]] static error abandonment_error();
@@ -315,7 +308,6 @@ private:
   bool has_deletion_command_ = false;
   /// The calls of transactions that the actor may be awaiting.
   std::vector<caf::message_id> transactions_;
-  actor_renewal renewal_{*this};
   activation_trace trace_{*this};
   compat::sender_table senders_;
   /// The predecessor's last message, until it is read. Urgent messages wait for that.

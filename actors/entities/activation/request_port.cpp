@@ -57,7 +57,7 @@ public:
     };
     const auto send = [&](detail::outgoing_request encoded) {
       if (transaction_behind(request.receivers))
-        activation_.renewal().effects().note_transaction(0, true);
+        activation_.machine().note_transaction();
       return send_request(activation_.turn(), std::move(encoded), random_call_seed())
           .map([](detail::call_number) {});
     };

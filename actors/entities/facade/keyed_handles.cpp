@@ -118,7 +118,7 @@ private:
         if (auto* const activation = dynamic_cast<entity_activation*>(caller->home()))
           activation->note_transaction(*caller, element->mid);
     if (!target().region && !element->sender && entity_activation::running() != nullptr)
-      entity_activation::running()->renewal().effects().note_transaction(0);
+      entity_activation::running()->machine().note_transaction();
     auto* const entity = entity_activation::running();
     const bool is_blocking = entity != nullptr && is_blocking_call(*element);
     const auto call = target().check().and_then([&] { return make_call(*element); });

@@ -1,10 +1,8 @@
 #include "actors/entities/node/entity_services.hpp"
 
 #include "actors/cluster/module/exit_watchdog.hpp"
-#include "actors/cluster/time/observed_clock.hpp"
 #include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/node/node_tracer.hpp"
-#include "actors/entities/timer_admission.hpp"
 #include "actors/remoting/module/remoting_extension.hpp"
 #include "caf_gossip/cluster.hpp"
 
@@ -25,11 +23,6 @@ entity_services* entity_services::of(caf::actor_system& sys) {
 void entity_services::init(caf::actor_system_config& cfg) {
   add_actor_types(cfg);
   tracer_ = detail::make_node_tracer(owner_.system(), owner_.status().value_or(config{}));
-}
-
-void entity_services::start() {
-  if (auto* const clock = dynamic_cast<observed_clock*>(&owner_.system().clock()))
-    clock->set_observer(observe_timer);
 }
 
 void entity_services::stop(stop_phase phase) {

@@ -46,7 +46,6 @@ public:
 
 private:
   void init(caf::actor_system_config& cfg) override;
-  void start() override;
   void stop(stop_phase phase) override;
   [[nodiscard]] std::optional<not_ready_reason> why_not_ready() const override;
   [[nodiscard]] expected<void> await_admission(std::chrono::milliseconds limit) const override;

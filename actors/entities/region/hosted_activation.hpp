@@ -41,7 +41,7 @@ public:
                     detail::execution_unit* ctx) = 0;
   [[nodiscard]] virtual bool has_unread_requests() const = 0;
   /// A copy of the signal runs after the present turn. Send the signal all the same, because the
-  /// actor may be idle by now, skip the copy, or restart.
+  /// actor may be idle by now, or skip the copy.
   virtual void let_overtake(durable_signal& signal) = 0;
   /// The core wants `wakeup_started` for the signal that follows.
   virtual void await_worker(detail::execution_unit* ctx) = 0;
@@ -58,6 +58,8 @@ public:
   virtual void close_without_actor(detail::execution_unit* ctx) = 0;
   virtual void failed_to_spawn(const std::string& exception, detail::execution_unit* ctx) = 0;
   [[nodiscard]] virtual unread_messages take_unread() = 0;
+  /// After its end. Returns nullptr unless the entity restarts after a transaction.
+  [[nodiscard]] virtual std::shared_ptr<hosted_activation> make_successor() = 0;
 };
 
 /// The payload of every output of an activation.

@@ -699,31 +699,6 @@ const shard_region::hosted_entity& shard_region::start(activation_index index,
   return entity;
 }
 
-bool shard_region::replace(const std::string& key,
-                           const std::shared_ptr<hosted_activation>& successor,
-                           detail::execution_unit* ctx,
-                           const std::function<void(const caf::strong_actor_ptr&)>& hand_over) {
-  assert(executing_regions == 0);
-  std::unique_lock guard{mutex_};
-  await_executor(guard);
-  if (!core_)
-    return false;
-  executor_.is_running = true;
-  auto& entity = entities_[core_->index_of(key)];
-  guard.unlock();
-  ++executing_regions;
-  const bool is_spawned = !thrown_by([&] { entity.actor = type_.make(system_, successor); });
-  if (is_spawned) {
-    entity.activation = successor;
-    hand_over(entity.actor);
-  }
-  --executing_regions;
-  guard.lock();
-  executor_.is_running = false;
-  execute(guard, ctx);
-  return is_spawned;
-}
-
 void shard_region::run(entity_action::deliver& action, const action_context& context) {
   if (auto& unstarted = entities_[action.index]; !unstarted.is_started) {
     unstarted.is_started = true;
@@ -763,8 +738,15 @@ void shard_region::run(entity_action::release_shard& action, const action_contex
 }
 
 void shard_region::run(entity_action::reap& action, const action_context&) {
-  auto [unread, rejection] = std::exchange(entities_[action.index], {}).activation->take_unread();
+  auto& entity = entities_[action.index];
+  const auto ended = std::exchange(entity, {}).activation;
+  auto [unread, rejection] = ended->take_unread();
+  auto successor = ended->make_successor();
   decide([&, &messages = unread, &reason = rejection](entity_core& core, time_point at) {
+    if (successor && core.restart(action.key, messages, at)) {
+      entity.activation = std::move(successor);
+      return;
+    }
     if (reason) {
       for (auto& message : std::exchange(messages, {}))
         core.reject(std::move(message), *reason);

@@ -115,12 +115,6 @@ public:
   /// Returns when all actions so far have run. The caller holds no lock, and is no executor.
   void flush(detail::execution_unit* ctx);
 
-  /// Spawns an actor for `successor`, and puts it in the place of its entity's activation. The
-  /// executor pauses for `hand_over`. Returns false if there is no such actor.
-  bool replace(const std::string& key, const std::shared_ptr<hosted_activation>& successor,
-               detail::execution_unit* ctx,
-               const std::function<void(const caf::strong_actor_ptr&)>& hand_over);
-
   /// A message has come to the proxy.
   void receive(caf::mailbox_element_ptr element, detail::execution_unit* ctx);
   void receive(const member_ref& from, const detail::entity_notice& notice,

@@ -74,7 +74,8 @@ struct entity_options {
   /// An entity that is active when it migrates, or when its host crashes, is reactivated on its new
   /// owner. One that was passivated for being idle is not.
   bool remember = false;
-  /// A rebalance waits at most this long for an entity that awaits responses.
+  /// A rebalance, or a message after a transaction, waits at most this long for an entity that
+  /// awaits responses.
   std::chrono::milliseconds handoff_timeout{std::chrono::minutes{1}};
   /// With `copies = 0` and no store, a larger state is not serialized after each message, but only
   /// for its passivation. That is faster, but a failure then rolls back more than one message.
@@ -112,9 +113,9 @@ struct entity_options {
   /// Its entities can call `add_event`, and each deletion adds `entity_deleted` to the feed. Needs
   /// a `sqlite_store` or a `postgres_store`, and write-through. Docs: guide/feed.md.
   bool events = false;
-  /// After a transaction has changed an entity's state, its factory runs again. If false, as in
-  /// 0.5.0, a transaction runs no factory: an active entity keeps its behavior, captured variables
-  /// and promises, and a new participant has its default-constructed state.
+  /// A transaction that changes an active entity passivates it, so the factory sees the new state.
+  /// If false, a transaction runs no factory: an active entity keeps its behavior, captured
+  /// variables, timers and promises, and a new participant has its default-constructed state.
   bool restart_after_transaction = true;
   /// A shard whose owner and replicas are all gone starts empty at once. Otherwise it refuses
   /// requests until a host with a copy returns, or until `cluster::accept_loss`.

@@ -3,7 +3,8 @@
 ///
 ///     loading -> active -> idling | evicting | draining -> finishing -> stopping -> terminated
 ///
-/// Phases may be skipped, and a passivation may be cancelled.
+/// Phases may be skipped, and a passivation may be cancelled. After a restart, the next activation
+/// takes over the entry, which is `active` again.
 ///
 /// Invariant: an entity has at most one activation, and only in a running or draining shard.
 #pragma once

@@ -27,6 +27,9 @@ constexpr std::chrono::milliseconds inbox_share{5};
 constexpr std::chrono::milliseconds wakeup_share{500};
 /// A shard that drains for longer has an activation that waits for a response.
 constexpr std::chrono::milliseconds handoff_patience{500};
+/// A restarted entity stays active for further loans if its maps have this many bytes, because
+/// loading them again would cost more than its factory.
+constexpr std::size_t kept_item_bytes_min = std::size_t{64} << 10U;
 /// A notice with a problem for each row of a batch still fits into a message.
 constexpr std::size_t problem_bytes_max = 300;
 
@@ -240,7 +243,8 @@ void loan_table::request_suspension(activation& target, const entity_loan& loan,
   if (fresh_suspensions_++ == 0)
     grants_due_ = now + grant_gathering;
   target.suspension = suspension_state::requested;
-  actions_.emplace_back(entity_action::suspend{target.key, target.index, loan.awaits_factory()});
+  actions_.emplace_back(entity_action::suspend{
+      target.key, target.index, loan.awaits_factory() || target.item_bytes >= kept_item_bytes_min});
 }
 
 bool loan_table::suspended(const std::string& key, time_point now) {
@@ -263,6 +267,11 @@ bool loan_table::suspended(const std::string& key, time_point now) {
   target.suspension = is_wanted ? suspension_state::suspended : suspension_state::none;
   advance_loan(key, now);
   return is_wanted;
+}
+
+void loan_table::deactivating(activation& target) {
+  if (std::exchange(target.suspension, suspension_state::none) == suspension_state::requested)
+    fresh_suspensions_ -= fresh_suspensions_ > 0 ? 1U : 0U;
 }
 
 void loan_table::resume_after_loan(const std::string& key, std::optional<std::string> record,

@@ -41,6 +41,8 @@ public:
   void receive(const member_ref& from, const entity_notice& notice, time_point now);
   [[nodiscard]] bool suspended(const std::string& key, time_point now);
   void resume_after_loan(const std::string& key, std::optional<std::string> record, time_point now);
+  /// The activation has terminated, so no grant has to wait for its suspension.
+  void deactivating(activation& target);
   /// The activation has no first turn. `status` is `declined` or `failed`; the first call counts.
   void failed_to_start(const std::string& key, factory_status status, const std::string& problem);
   /// A deletion or a failed write has undone the factory's changes.

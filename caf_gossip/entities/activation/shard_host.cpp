@@ -308,12 +308,41 @@ void shard_host::reaped(const std::string& key, std::vector<entity_message> unre
   remove(table_.find(key), now);
 }
 
+bool shard_host::restart(const std::string& key, std::vector<entity_message>& unread,
+                         time_point now) {
+  const auto shard = shard_of(key, config_.shards);
+  const auto target = table_.find(key);
+  assert(target->is == phase::terminated && target->suspension != suspension_state::suspended);
+  // A draining shard may have no heir for the unread messages.
+  const bool is_running = placement_.is_running(shard);
+  if (target->is_fenced || placement_.is_revoked(shard) || (!is_running && unread.empty()))
+    return false;
+  inboxes_.deactivating(*target, now);
+  work_.deactivated(key);
+  loans_.deactivating(*target);
+  table_.touch(target, now);
+  table_.unblock(shard, key);
+  wakeups_.restarted(shard, *target, now);
+  for (auto& message : std::exchange(unread, {}))
+    actions_.emplace_back(entity_action::deliver{std::move(message), target->index});
+  if (is_running)
+    deliver_buffered(shard, now);
+  else
+    table_.passivate(target, phase::draining, now);
+  proceed(now); // The waiting work precedes the next loan.
+  loans_.advance_loan(key, now);
+  if (!table_.crowded().empty())
+    table_.make_room(table_.crowded().front(), now);
+  return true;
+}
+
 void shard_host::remove(activation_ref target, time_point now) {
   const auto key = target->key;
   const auto shard = shard_of(key, config_.shards);
   wakeups_.deactivating(shard, *target, now);
   inboxes_.deactivating(*target, now);
   work_.deactivated(key);
+  loans_.deactivating(*target);
   table_.erase(target, now);
   wakeups_.deactivated(shard, key, now);
   loans_.advance_loan(key, now);

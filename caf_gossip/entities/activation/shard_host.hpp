@@ -65,6 +65,8 @@ public:
   }
   [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);
   void reaped(const std::string& key, std::vector<entity_message> unread, time_point now);
+  [[nodiscard]] bool restart(const std::string& key, std::vector<entity_message>& unread,
+                             time_point now);
 
   void wakeup_started(const std::string& key, time_point now) {
     wakeups_.wakeup_started(key, now);

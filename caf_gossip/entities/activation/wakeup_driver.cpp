@@ -317,6 +317,16 @@ void wakeup_driver::deactivated(shard_id shard, const std::string& key, time_poi
   unload_wakeup(shard, key, now);
 }
 
+void wakeup_driver::restarted(shard_id shard, const activation& target, time_point now) {
+  const wakeup_schedule::entity id{shard, target.key};
+  window_.forget(target.index);
+  wakeups_.deactivated(id);
+  if (guard_.is_suspect(target.key))
+    wakeups_.force(id);
+  wakeups_.retry_by(id, wall(now));
+  may_wake_more_ = true;
+}
+
 void wakeup_driver::unload_wakeup(shard_id shard, const std::string& key, time_point now) {
   if (config_.store == store_kind::conditional && wakeups_.size() > 0
       && placement_.find_state(shard, key) == nullptr)

@@ -77,6 +77,8 @@ public:
   /// Before and after the table erases the activation.
   void deactivating(shard_id shard, const activation& target, time_point now);
   void deactivated(shard_id shard, const std::string& key, time_point now);
+  /// The predecessor may have left a wakeup unread or unfinished.
+  void restarted(shard_id shard, const activation& target, time_point now);
 
   void adopt(shard_id shard, time_point now);
   void drain(shard_id shard);

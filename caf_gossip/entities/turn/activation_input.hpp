@@ -42,6 +42,8 @@ struct activation_input {
   /// Another actor waits for the response.
   bool has_requester = false;
   bool is_urgent = false;
+  /// Of a durable message: it is the response to a durable request.
+  bool is_durable_response = false;
   /// Of a response.
   request_number request = 0;
 };

@@ -67,13 +67,15 @@ input_verdict activation_machine::admit(const activation_input& input, const act
     case input_kind::durable:
     case input_kind::suspect:
     case input_kind::permit:
-      return admit_durable(input.kind, facts);
+      return admit_durable(input, facts);
     case input_kind::late_result:
       if (facts.is_restoring)
         return input_verdict::wait;
       return facts.has_quit ? input_verdict::run : run_from_baseline();
     case input_kind::suspend:
-      return may_suspend(facts) ? input_verdict::run : input_verdict::wait;
+      return may_suspend(facts) && !(is_restarting() && passivation_.is_signal_sent())
+                 ? input_verdict::run
+                 : input_verdict::wait;
     case input_kind::direct:
     case input_kind::wakeup:
     case input_kind::resume:
@@ -89,8 +91,10 @@ input_verdict activation_machine::admit_message(const activation_input& input,
                                                 const actor_facts& facts) {
   has_waiting_message_ =
       facts.is_awaiting && (has_waiting_message_ || input.kind == input_kind::request);
-  const bool waits = (input.kind == input_kind::deletion && has_waiting_message_)
-                     || has(leaves_messages_unread) || facts.has_quit
+  if ((requests_ & (leaves_messages_unread | stale)) != 0
+      && (has(leaves_messages_unread) || (input.kind != input_kind::command && holds_back())))
+    return input_verdict::wait;
+  const bool waits = (input.kind == input_kind::deletion && has_waiting_message_) || facts.has_quit
                      || (facts.is_restoring && input.is_urgent);
   return waits ? input_verdict::wait : input_verdict::run;
 }
@@ -105,13 +109,15 @@ input_verdict activation_machine::admit_response(request_number request, const a
                                                                             : run_from_baseline();
 }
 
-input_verdict activation_machine::admit_durable(input_kind kind, const actor_facts& facts) {
-  if (kind == input_kind::permit && permit_ == turn_permit::requested) {
+input_verdict activation_machine::admit_durable(const activation_input& input,
+                                                const actor_facts& facts) {
+  if (input.kind == input_kind::permit && permit_ == turn_permit::requested) {
     permit_ = turn_permit::granted;
     return input_verdict::absorbed;
   }
-  const bool is_suspect = kind == input_kind::suspect;
+  const bool is_suspect = input.kind == input_kind::suspect;
   if (has(leaves_messages_unread) || facts.is_restoring || !turn_.is_live() || facts.has_quit
+      || (input.kind != input_kind::permit && holds_back(input.is_durable_response))
       || facts.is_awaiting)
     return is_suspect && return_permit() ? input_verdict::return_permit : input_verdict::wait;
   return is_suspect ? run_with_permit() : run_from_baseline();
@@ -228,7 +234,7 @@ activation_machine::wake(wake_time woken_at, const std::vector<reminder_id>& pos
   if (woken_at == no_wake || facts.has_quit)
     return wakeup_step::done;
   const bool is_first_input = !passivation_.has_taken_input();
-  passivation_.note_delivery();
+  passivation_.note_signal();
   reactivation_.cancel();
   // The signal may have waited in the mailbox.
   wakeup_outcome outcome{woken_at, postponed, std::max(woken_at, actor.time_of_day())};
@@ -241,8 +247,9 @@ activation_machine::wake(wake_time woken_at, const std::vector<reminder_id>& pos
   if (const auto* due =
           has(draining) ? nullptr : due_reminder(turn_.header(), outcome.now, outcome.postponed)) {
     outcome.fired = {due->name, due->due};
-    if (!fire(reminder_entry{*due}, outcome.now))
+    if (holds_back() || !fire(reminder_entry{*due}, outcome.now))
       return wakeup_step::skipped;
+    passivation_.note_delivery();
   } else if (is_first_input && config_.tracks_changes() && has_pending_input(actor)) {
     reactivation_.defer(std::move(outcome));
     return wakeup_step::deferred;
@@ -279,8 +286,10 @@ passivation_state::step activation_machine::on_passivation(passivation_mode mode
   const bool has_work =
       has_marked_work()
       && (mode != passivation_mode::if_idle || work().has_waiting_caller(actor.time_of_day()));
-  return passivation_.on_signal(mode, actor.waits_for_responses() || has_work
-                                          || (!has(leaves_messages_unread) && actor.has_mail()));
+  // The mailbox of a restarting actor also has the messages for its successor.
+  const bool has_mail = is_restarting() ? passivation_.take_direct_activity()
+                                        : !has(leaves_messages_unread) && actor.has_mail();
+  return passivation_.on_signal(mode, actor.waits_for_responses() || has_work || has_mail);
 }
 
 // -- phases ---------------------------------------------------------------------------------------
@@ -312,16 +321,9 @@ void activation_machine::end_loan(bool is_reloaded) {
   turn_.prepare(turn_end::skipped, [] { return serialized_state{}; });
 }
 
-void activation_machine::succeed(activation_machine& predecessor) {
-  assert(phase_ == machine_phase::starting && predecessor.phase() == machine_phase::closed);
-  requests_ = predecessor.requests_.load();
-  permit_ = predecessor.permit_;
-  reactivation_ = std::move(predecessor.reactivation_);
-  turn_.take_items(predecessor.turn_);
-}
-
 void activation_machine::stop() {
   enter(machine_phase::stopping);
+  has_taken_last_turn_ = true;
 }
 
 turn_result activation_machine::close(const error& reason, std::unique_ptr<entity_payload> marker) {
@@ -329,6 +331,46 @@ turn_result activation_machine::close(const error& reason, std::unique_ptr<entit
     work_->report_blocking_calls(reason.text);
   enter(machine_phase::closed);
   return turn_.close(reason, std::move(marker));
+}
+
+// -- restarts -------------------------------------------------------------------------------------
+
+void activation_machine::note_transaction() {
+  if (!passivation_.has_taken_message())
+    restart_.note_own_transaction();
+}
+
+void activation_machine::note_change(const actor_port& actor, bool is_awaiting) {
+  assert(is_lent());
+  if (!config_.restart_after_transaction || is_restarting())
+    return;
+  set(stale, true);
+  if (!has(draining)) // It may remain from a passivation that was cancelled.
+    set(forgotten, false);
+  restart_.note_change(passivation_.has_taken_message()
+                           ? restart_state::start_facts{}
+                           : restart_state::start_facts{actor.waits_for_responses(), is_awaiting});
+  if (is_restarting())
+    passivation_.begin_restart();
+}
+
+bool activation_machine::holds_back(bool is_durable_response) {
+  const bool was_restarting = is_restarting();
+  const bool waits = restart_.holds_back(!passivation_.has_taken_message(), is_durable_response);
+  if (waits && !was_restarting)
+    passivation_.begin_restart();
+  return waits;
+}
+
+std::optional<duration> activation_machine::limit_restart(const actor_port& actor) {
+  const bool is_busy =
+      actor.waits_for_responses() || has_marked_work() || passivation_.has_direct_activity();
+  return is_busy && restart_.begin_limit() ? std::optional{config_.handoff_timeout} : std::nullopt;
+}
+
+bool activation_machine::allows_successor() const {
+  return !is_abandoned() && is_restarting() && has_taken_last_turn_ && !has(forgotten)
+         && !has(leaves_messages_unread) && turn_.recorded_type();
 }
 
 // -- for handlers ---------------------------------------------------------------------------------

@@ -24,6 +24,10 @@
 /// activation that is abandoned or closed, or whose factory has quit. The actor itself may still
 /// skip an admitted message, as it does during an `await`.
 ///
+/// After a transaction has changed the state, requests, deletions, durable messages and reminders
+/// also wait, for the next activation (`restart_state`). So does a suspension, unless open work
+/// delays the passivation.
+///
 /// A turn is `admit`, `begin`, the input's own call under "inputs", the handler, `prepare`,
 /// `finish` and `clean_up`.
 ///
@@ -50,6 +54,7 @@
 #include "caf_gossip/entities/turn/durable_reply.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 #include "caf_gossip/entities/turn/passivation_state.hpp"
+#include "caf_gossip/entities/turn/restart_state.hpp"
 #include "caf_gossip/entities/turn/work_table.hpp"
 
 namespace caf_gossip::detail {
@@ -184,11 +189,22 @@ public:
   void lend();
   /// Also if the core has not. Prepares the loan's turn, so `finish` follows.
   void end_loan(bool is_reloaded);
-  /// Before the first turn: continues a closed activation whose end the core has not seen.
-  void succeed(activation_machine& predecessor);
   /// Before the last turn. An unconsumed message stays in its inbox.
   void stop();
   [[nodiscard]] turn_result close(const error& reason, std::unique_ptr<entity_payload> marker);
+
+  // -- restarts -----------------------------------------------------------------------------------
+
+  /// The entity's own code calls a transaction.
+  void note_transaction();
+  /// Before `end_loan`: the transaction has changed the state.
+  void note_change(const actor_port& actor, bool is_awaiting);
+  [[nodiscard]] bool is_restarting() const { return restart_.is_passivating(); }
+  /// After an input has had to wait: send a signal with `passivation_mode::at_once` after the
+  /// returned time.
+  [[nodiscard]] std::optional<duration> limit_restart(const actor_port& actor);
+  /// After `close`: may the next activation start from this one's record and items?
+  [[nodiscard]] bool allows_successor() const;
 
   // -- for handlers -------------------------------------------------------------------------------
 
@@ -229,6 +245,8 @@ private:
     leaves_messages_unread = 2,
     forgotten = 4,
     abandoned = 8,
+    /// Of the actor itself: `restart_state` is not fresh. A plain request tests one word.
+    stale = 16,
   };
   enum class grace : std::uint8_t { unused, running, over };
   enum class turn_permit : std::uint8_t { granted, returned, requested };
@@ -241,7 +259,9 @@ private:
   void enter(machine_phase next);
   [[nodiscard]] input_verdict admit_message(const activation_input& input,
                                             const actor_facts& facts);
-  [[nodiscard]] input_verdict admit_durable(input_kind kind, const actor_facts& facts);
+  [[nodiscard]] input_verdict admit_durable(const activation_input& input,
+                                            const actor_facts& facts);
+  [[nodiscard]] bool holds_back(bool is_durable_response = false);
   [[nodiscard]] input_verdict run_with_permit();
   [[nodiscard]] input_verdict run_from_baseline();
   [[nodiscard]] bool return_permit();
@@ -258,7 +278,9 @@ private:
   bool needs_baseline_ = true;
   /// The input of the present turn concerns a durable message.
   bool is_durable_input_ = false;
+  bool has_taken_last_turn_ = false;
   passivation_state passivation_;
+  restart_state restart_;
   deferred_wakeup reactivation_;
   turn_number barrier_turn_ = 0;
   /// The last request before the present turn.

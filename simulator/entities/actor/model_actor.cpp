@@ -116,7 +116,13 @@ void model_actor::work() {
     start();
   self_->mailbox.consume_one(
       [this](const model_input& input) { return !turn_.is_closed() && consume(input); });
-  if (turn_.is_closed() || machine_.is_lent() || self_->waits_for_responses())
+  if (turn_.is_closed() || machine_.is_lent())
+    return;
+  if (const auto limit = machine_.limit_restart(*self_))
+    self_->after(*limit, [self = self_.get()] {
+      self->post({{input_kind::passivate_at_once}, passivation_mode::at_once});
+    });
+  if (self_->waits_for_responses())
     return;
   if (const auto grace = machine_.begin_grace())
     self_->after(*grace, [self = self_.get()] {
@@ -331,7 +337,7 @@ model_actor::handling model_actor::on_passivation(passivation_mode mode) {
 void model_actor::suspend() {
   if (!machine_.may_lend(self_->exit_reason().has_value()))
     return;
-  machine_.passivation().note_delivery();
+  machine_.passivation().note_signal();
   auto result = turn_.begin_loan();
   self_->submit(result);
   if (core_.suspended(self_->id.key, self_->now()))
@@ -343,9 +349,22 @@ void model_actor::suspend() {
 void model_actor::resume(const std::optional<std::string>& record) {
   if (record && !turn_.adopt(*record))
     return terminate();
-  self_->state = decode_record(turn_.committed()).value().state;
+  if (const auto state = decode_record(turn_.committed()).value().state; state != self_->state) {
+    self_->state = state;
+    machine_.note_change(*self_, self_->facts(0).is_awaiting);
+  }
   machine_.end_loan(record.has_value());
   finish_turn(self_->last_request());
+}
+
+std::optional<entity_action::activate> model_actor::successor() {
+  if (!machine_.allows_successor())
+    return std::nullopt;
+  const auto* items = turn_.items();
+  return entity_action::activate{
+      .key = self_->id.key,
+      .state = turn_.committed(),
+      .items = items != nullptr ? std::make_unique<detail::item_map>(items->all()) : nullptr};
 }
 
 // -- the end --------------------------------------------------------------------------------------

@@ -58,6 +58,8 @@ public:
   /// The handler of the next request is stuck. That request fails, and the others migrate.
   void abandon();
   [[nodiscard]] std::vector<entity_message> take_unread() { return self_->mailbox.take_requests(); }
+  /// After its end. Returns nothing unless it restarts after a transaction.
+  [[nodiscard]] std::optional<entity_action::activate> successor();
   [[nodiscard]] const model_context& context() const { return *self_; }
 
 private:

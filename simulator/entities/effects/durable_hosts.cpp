@@ -320,8 +320,12 @@ void durable_hosts::execute(region& self, entity_action::deliver& action) {
 
 void durable_hosts::execute(region& self, entity_action::reap& action) {
   auto unread = self.actors.at(action.key).take_unread();
+  auto successor = self.actors.at(action.key).successor();
   self.actors.erase(action.key);
-  self.core.reaped(action.key, std::move(unread), world_.now());
+  if (successor && self.core.restart(action.key, unread, world_.now()))
+    execute(self, *successor);
+  else
+    self.core.reaped(action.key, std::move(unread), world_.now());
 }
 
 void durable_hosts::execute(region& self, entity_action::abandon& action) {

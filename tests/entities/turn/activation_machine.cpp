@@ -86,6 +86,27 @@ verdict actual_verdict(phase present, kind input, const std::string& letters) {
   return machine.admit({.kind = input, .is_urgent = holds("U", letters)}, facts);
 }
 
+struct changed_activation : scripted_activation {
+  void change(bool is_awaiting = false) {
+    (void)machine.turn().begin_loan();
+    machine.lend();
+    machine.note_change(*this, is_awaiting);
+    machine.end_loan(true);
+    (void)machine.finish();
+  }
+  void handle_message() {
+    run({}, [&] { machine.passivation().note_delivery(); });
+  }
+  bool waits(const detail::activation_input& input) {
+    return machine.admit(input, {}) == verdict::wait;
+  }
+  bool stops() {
+    return machine.passivation().take_deferred_signal()
+           && machine.on_passivation(passivation_mode::drain, *this)
+                  == passivation_state::step::stop;
+  }
+};
+
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(activation_machine, scripted_activation)
@@ -134,6 +155,63 @@ BOOST_AUTO_TEST_CASE(a_rollback_and_a_reload_need_a_new_baseline) {
     (void)machine.finish();
     BOOST_TEST((machine.admit({kind::durable}, {}) != verdict::run) == is_reloaded);
   }
+}
+
+BOOST_FIXTURE_TEST_CASE(after_a_change_only_its_own_work_runs, changed_activation) {
+  handle_message();
+  ask();
+  change();
+  BOOST_TEST(!machine.limit_restart(*this));
+  for (const auto input : {kind::request, kind::deletion, kind::durable})
+    BOOST_TEST(waits({input}));
+  BOOST_TEST(waits({.kind = kind::durable, .is_durable_response = true}));
+  for (const auto input : {kind::command, kind::direct, kind::response, kind::suspend})
+    BOOST_TEST(!waits({input}));
+  BOOST_TEST((machine.limit_restart(*this) == settings.handoff_timeout));
+  BOOST_TEST(!machine.limit_restart(*this));
+  BOOST_TEST(!stops());
+  continuations.clear();
+  BOOST_TEST(stops());
+}
+
+BOOST_FIXTURE_TEST_CASE(the_next_loan_does_not_overtake_a_restart, changed_activation) {
+  handle_message();
+  change();
+  BOOST_TEST((waits({kind::request}) && !machine.limit_restart(*this)));
+  BOOST_TEST(machine.passivation().take_deferred_signal());
+  BOOST_TEST(waits({kind::suspend}));
+}
+
+BOOST_FIXTURE_TEST_CASE(a_factorys_transaction_postpones_one_restart, changed_activation) {
+  machine.note_transaction();
+  handle_message();
+  machine.note_transaction(); // Of a handler.
+  change();
+  BOOST_TEST(!waits({.kind = kind::durable, .is_durable_response = true}));
+  BOOST_TEST(!stops());
+  change();
+  BOOST_TEST(stops());
+}
+
+BOOST_FIXTURE_TEST_CASE(an_awaiting_factory_owes_one_message, changed_activation) {
+  run({kind::suspend}, [&] { ask(); });
+  change(true);
+  continuations.clear();
+  BOOST_TEST(!waits({kind::request}));
+  handle_message();
+  BOOST_TEST(!stops());
+  BOOST_TEST(waits({kind::request}));
+  BOOST_TEST(stops());
+}
+
+BOOST_FIXTURE_TEST_CASE(only_a_last_turn_leaves_a_record_for_a_successor, changed_activation) {
+  handle_message();
+  change();
+  BOOST_TEST(!machine.allows_successor());
+  machine.stop();
+  BOOST_TEST(machine.allows_successor());
+  (void)machine.request_passivation(passivation_mode::drain, true); // An eviction.
+  BOOST_TEST(!machine.allows_successor());
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -17,7 +17,6 @@
 #include <caf/scheduler/coordinator.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/time/observed_clock.hpp"
 #include "actors/cluster/time/request_timeouts.hpp"
 #include "actors/cluster/time/timer_loop.hpp"
 #include "seam/clock.hpp"
@@ -29,7 +28,7 @@ namespace {
 
 /// Handles request timeouts, and passes all other timers to CAF's clock. The scheduler's interface
 /// dictates the base class, whose queue stays unused. Thread-safe, except for `start` and `stop`.
-class batching_clock final : public caf::detail::thread_safe_actor_clock, public observed_clock {
+class batching_clock final : public caf::detail::thread_safe_actor_clock {
 public:
   explicit batching_clock(caf::actor_clock& original) : original_(original) {}
 
@@ -81,8 +80,7 @@ public:
   }
   void schedule_message(time_point due, caf::strong_actor_ptr receiver,
                         caf::mailbox_element_ptr content) override {
-    if (observe(due, receiver, *content))
-      original_.schedule_message(due, std::move(receiver), std::move(content));
+    original_.schedule_message(due, std::move(receiver), std::move(content));
   }
   void schedule_message(time_point due, caf::group target, caf::strong_actor_ptr sender,
                         caf::message content) override {

@@ -12,7 +12,6 @@
 #include <caf/scheduler/test_coordinator.hpp>
 #include <caf/scoped_execution_unit.hpp>
 
-#include "actors/cluster/time/observed_clock.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "seam/runtime.hpp"
 
@@ -23,8 +22,6 @@ namespace caf_gossip::detail {
 class virtual_scheduler final : public caf::scheduler::test_coordinator {
 public:
   explicit virtual_scheduler(caf::actor_system& sys) : test_coordinator(sys), worker_(&sys) {}
-
-  caf::detail::test_actor_clock& clock() noexcept override { return observed_; }
 
   /// Returns how many turns there were. CAF's own `run` has its execution unit on the stack, so a
   /// promise that a test delivers afterwards would use a dangling pointer.
@@ -43,23 +40,12 @@ public:
   }
 
 private:
-  class manual_clock final : public caf::detail::test_actor_clock, public observed_clock {
-  public:
-    using test_actor_clock::schedule_message;
-    void schedule_message(time_point due, caf::strong_actor_ptr receiver,
-                          caf::mailbox_element_ptr content) override {
-      if (observe(due, receiver, *content))
-        test_actor_clock::schedule_message(due, std::move(receiver), std::move(content));
-    }
-  };
-
   void stop() override {
     while (run() > 0)
-      observed_.trigger_timeouts();
+      clock().trigger_timeouts();
   }
 
   caf::scoped_execution_unit worker_;
-  manual_clock observed_;
 };
 
 /// Returns the first timer that is not one of these actors' own.

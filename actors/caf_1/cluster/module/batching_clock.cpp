@@ -14,7 +14,6 @@
 #include <caf/thread_owner.hpp>
 
 #include "actors/cluster/time/action_schedule.hpp"
-#include "actors/cluster/time/observed_clock.hpp"
 #include "actors/cluster/time/timer_loop.hpp"
 #include "seam/clock.hpp"
 
@@ -23,7 +22,7 @@ namespace caf_gossip {
 namespace {
 
 /// Thread-safe.
-class batching_clock final : public caf::actor_clock, public observed_clock {
+class batching_clock final : public caf::actor_clock {
 public:
   explicit batching_clock(caf::actor_system& sys) : system_(sys) {}
   ~batching_clock() override {
@@ -43,8 +42,6 @@ public:
   using caf::actor_clock::schedule;
   caf::disposable schedule(time_point due, caf::action action) override {
     start();
-    if (!observe(due, action))
-      action.dispose();
     loop_.push({due, action}, due);
     return std::move(action).as_disposable();
   }

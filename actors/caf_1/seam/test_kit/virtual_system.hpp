@@ -22,14 +22,13 @@
 #include <caf/scheduled_actor.hpp>
 #include <caf/scheduler.hpp>
 
-#include "actors/cluster/time/observed_clock.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip::detail {
 
-class virtual_clock final : public caf::actor_clock, public observed_clock {
+class virtual_clock final : public caf::actor_clock {
 public:
   struct timer {
     caf::action call;
@@ -44,8 +43,6 @@ public:
 
   using caf::actor_clock::schedule;
   caf::disposable schedule(time_point due, caf::action call) override {
-    if (!observe(due, call))
-      call.dispose();
     return timers_.emplace(due, timer{std::move(call), running_actor})->second.call.as_disposable();
   }
 

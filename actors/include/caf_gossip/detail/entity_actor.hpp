@@ -44,8 +44,6 @@ public:
   /// See `entity_home`.
   [[nodiscard]] virtual caf::strong_actor_ptr durability_barrier() { return nullptr; }
   [[nodiscard]] virtual entity_home* home() { return nullptr; }
-  /// Calls the factory on the present state, and returns its behavior.
-  [[nodiscard]] virtual caf::behavior run_factory() { return {}; }
 };
 
 /// What an entity needs of its node.
@@ -71,10 +69,6 @@ public:
   virtual void missed(const caf::mailbox_element&) {}
   /// Calls `factory` as code of the entity.
   virtual void enter_factory(entity_body&, const std::function<void()>& factory) { factory(); }
-  /// A message has come for an actor that has quit. Takes the message if the actor has a successor.
-  virtual void redirect(caf::mailbox_element_ptr&) {}
-  /// The factory has returned, without an exception.
-  virtual void behavior_made(entity_body&) {}
 };
 
 inline expected<void> entity_body::set_subscribed(const std::string& topic, bool is_subscribed) {
@@ -114,8 +108,6 @@ public:
   }
 
   bool enqueue(caf::mailbox_element_ptr element, caf::scheduler* ctx) override {
-    if (this->getf(caf::abstract_actor::is_shutting_down_flag) && try_redirect(element))
-      return true;
     if (this->getf(caf::abstract_actor::is_terminated_flag))
       on_missed(*element);
     return Actor::enqueue(std::move(element), ctx);
@@ -133,7 +125,6 @@ protected:
   virtual void on_missed(const caf::mailbox_element& element) = 0;
   virtual void on_ended(const caf::error& reason) = 0;
   virtual void on_cleaned_up() {}
-  virtual bool try_redirect(caf::mailbox_element_ptr&) { return false; }
 
   /// What the entity's flows do in reaction belongs to the same turn.
   caf::invoke_message_result call_handler_for(caf::mailbox_element& element) {
@@ -212,8 +203,6 @@ public:
 
   using Actor::enqueue;
   void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* ctx) override {
-    if (this->getf(caf::abstract_actor::is_shutting_down_flag) && try_redirect(element))
-      return;
     if (this->getf(caf::abstract_actor::is_cleaned_up_flag))
       on_missed(*element);
     Actor::enqueue(std::move(element), ctx);
@@ -231,7 +220,6 @@ protected:
   virtual void on_missed(const caf::mailbox_element& element) = 0;
   virtual void on_ended(const caf::error& reason) = 0;
   virtual void on_cleaned_up() {}
-  virtual bool try_redirect(caf::mailbox_element_ptr&) { return false; }
 
   caf::invoke_message_result call_handler_for(caf::mailbox_element& element) {
     return Actor::consume(element);
@@ -322,7 +310,8 @@ protected:
     });
     if (ready) {
       std::optional<typename Actor::behavior_type> behavior;
-      home_->enter_factory(*this, [&] { behavior.emplace(call_factory()); });
+      // NOLINTNEXTLINE(bugprone-unchecked-optional-access): not cleaned up yet
+      home_->enter_factory(*this, [&] { behavior.emplace((*make_)(this, key_)); });
       return std::move(*behavior);
     }
     this->quit(to_caf(ready.error()));
@@ -334,19 +323,6 @@ protected:
   }
 
 private:
-  typename Actor::behavior_type call_factory() {
-    // NOLINTNEXTLINE(bugprone-unchecked-optional-access): not cleaned up yet
-    typename Actor::behavior_type made = (*make_)(this, key_);
-    home_->behavior_made(*this);
-    return made;
-  }
-  caf::behavior run_factory() override {
-    return call_factory().unbox();
-  }
-  bool try_redirect(caf::mailbox_element_ptr& element) override {
-    home_->redirect(element);
-    return !element;
-  }
   caf::scheduled_actor& as_actor() override {
     return *this;
   }

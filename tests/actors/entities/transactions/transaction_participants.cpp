@@ -16,6 +16,7 @@
 
 #include "actors/entities/node/open_request.hpp"
 #include "caf_gossip/durable_requests.hpp"
+#include "caf_gossip/once.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/stored_map.hpp"
 #include "caf_gossip/test_kit.hpp"
@@ -36,12 +37,6 @@ CAF_GOSSIP_TEST_FIELDS(card_id, x.number)
 CAF_GOSSIP_TEST_TYPE("card_id", card_id)
 CAF_GOSSIP_TEST_TYPE("card_ids", std::vector<card_id>)
 
-struct unprintable_note {
-  int& field() { throw std::logic_error{"only for local messages"}; }
-};
-CAF_GOSSIP_TEST_FIELDS(unprintable_note, x.field())
-CAF_GOSSIP_TEST_TYPE("unprintable_note", unprintable_note)
-
 using card_actor = caf::stateful_actor<int>;
 using card = participant<int, card_id>;
 using store_ptr = std::shared_ptr<entity_store>;
@@ -50,8 +45,7 @@ using promise = caf::typed_response_promise<int>;
 /// A card's state is a number, which the transaction "add" changes. A negative state blocks it.
 struct cards_fixture {
   explicit cards_fixture(const entity_options& options = {})
-      : nodes(release(options),
-              {.configure = add_type<card_id, std::vector<card_id>, unprintable_note>}) {}
+      : nodes(release(options), {.configure = add_type<card_id, std::vector<card_id>>}) {}
 
   host_setup release(const entity_options& options, bool has_factor = false) {
     return [=, this](cluster& node, const store_ptr& store) {
@@ -82,10 +76,10 @@ struct cards_fixture {
       return {[](int) { return -1; }, [](bool, int) {}};
     const auto waiter = std::make_shared<promise>();
     return {[&state](int amount) { return state += amount; },
+            [this](entity_ends) { ++passivations; },
             [](bool, int) {},
             [captured = state](caf::get_atom) { return captured; },
             [&state](caf::tick_atom) { state += 1000; },
-            [&state](unprintable_note) { ++state; },
             [=](caf::join_atom) { return *waiter = self->make_response_promise<int>(); },
             [=, this](caf::put_atom) { return on_put(self); }};
   }
@@ -144,6 +138,7 @@ struct cards_fixture {
   }
 
   int factory_runs = 0;
+  int passivations = 0;
   std::function<void(card_actor*, int)> in_factory = [](card_actor*, int) {};
   std::function<caf::result<int>(card_actor*)> on_put;
   test_cluster nodes;
@@ -170,21 +165,78 @@ struct impatient_cards : cards_fixture {
 
 BOOST_FIXTURE_TEST_SUITE(transaction_participants, cards_fixture)
 
-BOOST_AUTO_TEST_CASE(a_changed_entity_restarts_for_its_next_message_and_keeps_its_maps) {
+BOOST_AUTO_TEST_CASE(a_change_passivates_the_entity_and_its_next_message_activates_it) {
   on_put = [](card_actor* self) {
-    const stored_map<int, int> visits{self, "visits"};
-    visits.set(0, visits.get(0).value_or(0) + 1);
     self->become([](caf::get_atom) { return -7; });
-    return visits.get(0).value();
+    return 0;
   };
+  state();
+  add({1}, 2);
+  nodes.advance(1s);
+  BOOST_TEST((passivations == 1 && factory_runs == 1));
+  add({1}, 3);
+  nodes.advance(1s);
+  BOOST_TEST(!nodes.is_active(cards, card_id{1}));
+  BOOST_TEST(captured() == 5);
   nodes.call(cards, card_id{1}, caf::put_atom{});
   add({1}, 0);
   BOOST_TEST(captured() == -7);
-  add({1}, 2);
-  add({1}, 3);
-  BOOST_TEST(captured() == 5);
-  BOOST_TEST(factory_runs == 2);
-  BOOST_TEST(nodes.call<int>(cards, card_id{1}, caf::put_atom{}) == 2);
+  add({1}, 1);
+  BOOST_TEST(captured() == 6);
+  BOOST_TEST(factory_runs == 3);
+}
+
+BOOST_AUTO_TEST_CASE(a_restart_needs_no_store_and_large_maps_outlast_several) {
+  for (const int id : {1, 2}) {
+    const bool is_large = id == 2;
+    std::optional<int> seen;
+    on_put = [&](card_actor* self) {
+      const stored_map<int, std::string> notes{self, "notes"};
+      if (notes.contains(0))
+        seen = compat::state_of(self);
+      notes.set(0, std::string(is_large ? 100'000 : 10, 'x'));
+      return 0;
+    };
+    nodes.call(cards, card_id{id}, caf::put_atom{});
+    const int transactions = is_large ? 3 : 1;
+    for (int count = 0; count < transactions; ++count, nodes.advance(100ms))
+      add({id}, 1);
+    nodes.fail_store();
+    nodes.send(cards, card_id{id}, caf::put_atom{});
+    nodes.advance(100ms);
+    BOOST_TEST((seen == transactions));
+    nodes.heal_store();
+    nodes.advance(10s);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(restarts_keep_all_requests_in_their_order) {
+  std::vector<test_response<int>> deposits;
+  std::vector<test_response<int>> transactions;
+  state();
+  for (int round = 0; round < 30; ++round) {
+    transactions.push_back(nodes.request<int>(adder, std::vector<card_id>{{1}}, 1000));
+    for (int count = 0; count < 4; ++count, nodes.advance(round % 3 * 1ms))
+      deposits.push_back(nodes.request<int>(cards, card_id{1}, 1));
+  }
+  for (int position = 0; const auto& deposit : deposits)
+    BOOST_TEST(deposit.value() % 1000 == ++position);
+  for (const auto& response : transactions)
+    BOOST_TEST(response.value() >= 1000);
+  BOOST_TEST(state() == 30'120);
+  BOOST_TEST(factory_runs > 5);
+}
+
+BOOST_AUTO_TEST_CASE(waiting_requests_survive_a_restart_during_the_last_hosts_leave) {
+  const auto owner = nodes.owner(cards, card_id{1});
+  nodes.stop(owner == "host-1" ? "host-2" : "host-1");
+  const auto response = continue_after(1s);
+  add({1}, 5);
+  const auto waiting = nodes.request<int>(cards, card_id{1}, 10);
+  nodes.advance(100ms);
+  nodes.stop(owner);
+  BOOST_TEST(response.value() == 5);
+  BOOST_TEST(waiting.value() == 15);
 }
 
 BOOST_AUTO_TEST_CASE(reminders_and_durable_messages_meet_the_new_behavior) {
@@ -202,14 +254,48 @@ BOOST_AUTO_TEST_CASE(reminders_and_durable_messages_meet_the_new_behavior) {
   BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_inbox").empty());
 }
 
-BOOST_AUTO_TEST_CASE(a_continuation_survives_and_other_messages_meet_the_new_behavior) {
-  const auto response = continue_after(20s);
+BOOST_AUTO_TEST_CASE(messages_wait_for_a_continuation_but_transactions_do_not) {
+  const auto response = continue_after(20s); // Longer than the option `wait`.
+  add({1}, 5);
+  const auto first = nodes.request<int>(cards, card_id{1}, caf::get_atom{});
+  const auto keyed = nodes.request<int>(once(cards), card_id{1}, 100);
+  nodes.advance(1s);
+  BOOST_TEST(add({1}, 2) == 7);
+  BOOST_TEST((!response.is_ready() && !first.is_ready()));
+  BOOST_TEST(response.value() == 7);
+  BOOST_TEST(first.value() == 7);
+  BOOST_TEST(keyed.value() == 107);
+  BOOST_TEST(factory_runs == 2);
+}
+
+BOOST_AUTO_TEST_CASE(a_due_reminder_waits_for_the_restart_and_no_longer) {
+  on_put = [](card_actor* self) {
+    set_reminder(self, "read", 1s, caf::put_atom{});
+    return 0;
+  };
+  nodes.call(cards, card_id{1}, caf::put_atom{});
+  continue_after(10s);
+  std::vector<int> runs_at_reminder;
+  on_put = [&](card_actor*) { return runs_at_reminder.push_back(factory_runs), 0; };
+  add({1}, 5);
+  nodes.advance(10s);
+  BOOST_TEST(runs_at_reminder == std::vector{2});
+}
+
+BOOST_AUTO_TEST_CASE(an_activation_finishes_the_messages_to_its_own_actor) {
+  int steps = 0;
+  on_put = [&](card_actor* self) {
+    const auto proceed = [self] { compat::tell(caf::actor{self}, caf::put_atom{}); };
+    if (++steps == 1)
+      sleep(self, 1s).then([=](int) { proceed(); });
+    else if (steps < 6)
+      proceed();
+    return 0;
+  };
+  nodes.call(cards, card_id{1}, caf::put_atom{});
   add({1}, 5);
   BOOST_TEST(captured() == 5);
-  add({1}, -9);
-  BOOST_TEST(nodes.call<int>(cards, card_id{1}, 500) == -1);
-  BOOST_TEST(!response.is_ready());
-  BOOST_TEST(response.value() == -4);
+  BOOST_TEST(steps == 6);
 }
 
 BOOST_AUTO_TEST_CASE(a_captured_promise_fails_and_a_delegated_request_survives) {
@@ -231,7 +317,7 @@ BOOST_AUTO_TEST_CASE(a_blocked_card_spends_nothing_whatever_its_factory_starts) 
       [](card_actor* self, int) { compat::send_after(self, self, 500s, caf::tick_atom{}); },
       [](card_actor* self, int) { sleep(self, 10ms).then([](int) {}); },
       [](card_actor* self, int) { sleep(self, 10ms).await([](int) {}); },
-      [](card_actor* self, int) { sleep(self, 500s).then([](int) {}); },
+      [](card_actor* self, int) { sleep(self, 5s).then([](int) {}); },
       [](card_actor* self, int) {
         compat::monitor(*self, caf::actor_cast<caf::strong_actor_ptr>(entities_handle_of(self)));
       }};
@@ -267,143 +353,60 @@ BOOST_FIXTURE_TEST_CASE(a_factory_that_calls_its_own_transaction_does_not_loop, 
   }
 }
 
-BOOST_AUTO_TEST_CASE(a_timer_survives_unless_the_factory_starts_it_again) {
-  on_put = [](card_actor* self) {
-    compat::send_after(self, self, 5s, caf::tick_atom{});
-    return 0;
+BOOST_AUTO_TEST_CASE(a_factory_that_awaits_its_own_transaction_starves_no_request) {
+  in_factory = [](card_actor* self, int id) {
+    compat::request(self, transaction(cluster::of(self->system()), "add").value(), 60s,
+                    std::vector<card_id>{{id}}, 1)
+        .await([](int) {});
   };
-  for (const int total : {1002, 2004}) {
-    nodes.call(cards, card_id{1}, caf::put_atom{});
-    for (int count = 0; count < 2; ++count) {
-      add({1}, 1);
-      state();
-    }
-    nodes.advance(10s);
-    BOOST_TEST(state() == total);
-    in_factory = [this](card_actor* self, int) { (void)on_put(self); };
-  }
+  const auto first = nodes.request<int>(cards, card_id{1}, 100);
+  const auto second = nodes.request<int>(cards, card_id{1}, 100);
+  BOOST_TEST(first.value() == 101);
+  BOOST_TEST(second.value() == 202);
 }
 
-BOOST_AUTO_TEST_CASE(a_handlers_timer_survives_beside_the_factorys_timer) {
-  in_factory = [](card_actor* self, int) { compat::tell_after(caf::actor{self}, 5s, true, 0); };
+BOOST_AUTO_TEST_CASE(a_restart_ends_every_timer_with_a_warning) {
+  const auto warnings = std::make_shared<int>();
+  const auto host = nodes.owner(cards, card_id{1});
+  const auto listener = spawn_role(nodes.system(host), [=](caf::event_based_actor*) {
+    return caf::behavior{[=](const gossip_input_refused& event) {
+      *warnings += event.reason.find("use a reminder") != std::string::npos ? 1 : 0;
+    }};
+  });
+  nodes.node(host).subscribe<gossip_input_refused>(listener);
   on_put = [](card_actor* self) {
     compat::send_after(self, self, 5s, caf::tick_atom{});
     return 0;
   };
   nodes.call(cards, card_id{1}, caf::put_atom{});
-  for (const int total : {1, 2, 3})
-    BOOST_TEST((add({1}, 1) == total && state() == total));
-  nodes.advance(6s);
-  BOOST_TEST(state() == 1003);
+  add({1}, 1);
+  state();
+  nodes.advance(10s);
+  BOOST_TEST(state() == 1);
+  BOOST_TEST(*warnings == 1);
 }
 
-BOOST_AUTO_TEST_CASE(a_restart_warns_of_a_handlers_monitor_only) {
-  const auto warnings = std::make_shared<int>();
-  const auto host = nodes.owner(cards, card_id{1});
-  const auto listener = spawn_role(nodes.system(host), [=](caf::event_based_actor*) {
-    return caf::behavior{[=](const gossip_input_refused& event) {
-      *warnings += event.reason.find("monitor") != std::string::npos ? 1 : 0;
-    }};
-  });
-  nodes.node(host).subscribe<gossip_input_refused>(listener);
-  in_factory = [](card_actor* self, int) {
-    compat::monitor(*self, caf::actor_cast<caf::strong_actor_ptr>(entities_handle_of(self)));
-  };
-  continue_after(10ms);
-  on_put = [this](card_actor* self) { return in_factory(self, 1), 0; };
-  for (const int expected : {0, 1}) {
-    nodes.send(cards, card_id{1}, 1);
-    add({1}, 1);
-    nodes.call(cards, card_id{1}, caf::put_atom{});
-    nodes.advance(2s);
-    BOOST_TEST(*warnings == expected);
-  }
-}
-
-BOOST_AUTO_TEST_CASE(a_factorys_timer_follows_the_new_state) {
-  in_factory = [](card_actor* self, int) {
-    if (const auto seconds = compat::state_of(self); seconds > 0)
-      compat::send_after(self, self, seconds * 1s, caf::tick_atom{});
-  };
-  add({1, 2, 3}, 3);
-  for (int id = 0; const int change : {-3, -2, 5}) {
-    state(++id);
-    add({id}, change);
-    state(id);
-  }
-  nodes.advance(2s);
-  BOOST_TEST(state(2) == 1001);
+BOOST_AUTO_TEST_CASE(the_next_factory_starts_its_timer_anew) {
+  in_factory = [](card_actor* self, int) { compat::send_after(self, self, 5s, caf::tick_atom{}); };
+  state();
   nodes.advance(3s);
-  BOOST_TEST(state(3) == 8);
+  add({1}, 1);
+  state();
   nodes.advance(4s);
-  BOOST_TEST((state(1) == 0 && state(2) == 1001 && state(3) == 1008));
+  BOOST_TEST(state() == 1);
+  nodes.advance(2s);
+  BOOST_TEST(state() == 1001);
 }
 
-BOOST_AUTO_TEST_CASE(a_periodic_timer_keeps_its_pace_however_it_starts) {
-  std::vector<int> ticks(4);
-  const auto arm = [](card_actor* self) {
-    compat::tell_after(caf::actor{self}, 1s, caf::put_atom{});
-  };
-  on_put = [&](card_actor* self) {
-    ++ticks.at(static_cast<std::size_t>(compat::state_of(self) / 100));
-    arm(self);
-    return 0;
-  };
-  in_factory = [&](card_actor* self, int id) {
-    if (id == 0) {
-      sleep(self, 10ms).then([=](int) { arm(self); });
-    } else if (id == 1) {
-      compat::tell_after(caf::actor{self}, 100ms, caf::put_atom{});
-    } else {
-      for (int count = 1; count < id; ++count)
-        arm(self);
-    }
-  };
-  for (const int id : {0, 1, 2, 3})
-    nodes.call(cards, card_id{id}, 100 * id);
-  for (int count = 0; count < 22; ++count, nodes.advance(250ms)) {
-    add({0, 1, 2, 3}, 1);
-    state(count % 4);
-  }
-  BOOST_TEST(ticks == (std::vector{5, 6, 5, 10}));
-}
-
-BOOST_AUTO_TEST_CASE(reads_do_not_repeat_a_periodic_transaction) {
-  on_put = [](card_actor* self) {
-    compat::tell(transaction(cluster::of(self->system()), "add").value(), std::vector<card_id>{{1}},
-                 1);
-    compat::tell_after(caf::actor{self}, 2s, caf::put_atom{});
-    return 0;
-  };
-  in_factory = [](card_actor* self, int) { compat::tell(caf::actor{self}, caf::put_atom{}); };
-  for (int count = 0; count < 10; ++count, nodes.advance(500ms))
-    state();
-  BOOST_TEST(captured() == 3);
-}
-
-BOOST_FIXTURE_TEST_CASE(transactions_neither_starve_nor_multiply_a_factorys_timer,
-                        remembered_cards) {
+BOOST_AUTO_TEST_CASE(transactions_neither_starve_nor_multiply_a_periodic_reminder) {
   int ticks = 0;
-  bool pays_interest = false;
-  on_put = [&](card_actor* self) {
-    if (++ticks < 50 && pays_interest)
-      compat::request(self, transaction(cluster::of(self->system()), "scale").value(), 60s,
-                      card_id{1})
-          .then([](int) {});
-    compat::tell_after(caf::actor{self}, 1s, caf::put_atom{});
-    return 0;
+  on_put = [&](card_actor*) { return ++ticks; };
+  in_factory = [](card_actor* self, int) {
+    set_periodic_reminder(self, "tick", 1s, caf::put_atom{});
   };
-  in_factory = [&](card_actor* self, int) {
-    compat::tell_after(caf::actor{self}, 1s, caf::put_atom{});
-  };
-  state();
-  for (int count = 0; count < 11; ++count, nodes.advance(500ms))
-    BOOST_TEST((add({1}, 1) == count + 1 && state() == count + 1));
-  BOOST_TEST(std::exchange(ticks, 0) == 5);
-  pays_interest = true;
-  state();
-  for (int count = 0; count < 9; ++count, nodes.advance(500ms))
-    state();
+  const auto end = nodes.now() + 5500ms;
+  for (state(); nodes.now() < end; nodes.advance(100ms))
+    add({1}, 1);
   BOOST_TEST(ticks == 5);
 }
 
@@ -415,24 +418,16 @@ BOOST_AUTO_TEST_CASE(a_factory_does_not_compensate_work_that_is_still_open) {
   BOOST_TEST(response.value() == 5);
 }
 
-BOOST_FIXTURE_TEST_CASE(after_become_messages_wait_as_for_a_handoff, impatient_cards) {
-  for (const auto delay : {1500ms, 20'000ms}) {
-    on_put = [](card_actor* self) {
-      self->become(caf::message_handler{[](bool) {}}.or_else(
-          caf::message_handler{self->bhvr_stack().back().as_behavior_impl()}));
-      return 0;
-    };
-    nodes.call(cards, card_id{1}, caf::put_atom{});
-    const auto response = continue_after(delay);
-    const auto total = add({1}, 5);
-    BOOST_TEST(captured() == total);
-    if (delay < 2s)
-      BOOST_TEST(response.value() == total);
-    else
-      BOOST_TEST(response.error_text().find("terminated") != std::string::npos);
-  }
+BOOST_FIXTURE_TEST_CASE(a_message_waits_for_at_most_the_handoff_timeout, impatient_cards) {
+  const auto undisturbed = continue_after(20s);
+  add({1}, 5);
+  BOOST_TEST(undisturbed.value() == 5);
+  const auto interrupted = continue_after(20s);
+  add({1}, 5);
+  const auto begin = nodes.now();
   BOOST_TEST(captured() == 10);
-  BOOST_TEST(factory_runs == 3);
+  BOOST_TEST((nodes.now() - begin >= 2s && nodes.now() - begin < 3s));
+  BOOST_TEST(interrupted.error_text().find("terminated") != std::string::npos);
 }
 
 BOOST_AUTO_TEST_CASE(a_factory_that_throws_after_a_transaction_loses_no_continuation) {
@@ -447,9 +442,11 @@ BOOST_AUTO_TEST_CASE(a_factory_that_throws_after_a_transaction_loses_no_continua
 
 BOOST_FIXTURE_TEST_CASE(a_remembered_entity_restarts_without_a_message, remembered_cards) {
   state();
-  add({1}, 5);
-  nodes.advance(1s);
-  BOOST_TEST(factory_runs == 2);
+  for (int runs = 2; runs < 6; ++runs) {
+    add({1}, 5);
+    nodes.advance(100ms);
+    BOOST_TEST(factory_runs == runs);
+  }
 }
 
 BOOST_FIXTURE_TEST_CASE(new_participants_start_from_their_factory, crowded_cards) {
@@ -547,27 +544,6 @@ BOOST_AUTO_TEST_CASE(a_wide_transaction_gets_entities_that_keep_awaiting) {
   const auto begin = nodes.now();
   BOOST_TEST(add(ids, 1) == 80);
   BOOST_TEST((nodes.now() - begin < 1s));
-}
-
-BOOST_FIXTURE_TEST_CASE(messages_to_the_own_actor_need_no_working_inspect, cards_fixture) {
-  in_factory = [](card_actor* self, int) {
-    compat::tell(caf::actor{self}, unprintable_note{});
-    compat::send_after(self, self, 1s, unprintable_note{});
-  };
-  state();
-  nodes.advance(2s);
-  BOOST_TEST(state() == 2);
-}
-
-// With a scan of the mailbox for each message, this would exceed the suite's time limit.
-BOOST_FIXTURE_TEST_CASE(a_factory_can_fill_its_own_mailbox, cards_fixture) {
-  in_factory = [](card_actor* self, int) {
-    for (int message = 0; message < 40'000; ++message)
-      compat::tell(caf::actor{self}, caf::tick_atom{});
-  };
-  state();
-  nodes.advance(1s);
-  BOOST_TEST(state() == 40'000'000);
 }
 
 BOOST_FIXTURE_TEST_CASE(without_restarts_a_participant_keeps_its_behavior, cards_without_restart) {
