@@ -67,7 +67,7 @@ caf_gossip_hot_unit(
   caf_gossip_actors
   content_codec type_summary received_values state_codec state_format message_codec message_receiver
   inflight_requests peer_connection remote_proxy shard_region entity_monitor entity_activation activation_mailbox
-  response_path)
+  activation_state response_path)
 caf_gossip_precompile(caf_gossip_actors actors)
 caf_gossip_shared_precompiled(programs caf_gossip_actors)
 # Handwritten link lines name only this library, so its archive also holds the two libraries below it.

@@ -1,8 +1,6 @@
-// How an `entity_activation` is suspended while a transaction has its entity.
+#include "actors/entities/activation/activation_loans.hpp"
+
 #include <algorithm>
-#include <mutex>
-#include <optional>
-#include <string>
 
 #include "actors/entities/activation/actor_adapter.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
@@ -14,8 +12,8 @@
 
 namespace caf_gossip {
 
-void entity_activation::note_transaction(entity_body& body, caf::message_id request) {
-  if (!is_in_handler() && running() != this)
+void activation_loans::note_transaction(entity_body& body, caf::message_id request) {
+  if (!activation_.is_in_handler() && entity_activation::running() != &activation_)
     return;
   machine_.note_transaction();
   std::erase_if(transactions_,
@@ -23,66 +21,62 @@ void entity_activation::note_transaction(entity_body& body, caf::message_id requ
   transactions_.push_back(request);
 }
 
-void entity_activation::suspend(entity_body& body) {
+bool activation_loans::awaits_transaction(const caf::scheduled_actor& self) const {
+  return std::ranges::any_of(transactions_,
+                             [&](caf::message_id id) { return actor_control::awaits(self, id); });
+}
+
+void activation_loans::suspend(entity_body& body) {
   auto& self = body.as_actor();
-  std::unique_lock guard{mutex_};
+  auto guard = activation_.lock();
   if (!machine_.may_lend(actor_control::has_called_quit(self)))
     return;
   machine_.passivation().note_signal();
   auto result = turn().begin_loan();
-  region_->decide([&](entity_core& core, time_point now) {
+  region_.decide([&](entity_core& core, time_point now) {
     if (result.needs_core)
-      core.commit(key_, result, now);
-    if (core.suspended(key_, now))
+      core.commit(activation_.key(), result, now);
+    if (core.suspended(activation_.key(), now))
       machine_.lend();
   });
   guard.unlock();
-  region_->execute(self.context());
+  region_.execute(self.context());
   if (!machine_.is_lent())
     resume(body, std::nullopt);
 }
 
-void entity_activation::resume(entity_body& body, const std::optional<std::string>& record) {
+void activation_loans::resume(entity_body& body, const std::optional<std::string>& record) {
   if (record) {
-    const auto bytes = in_saved_version(*region_->type().schema, *record, turn().header().type);
-    std::unique_lock guard{mutex_};
+    const auto bytes = in_saved_version(*region_.type().schema, *record, turn().header().type);
+    auto guard = activation_.lock();
     const bool is_adopted = turn().adopt(bytes);
     guard.unlock();
     const auto stored = decode_record(bytes).value_or(entity_record{});
     const typed_bytes state{stored.type, std::string{stored.state}};
-    const bool has_changed = !record->empty() && !has_entity_state(body, region_->type(), state);
+    const bool has_changed = !record->empty() && !has_entity_state(body, region_.type(), state);
     if (!is_adopted
         || (has_changed
-            && (!load_entity_state(body, region_->type(), stored)
-                || !has_entity_state(body, region_->type(), state))))
+            && (!load_entity_state(body, region_.type(), stored)
+                || !has_entity_state(body, region_.type(), state))))
       return terminate_lent(body);
     if (has_changed)
-      machine_.note_change(actor_adapter{body.as_actor(), *region_},
+      machine_.note_change(actor_adapter{body.as_actor(), region_},
                            actor_control::is_awaiting(body.as_actor()));
   }
   machine_.end_loan(record.has_value());
-  commit(nullptr, body.as_actor().context());
+  activation_.commit(nullptr, body.as_actor().context());
   compat::retry_urgent_messages(body.as_actor());
 }
 
-/// Its state may be stale, so it gets no last turn.
-void entity_activation::terminate_lent(entity_body& body) {
+void activation_loans::terminate_lent(entity_body& body) {
   if (body.waits_for_answers())
-    region_->reports().report_missed(
-        key_, 1, "it had to restart after a transaction while it was waiting for a response");
+    region_.reports().report_missed(
+        activation_.key(), 1,
+        "it had to restart after a transaction while it was waiting for a response");
   machine_.passivation().note_delivery();
-  terminate(body.as_actor(), {});
-  const std::lock_guard guard{mutex_};
+  activation_.termination().terminate(body.as_actor(), {});
+  const auto guard = activation_.lock();
   turn().abandon();
-}
-
-std::shared_ptr<hosted_activation> entity_activation::make_successor() {
-  const std::lock_guard guard{mutex_};
-  if (!machine_.allows_successor())
-    return nullptr;
-  auto successor = std::make_shared<entity_activation>(region_, key_, turn().committed(), nullptr);
-  successor->turn().take_items(turn());
-  return successor;
 }
 
 } // namespace caf_gossip

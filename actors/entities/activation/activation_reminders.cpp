@@ -1,9 +1,9 @@
-// How an `entity_activation` fires its reminders.
+#include "actors/entities/activation/activation_reminders.hpp"
+
 #include <atomic>
 #include <chrono>
 #include <memory>
 #include <string>
-#include <thread>
 #include <utility>
 
 #include <caf/actor_config.hpp>
@@ -64,15 +64,16 @@ private:
 
 } // namespace
 
-void entity_activation::announce_next_reminder(detail::execution_unit* ctx) {
-  const auto now = std::chrono::floor<std::chrono::milliseconds>(region_->time_of_day()).count();
+void activation_reminders::announce_next_reminder(detail::execution_unit* ctx) {
+  const auto now = std::chrono::floor<std::chrono::milliseconds>(region_.time_of_day()).count();
   if (const auto next = next_reminder_time(turn().header(), now);
       next != no_wake && due_reminder(turn().header(), now) != nullptr)
-    drive(ctx, [&](entity_core& core, time_point) { core.expect_reminder(key_, next); });
+    activation_.drive(
+        ctx, [&](entity_core& core, time_point) { core.expect_reminder(activation_.key(), next); });
 }
 
-void entity_activation::wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
-                             detail::execution_unit* ctx) {
+void activation_reminders::wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
+                                detail::execution_unit* ctx) {
   await_worker(ctx);
   compat::enqueue(actor, nullptr, caf::make_message_id(),
                   caf::make_message(
@@ -80,19 +81,21 @@ void entity_activation::wake(const caf::strong_actor_ptr& actor, entity_action::
                   ctx);
 }
 
-void entity_activation::await_worker(detail::execution_unit* ctx) {
+void activation_reminders::await_worker(detail::execution_unit* ctx) {
   awaits_worker_ = true;
-  if (handler_thread_ != std::thread::id{}) // It may keep that worker for long.
-    note_worker(ctx);
+  if (activation_.is_in_turn()) // It may keep that worker for long.
+    report_worker(ctx);
 }
 
-void entity_activation::note_worker(detail::execution_unit* ctx) {
-  if (awaits_worker_.load(std::memory_order_relaxed) && awaits_worker_.exchange(false))
-    drive(ctx, [this](entity_core& core, time_point now) { core.wakeup_started(key_, now); });
+void activation_reminders::report_worker(detail::execution_unit* ctx) {
+  if (awaits_worker_.exchange(false))
+    activation_.drive(ctx, [this](entity_core& core, time_point now) {
+      core.wakeup_started(activation_.key(), now);
+    });
 }
 
-void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signal,
-                                  const detail::actor_facts& facts, invocation& call) {
+void activation_reminders::on_wakeup(entity_body& body, caf::mailbox_element& signal,
+                                     const detail::actor_facts& facts, handler_call& call) {
   using step = detail::activation_machine::wakeup_step;
   auto& self = body.as_actor();
   const auto handle = [&](const reminder_entry& fired, wake_time now) {
@@ -102,7 +105,7 @@ void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signa
   };
   const auto& wakeup = signal.content().get_as<wakeup_signal>(0);
   const auto next = machine_.wake(wakeup.now, wakeup.postponed, wakeup.handled_until, facts,
-                                  actor_adapter{self, *region_}, std::cref(handle));
+                                  actor_adapter{self, region_}, std::cref(handle));
   if (next == step::skipped)
     call.result = caf::invoke_message_result::skipped;
   else if (next == step::deferred)
@@ -110,23 +113,24 @@ void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signa
                        wakeup_signal{no_wake});
 }
 
-void entity_activation::fire(entity_body& body, const reminder_entry& fired, wake_time now,
-                             invocation& call) {
+void activation_reminders::fire(entity_body& body, const reminder_entry& fired, wake_time now,
+                                handler_call& call) {
   auto& self = body.as_actor();
   auto& sys = self.system();
   auto message = decode_reminder_message(sys, fired.message);
   const auto element = compat::make_element(nullptr, caf::make_message_id(),
                                             message ? std::move(*message) : caf::message{});
-  const auto sink = compat::push_stage<reminder_result>(sys, *element, region_, key_, fired.name);
+  const auto sink = compat::push_stage<reminder_result>(sys, *element, region_.shared_from_this(),
+                                                        activation_.key(), fired.name);
   const auto& outcome = *static_cast<reminder_result*>(sink->get());
   if (!message) {
     outcome.warn("stays due, because " + message.error().text);
     return;
   }
   machine_.begin_reminder(fired, now);
-  trace_.begin_reminder(self, fired.name);
-  note_decoded(*element);
-  call_handler(body, *element, call);
+  activation_.trace().begin_reminder(self, fired.name);
+  activation_.note_decoded(*element);
+  activation_.call_handler(body, *element, call);
   if (call.result == caf::invoke_message_result::skipped || outcome.is_unhandled)
     machine_.keep_reminder(fired);
 }

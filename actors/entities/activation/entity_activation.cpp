@@ -9,14 +9,15 @@
 
 #include "actors/cluster/errors/error.hpp"
 #include "actors/entities/activation/actor_adapter.hpp"
+#include "actors/entities/activation/entity_commands.hpp"
 #include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/request_port.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/feed/event_messages.hpp"
+#include "actors/entities/inbox/outbox.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
-#include "actors/remoting/links/remoting.hpp"
 #include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -77,7 +78,6 @@ entity_activation::entity_activation(std::shared_ptr<shard_region> region, std::
                                      std::string record, std::unique_ptr<detail::item_map> items)
     : region_(std::move(region)),
       key_(std::move(key)),
-      mailbox_(region_->mailbox_memory()),
       machine_(region_->config(), std::move(record), std::move(items)) {}
 
 entity_activation* entity_activation::running() {
@@ -108,28 +108,7 @@ expected<void> entity_activation::restore(entity_body& body) {
   actor_control::replace_default_exception_handler(body.as_actor(), on_entity_exception);
   actor_control::on_unmatched(body.as_actor(), [this] { return report_unhandled(); });
   region_->monitor().begin_turn(probe_, signature_, region_->now());
-  const auto& type = region_->type();
-  const auto stored = turn().recorded_type();
-  const auto record = decode_record(turn().committed());
-  if (stored) {
-    auto loaded = record.and_then([&](const auto& found) { return load(body, found); });
-    const detail::trace_scope scope{trace_.cause()}; // For the log.
-    region_->reports().report_load(key_, *stored, loaded);
-    if (!loaded) {
-      turn().fail(loaded.error());
-      trace_.fail_load(loaded.error());
-      return loaded;
-    }
-  }
-  std::optional<typed_bytes> reproducible;
-  if ((stored || region_->config().has_store()) && type.is_portable && first_message_ == nullptr)
-    if (auto state = save_entity_state(body, type);
-        state && !(stored && type.state_needs_actor && record->type.version != state->type.version)
-        && (stored ? initial_states::is_reproducible(*type.schema, *record, *state)
-                   : region_->defaults().is_reproducible(*type.schema, *state)))
-      reproducible = std::move(*state);
-  turn().start(reproducible);
-  return {};
+  return state_.restore(body);
 }
 
 void entity_activation::enter_factory(entity_body& body, const std::function<void()>& factory) {
@@ -146,42 +125,6 @@ void entity_activation::enter_factory(entity_body& body, const std::function<voi
     post([](detail::activation_machine&) {});
 }
 
-expected<void> entity_activation::load(entity_body& body, const entity_record& record) {
-  auto& self = body.as_actor();
-  const auto& type = region_->type();
-  // The item with a map's key type stays until the entity is deleted.
-  if (record.items_version != 0 && turn().items() != nullptr && turn().items()->all().empty())
-    return fail(errc::invalid_argument,
-                "the state is kept, but its maps are missing from the store; restore their rows, "
-                "or copy it with them; `gossip_store rename` renames a type");
-  if (!turn().has_all_tokens())
-    return region_->config().require_effects("an entity with open reply tokens").and_then([] {
-      return expected<void>{fail(errc::invalid_argument,
-                                 "the state is kept, but the rows of its reply tokens do not match "
-                                 "it; restore or copy caf_gossip_items together with the states")};
-    });
-  if ((!type.is_portable || type.may_use_last_message) && record.state.empty())
-    return {};
-  const bool may_be_message =
-      !type.is_portable || (type.may_use_last_message && record.type == state_type{});
-  auto message =
-      may_be_message ? region_->wire().decode(record.state) : caf::error{caf::sec::unknown_type};
-  if (!message && type.is_portable)
-    return load_entity_state(body, type, record);
-  if (!message)
-    return fail(errc::invalid_argument,
-                "its last message cannot be read: " + render_error(self.system(), message.error()));
-  // No other message has reached this queue yet.
-  auto element = compat::make_element(nullptr, caf::make_message_id(), std::move(*message));
-  first_message_ = element.get();
-  compat::push_first_message(self, std::move(element));
-  return {};
-}
-
-caf::strong_actor_ptr entity_activation::type_handle() const {
-  return region_->proxy();
-}
-
 // -- turns ----------------------------------------------------------------------------------------
 
 caf::invoke_message_result entity_activation::consume(entity_body& body,
@@ -189,10 +132,10 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   auto& self = body.as_actor();
   prefetch(*this);
   prefetch(self);
-  note_worker(self.context());
+  reminders_.note_worker(self.context());
   const auto result = admit(body, element);
-  if (has_overtaking_ && result != caf::invoke_message_result::skipped)
-    run_overtaking(body, element);
+  if (stored_messages_.has_overtaking() && result != caf::invoke_message_result::skipped)
+    stored_messages_.run_overtaking(body, element);
   return result;
 }
 
@@ -211,7 +154,7 @@ caf::invoke_message_result entity_activation::admit(entity_body& body,
       [[fallthrough]];
     case verdict::run:
       if (is_lent) {
-        resume(body, element.content().get_as<resume_signal>(0).record);
+        loans_.resume(body, element.content().get_as<resume_signal>(0).record);
         result = caf::invoke_message_result::consumed;
       } else {
         result = take_measured_turn(body, element, input);
@@ -234,18 +177,19 @@ caf::invoke_message_result entity_activation::admit(entity_body& body,
       return result;
     case verdict::stop:
       if (is_lent && !machine_.is_abandoned()) {
-        terminate_lent(body);
+        loans_.terminate_lent(body);
         return caf::invoke_message_result::consumed;
       }
-      terminate(self,
-                machine_.is_abandoned() ? to_response(abandonment_error()) : self.fail_state());
+      termination_.terminate(self, machine_.is_abandoned()
+                                       ? to_response(activation_termination::abandonment_error())
+                                       : self.fail_state());
   }
-  if (result == caf::invoke_message_result::skipped && machine_.is_restarting())
-    if (const auto limit = machine_.limit_restart(actor_adapter{self, *region_}))
-      compat::tell_after(caf::strong_actor_ptr{self.ctrl()}, *limit,
-                         passivation_signal{passivation_mode::at_once});
-  if (!machine_.is_lent() && !body.waits_for_answers())
-    resume_passivation(body, result == caf::invoke_message_result::skipped);
+  const bool is_skipped = result == caf::invoke_message_result::skipped;
+  if (is_skipped && machine_.is_restarting())
+    termination_.limit_restart(self);
+  if ((is_skipped || machine_.passivation().is_pending()) && !machine_.is_lent()
+      && !body.waits_for_answers())
+    termination_.resume_passivation(body, is_skipped);
   return result;
 }
 
@@ -261,10 +205,9 @@ entity_activation::classify(caf::scheduled_actor& self, caf::mailbox_element& el
                  .awaits_other = actor_control::awaits_other(self, element.mid),
                  .has_streams = streaming_actor_ != nullptr,
                  .has_quit = actor_control::has_called_quit(self),
-                 .is_restoring = first_message_ != nullptr};
+                 .is_restoring = state_.is_restoring()};
   if (input.kind == detail::input_kind::suspend) {
-    input.facts.awaits_transaction = std::ranges::any_of(
-        transactions_, [&](caf::message_id id) { return actor_control::awaits(self, id); });
+    input.facts.awaits_transaction = loans_.awaits_transaction(self);
   } else if (input.kind == detail::input_kind::durable
              || input.kind == detail::input_kind::suspect) {
     const auto& signal = element.content().get_as<durable_signal>(0);
@@ -274,47 +217,56 @@ entity_activation::classify(caf::scheduled_actor& self, caf::mailbox_element& el
   return input;
 }
 
-void entity_activation::resume_passivation(entity_body& body, bool has_skipped) {
-  auto& self = body.as_actor();
-  if (machine_.has_marked_work() && self.alive()) {
-    if (const auto grace = machine_.begin_grace())
-      compat::tell_after(caf::strong_actor_ptr{self.ctrl()}, *grace,
-                         durable_signal{nullptr, false, &detail::activation_machine::end_grace});
-    return;
-  }
-  if (machine_.passivation().take_request() && self.alive() && !refuses_passivation(body)) {
-    machine_.forget();
-    stop(body, true);
-  }
-  // CAF 0.17 notices the end of an actor that has skipped a message only if another one arrives.
-  if (machine_.passivation().take_deferred_signal() || (has_skipped && !self.alive())) {
-    // Messages that have waited for a response come first, and those that it has sent to itself.
-    compat::enqueue(&self, nullptr, caf::make_message_id(), caf::make_message(passivation_signal{}),
-                    nullptr);
-  }
-}
-
 void entity_activation::begin_turn() {
   handler_thread_.store(std::this_thread::get_id(), std::memory_order_relaxed);
   const std::lock_guard guard{mutex_};
   turn().begin(false);
 }
 
-bool entity_activation::begin_turn(const classified_input& input, const invocation& call) {
+bool entity_activation::begin_turn(const classified_input& input, const handler_call& call) {
   handler_thread_.store(std::this_thread::get_id(), std::memory_order_relaxed);
   const std::lock_guard guard{mutex_};
   machine_.begin(input, call.before.last_request);
   if (input.envelope != nullptr && !machine_.is_abandoned())
-    enqueued_.remove(*input.envelope);
+    mailbox_.begin_turn(*input.envelope);
   return !machine_.is_abandoned();
 }
 
 bool entity_activation::commit_baseline(entity_body& body) {
   begin_turn();
-  turn().prepare(turn_end::normal, [&] { return serialize(body); });
+  turn().prepare(turn_end::normal, [&] { return state_.serialize(body); });
   if (turn().failure() == nullptr)
     finish_turn(body, {});
   return turn().is_live();
+}
+
+caf::invoke_message_result entity_activation::take_measured_turn(entity_body& body,
+                                                                 caf::mailbox_element& element,
+                                                                 classified_input& input) {
+  auto& monitor = region_->monitor();
+  auto* const envelope = input.envelope;
+  const auto begun = region_->now();
+  entity_monitor::turn_sample sample;
+  if (envelope != nullptr)
+    sample.mailbox_time = input.waited = begun - envelope->arrival;
+  signature_ =
+      compat::signature_of((envelope != nullptr ? envelope->element() : element).content());
+  mailbox_.note_turn();
+  const auto traced_turn = trace_.begin_turn(body.as_actor(), element, input, envelope);
+  using kind = detail::input_kind;
+  monitor.begin_turn(probe_, signature_, begun,
+                     input.kind != kind::request && input.kind != kind::direct
+                         && input.kind != kind::response);
+  const auto result = take_turn(body, element, input);
+  sample.is_skipped = result == caf::invoke_message_result::skipped;
+  if (envelope != nullptr && !sample.is_skipped)
+    mailbox_.note_consumed(*envelope);
+  else if (envelope != nullptr)
+    mailbox_.note_skipped(*envelope);
+  sample.state_bytes = turn().committed().size();
+  sample.unread = mailbox_.load().messages;
+  monitor.end_turn(probe_, sample, region_->now());
+  return result;
 }
 
 caf::invoke_message_result entity_activation::take_turn(entity_body& body,
@@ -323,14 +275,14 @@ caf::invoke_message_result entity_activation::take_turn(entity_body& body,
   auto& self = body.as_actor();
   if (input.needs_baseline && !commit_baseline(body))
     return caf::invoke_message_result::skipped;
-  invocation call{actor_control::checkpoint_of(self)};
+  handler_call call{actor_control::checkpoint_of(self)};
   if (!begin_turn(input, call))
     call.result = caf::invoke_message_result::skipped;
   else if (!dispatch(body, element, input, call))
     return call.result;
   const bool is_skipped = call.result == caf::invoke_message_result::skipped;
-  if (&element == first_message_ && !is_skipped) {
-    first_message_ = nullptr;
+  if (state_.is_first_message(element) && !is_skipped) {
+    state_.note_first_message_read();
     compat::retry_urgent_messages(self);
   }
   if (!is_skipped)
@@ -338,7 +290,8 @@ caf::invoke_message_result entity_activation::take_turn(entity_body& body,
   actor_adapter actor{self, *region_};
   {
     state_buffer buffer; // The responses are serialized into it next.
-    machine_.prepare(end_of(self, call), actor, [&] { return serialize(body, buffer.bytes()); });
+    machine_.prepare(end_of(self, call), actor,
+                     [&] { return state_.serialize(body, buffer.bytes()); });
   }
   finish_turn(body, call);
   if (const auto origin = machine_.take_warning(); !origin.empty())
@@ -346,20 +299,20 @@ caf::invoke_message_result entity_activation::take_turn(entity_body& body,
   if (machine_.clean_up(actor))
     drive(self.context(), [this](auto& core, auto now) { core.durable_awaits(key_, now); });
   if (input.kind == detail::input_kind::suspend)
-    suspend(body);
+    loans_.suspend(body);
   return call.result;
 }
 
 bool entity_activation::dispatch(entity_body& body, caf::mailbox_element& element,
-                                 const classified_input& input, invocation& call) {
+                                 const classified_input& input, handler_call& call) {
   using kind = detail::input_kind;
   auto& self = body.as_actor();
   switch (input.kind) {
     case kind::request:
-      if (shed_if_expired(*input.envelope, input.waited))
+      if (mailbox_.shed_if_expired(*input.envelope, input.waited))
         call.has_no_handler_run = true;
       else if (input.envelope->call)
-        handle_keyed(body, *input.envelope, call);
+        stored_messages_.handle_keyed(body, *input.envelope, call);
       else
         handle_message(body, input.envelope->element(), false, call);
       break;
@@ -379,11 +332,11 @@ bool entity_activation::dispatch(entity_body& body, caf::mailbox_element& elemen
       handle_message(body, element, true, call);
       break;
     case kind::wakeup:
-      on_wakeup(body, element, input.facts, call);
+      reminders_.on_wakeup(body, element, input.facts, call);
       break;
     case kind::durable:
     case kind::suspect:
-      handle_durable(body, element, call);
+      stored_messages_.handle_durable(body, element, call);
       break;
     case kind::late_result:
       if (const auto& update = element.content().get_as<durable_signal>(0).update)
@@ -396,20 +349,16 @@ bool entity_activation::dispatch(entity_body& body, caf::mailbox_element& elemen
       break;
     case kind::passivate:
     case kind::passivate_at_once:
-      if (const auto mode = element.content().get_as<passivation_signal>(0).mode;
-          on_passivation(body, mode)) {
-        stop(body, mode == passivation_mode::if_idle);
-        return false;
-      }
+      return !termination_.on_passivation(body,
+                                          element.content().get_as<passivation_signal>(0).mode);
   }
   return true;
 }
 
 void entity_activation::handle_message(entity_body& body, caf::mailbox_element& element,
-                                       bool is_direct, invocation& call) {
+                                       bool is_direct, handler_call& call) {
   auto& self = body.as_actor();
-  const bool is_activity = !element.mid.is_response() && &element != first_message_;
-  call.message = &element;
+  const bool is_activity = !element.mid.is_response() && !state_.is_first_message(element);
   call.is_direct = is_direct;
   if (has_requester(self, element)) {
     call.had_stages = compat::has_stages(element);
@@ -423,9 +372,7 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
           is_direct || !is_request ? self.ctrl() : nullptr, call.keyed, call.work);
     senders_.present(self.system(), element, call.stage);
   }
-  invocation_ = &call;
-  call_handler(body, element, call);
-  invocation_ = nullptr;
+  invoke(body, element, call);
   const bool is_skipped = call.result == caf::invoke_message_result::skipped;
   if (call.stage)
     senders_.release(element, call.stage, is_skipped);
@@ -437,8 +384,16 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
     machine_.passivation().note_activity(is_direct);
 }
 
+void entity_activation::invoke(entity_body& body, caf::mailbox_element& element,
+                               handler_call& call) {
+  call.message = &element;
+  invocation_ = &call;
+  call_handler(body, element, call);
+  invocation_ = nullptr;
+}
+
 void entity_activation::call_handler(entity_body& body, caf::mailbox_element& element,
-                                     invocation& call) {
+                                     handler_call& call) {
   // After an exception, CAF 1.x has dropped the idle handler, or a stream has lost an item.
   const bool cannot_recover =
       compat::holds_only<caf::timeout_msg>(element.content()) || compat::is_stream_message(element);
@@ -463,7 +418,36 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
   }
 }
 
-turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation& call) const {
+void entity_activation::note_decoded(const caf::mailbox_element& message) {
+  signature_ = compat::signature_of(message.content());
+  region_->monitor().begin_turn(probe_, signature_, region_->now());
+}
+
+/// Another one-way message may be a result that the entity has no use for.
+bool entity_activation::report_unhandled() {
+  if (invocation_ == nullptr || (invocation_->is_direct && !invocation_->message->mid.is_request()))
+    return false;
+  auto& call = *invocation_;
+  if (stored_messages_.skip_unhandled_event(call))
+    return true;
+  call.is_unhandled = true;
+  const std::string text = "no handler matches the message";
+  trace_.fail({errc::wrong_interface, text});
+  region_->monitor().count_failure(request_failure::unhandled, key_, text, &signature_,
+                                   machine_.handled_message() != nullptr);
+  if (!call.is_intercepted)
+    return true;
+  const auto failure =
+      caf::make_error(caf::sec::unexpected_message, region_->reports().label(key_) + text);
+  const bool may_be_seen =
+      call.had_stages || compat::is_marked_as_seen(*call.message, call.is_direct);
+  if (call.message->mid.is_request())
+    response_interceptor::from(call.stage)
+        .fail(may_be_seen ? failure : as_not_delivered(failure), nullptr);
+  return true;
+}
+
+turn_end entity_activation::end_of(caf::scheduled_actor& self, const handler_call& call) const {
   if (call.thrown)
     return turn_end::thrown;
   if (actor_control::has_called_quit(self))
@@ -477,33 +461,7 @@ turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation&
              : turn_end::normal;
 }
 
-serialized_state entity_activation::serialize(entity_body& body) {
-  state_buffer buffer;
-  return serialize(body, buffer.bytes()).map([](const std::optional<state_view>& state) {
-    return state ? std::optional{state->copy()} : std::nullopt;
-  });
-}
-
-buffered_state entity_activation::serialize(entity_body& body, std::vector<char>& buffer) {
-  const auto& type = region_->type();
-  if (!type.is_portable || first_message_ != nullptr)
-    return std::nullopt;
-  const auto state = save_entity_state(body, type, buffer);
-  if (!state)
-    return type.may_use_last_message ? buffered_state{} : tl::unexpected<error>{state.error()};
-  region_->reports().note_serialized(state->bytes.size());
-  return *state;
-}
-
-expected<void> entity_activation::set_subscribed(const std::string& topic, bool is_subscribed) {
-  const auto& topics = turn().header().topics;
-  if ((std::ranges::find(topics, topic) != topics.end()) == is_subscribed)
-    return {};
-  return (is_subscribed ? region_->admit_subscription(topic, topics.size() + 1) : expected<void>{})
-      .map([&] { turn().set_subscribed(topic, is_subscribed); });
-}
-
-void entity_activation::finish_turn(entity_body& body, const invocation& call) {
+void entity_activation::finish_turn(entity_body& body, const handler_call& call) {
   auto& self = body.as_actor();
   auto* const ctx = self.context();
   const bool has_barrier = machine_.has_barrier();
@@ -512,7 +470,7 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
              call.is_intercepted ? &response_interceptor::from(call.stage) : nullptr);
   if (result.failure) {
     if (call.unfollowed_event)
-      retry_if_followed(*call.unfollowed_event, ctx);
+      stored_messages_.retry_if_followed(*call.unfollowed_event, ctx);
     else
       region_->monitor().count_failure(request_failure::handler_failed, key_,
                                        result.failure->text + "; the change was rolled back",
@@ -528,12 +486,12 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
     if (result.next != after_turn::restore || !actor_control::rewind(self, call.before)
         || !reset_entity_state(body, region_->type(), {record.type, std::string{record.state}})) {
       const auto reason = call.thrown ? call.thrown : to_caf(*result.failure);
-      terminate(self, reason);
+      termination_.terminate(self, reason);
       const std::lock_guard guard{mutex_};
       turn().abandon();
     }
   } else if (result.next == after_turn::terminate) {
-    terminate(self, {});
+    termination_.terminate(self, {});
   } else if (actor_control::has_called_quit(self)) {
     self.bhvr_stack().clear(); // It stays only for the requests that it has made since.
     if (self.alive())
@@ -551,7 +509,7 @@ turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
     detail::add_deletion_event(*region_, key_, turn());
   conclude_tokens(*this);
   if (!std::exchange(has_deletion_command_, false) && turn().is_deleting())
-    report_follower_quit();
+    stored_messages_.report_follower_quit();
   handler_thread_.store({}, std::memory_order_relaxed);
   // A subscription is in effect before its acknowledgment leaves.
   const auto topics = machine_.is_abandoned() ? std::nullopt : turn().prepared_topics();
@@ -561,7 +519,7 @@ turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
   turn_result result;
   bool is_submitted = false;
   if (machine_.is_abandoned())
-    turn().fail(abandonment_error());
+    turn().fail(activation_termination::abandonment_error());
   else if (const auto size =
                turn().size_to_check()) // No other commit may come between these steps.
     region_->decide([&](entity_core& core, time_point now) {
@@ -579,7 +537,7 @@ turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
   if (request != nullptr && result.failure)
     request->is_rolled_back = true;
   if (turn().is_deleted())
-    is_absent_ = true;
+    termination_.note_deletion();
   streaming_actor_.swap(streaming_actor);
   if (streaming_actor_)
     turn().begin(true);
@@ -599,7 +557,7 @@ void entity_activation::submit(std::unique_lock<std::mutex>& guard, turn_result&
   if (machine_.is_abandoned()) {
     result.needs_core = false;
     for (auto& output : result.outputs)
-      output.failure = abandonment_error();
+      output.failure = activation_termination::abandonment_error();
   }
   if (result.needs_core)
     region_->decide([&](entity_core& core, time_point now) { core.commit(key_, result, now); });
@@ -613,12 +571,93 @@ void entity_activation::submit(std::unique_lock<std::mutex>& guard, turn_result&
   }
 }
 
+void entity_activation::close_turn(const error& reason, detail::execution_unit* ctx) {
+  senders_.clear();
+  std::unique_lock guard{mutex_};
+  streaming_actor_ = nullptr;
+  mailbox_.forget_enqueued();
+  const bool expects_responses = open_requests_ > 0 && region_->config().tracks_changes();
+  auto result = machine_.close(
+      reason,
+      expects_responses ? std::make_unique<held_response>(shared_from_this(), nullptr) : nullptr);
+  submit(guard, result, ctx);
+  region_->monitor().remove(probe_);
+}
+
 void entity_activation::drive(detail::execution_unit* ctx,
                               const std::function<void(entity_core&, time_point)>& input) {
   region_->drive(ctx, [&](entity_core& core, time_point now) {
     if (!machine_.is_abandoned())
       input(core, now);
   });
+}
+
+// -- commands -------------------------------------------------------------------------------------
+
+void entity_activation::execute_without_actor(entity_message command, detail::execution_unit* ctx) {
+  const auto element =
+      entity_envelope::address(entity_envelope::addressee::activation, std::move(command));
+  const bool deletes = execute(entity_envelope::in(*element)->element(), nullptr, ctx);
+  turn().prepare(deletes ? turn_end::quit : turn_end::skipped, [] { return serialized_state{}; });
+  commit(nullptr, ctx);
+  termination_.close_without_actor(ctx);
+}
+
+bool entity_activation::execute(caf::mailbox_element& command, entity_body* active,
+                                detail::execution_unit* ctx) {
+  machine_.passivation().note_delivery();
+  if (auto response = command_response(command, *region_, key_, turn(), active))
+    add_output({std::make_unique<held_response>(shared_from_this(), std::move(response))},
+               turn().number(), ctx);
+  has_deletion_command_ = is_deletion_command(command);
+  if (has_deletion_command_)
+    region_->reports().clear_unreadable(key_);
+  return has_deletion_command_;
+}
+
+// -- for handlers ---------------------------------------------------------------------------------
+
+response_interceptor* entity_activation::running_interceptor() const {
+  return invocation_ != nullptr && invocation_->is_intercepted
+             ? &response_interceptor::from(invocation_->stage)
+             : nullptr;
+}
+
+expected<void> entity_activation::check_effects_allowed() const {
+  if (!machine_.allows_effects() || (!is_in_handler() && !is_in_factory()))
+    return fail(errc::invalid_state,
+                "events, durable messages and changes of maps need a factory or "
+                "message handler, before entity_ends and the deletion");
+  return {};
+}
+
+expected<void> entity_activation::send_durable(const detail::durable_send& message) {
+  return machine_.send(check_effects_allowed().and_then(
+      [&] { return make_outbox_message(*region_, key_, message, machine_.checks_backlog()); }));
+}
+
+detail::call_ref entity_activation::hold_call(const caf::mailbox_element& request,
+                                              detail::stored_call call) {
+  has_held_calls_ = true;
+  const bool is_own = request.mid.is_request() && request.sender.get() == actor_.get();
+  return machine_.hold_call(is_own ? actor_control::number_of(request.mid) : 0, std::move(call),
+                            request.mid.is_request() && !is_own);
+}
+
+row_id entity_activation::original_id() const {
+  return {region_->original_name(), key_};
+}
+
+expected<void> entity_activation::set_subscribed(const std::string& topic, bool is_subscribed) {
+  const auto& topics = turn().header().topics;
+  if ((std::ranges::find(topics, topic) != topics.end()) == is_subscribed)
+    return {};
+  return (is_subscribed ? region_->admit_subscription(topic, topics.size() + 1) : expected<void>{})
+      .map([&] { turn().set_subscribed(topic, is_subscribed); });
+}
+
+caf::strong_actor_ptr entity_activation::type_handle() const {
+  return region_->proxy();
 }
 
 // -- responses ------------------------------------------------------------------------------------

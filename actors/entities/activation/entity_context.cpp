@@ -43,7 +43,7 @@ expected<void> add_reminder(caf::scheduled_actor& self, entity_activation& activ
                + std::clamp(time.due, -delay_max, delay_max);
   activation.trace().note_reminder_set(name);
   return put_reminder(turn.edit_header(), {name, time.due.count(), period_ms, std::move(*bytes)})
-      .map([&] { activation.announce_next_reminder(self.context()); });
+      .map([&] { activation.reminders().announce_next_reminder(self.context()); });
 }
 
 /// The functions of reminders.hpp return no error.

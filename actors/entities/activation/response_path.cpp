@@ -154,7 +154,7 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
     requester()->enqueue(std::move(response), ctx);
     return;
   }
-  if (activation_->is_terminating() && error_in(*response) == nullptr)
+  if (activation_->termination().is_terminating() && error_in(*response) == nullptr)
     return fail(dropped_request(), ctx);
   auto previous = request_status::open;
   const bool is_first = status_.compare_exchange_strong(previous, request_status::responded);

@@ -116,7 +116,7 @@ private:
     if (!target().region && element->sender)
       if (auto* const caller = dynamic_cast<entity_body*>(element->sender->get()))
         if (auto* const activation = dynamic_cast<entity_activation*>(caller->home()))
-          activation->note_transaction(*caller, element->mid);
+          activation->loans().note_transaction(*caller, element->mid);
     if (!target().region && !element->sender && entity_activation::running() != nullptr)
       entity_activation::running()->machine().note_transaction();
     auto* const entity = entity_activation::running();
