@@ -121,6 +121,8 @@ bool test_process::has_loaded_tables() {
 
 time_point test_process::next_work() {
   const auto& owner = *cluster_module::of(*system_);
+  if (owner.state()->has_waiting_requests()) // Any round of gossip may fulfil them.
+    return system_->clock().now();
   auto next =
       std::min(first_timer_except(scheduler_of(*system_), polling_actors(owner)),
                owner.state()->read([](const gossiper& core) { return core.next_expiry(); }));

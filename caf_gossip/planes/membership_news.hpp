@@ -37,6 +37,9 @@ public:
   /// this node.
   bool heard(const envelope& head, const membership_payload& what, std::uint64_t own_hash);
 
+  /// Will the next `tell` make the writes of this node fail?
+  [[nodiscard]] bool excludes_writes() const { return excluded_ && !excluded_->empty(); }
+
   // -- for the key/value plane ------------------------------------------------------------------
 
   /// Call it before each input of `state` that comes from the network or from a timer.

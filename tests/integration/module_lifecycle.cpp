@@ -19,6 +19,7 @@
 
 #include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/module/module.hpp"
+#include "actors/cluster/state/state_copy.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/errors.hpp"
 #include "seam/sending.hpp"
@@ -87,24 +88,22 @@ BOOST_AUTO_TEST_CASE(a_node_lives_while_the_application_keeps_all_threads_busy) 
 BOOST_AUTO_TEST_CASE(the_membership_goes_on_while_somebody_copies_much_of_the_state) {
   host node;
   BOOST_REQUIRE(node.facade().start().has_value());
-  std::promise<void> begun, end;
-  std::thread copying{[&] {
-    cluster_module::of(node.sys())->state()->copy([&](const auto&) {
-      begun.set_value();
-      end.get_future().wait();
-    });
-  }};
-  begun.get_future().wait();
+  for (std::size_t index = 0; index <= entry_page::entries_max; ++index)
+    BOOST_REQUIRE(node.facade().set_map_state("map", std::to_string(index), {}));
   caf::scoped_actor self{node.sys()};
   const auto fail = [](const caf::error& why) { BOOST_ERROR(from_caf(why).text); };
-  // This one needs the state. All that other nodes send does so, too.
-  auto later = compat::request(self, node.facade().gossiper(), patience, get_gossiper_status{});
-  compat::request(self, node.facade().membership(), patience, get_membership{})
-      .receive([](const membership_snapshot& seen) { BOOST_TEST(seen.members.size() == 1U); },
-               fail);
-  end.set_value();
-  std::move(later).receive([](const gossiper_status&) {}, fail);
-  copying.join();
+  std::size_t copied = 0;
+  visit_entries(*cluster_module::of(node.sys())->state(), {"map"}, [&](const gossip_update&) {
+    if (copied++ > 0)
+      return;
+    // The gossiper needs the state, and shares its thread with the membership.
+    compat::request(self, node.facade().gossiper(), patience, get_gossiper_status{})
+        .receive([](const gossiper_status&) {}, fail);
+    compat::request(self, node.facade().membership(), patience, get_membership{})
+        .receive([](const membership_snapshot& seen) { BOOST_TEST(seen.members.size() == 1U); },
+                 fail);
+  });
+  BOOST_TEST(copied == entry_page::entries_max + 1);
 }
 
 // S1.4.1, S3.1.4

@@ -29,6 +29,7 @@
 #include "actors/cluster/admin/route_support.hpp"
 #include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/state/state_copy.hpp"
 #include "actors/cluster/threads/worker_canary.hpp"
 #include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/authority.hpp"
@@ -140,11 +141,6 @@ http_response no_member(const std::string& id) {
   return problem(404, "unknown member '" + id + "'");
 }
 
-/// Copies the entries, so that the gossiper does not wait until they are written.
-std::vector<gossip_update> read(const admin_context& at, const std::string& key, bool is_prefix) {
-  return at.state->copy([&](const gossiper& core) { return core.read_updates(key, is_prefix); });
-}
-
 namespace answers {
 
 // -- members --------------------------------------------------------------------------------------
@@ -244,11 +240,11 @@ http_response ping(admin_context& at, const admin_request& what) {
 // -- state ----------------------------------------------------------------------------------------
 
 http_response state(admin_context& at, const admin_request&) {
-  return json_answer(entries(at, read(at, "", true)));
+  return json_answer(entries(at, copy_entries(*at.state, {.key = "", .is_prefix = true})));
 }
 
 http_response get_state(admin_context& at, const admin_request& what) {
-  const auto all = entries(at, read(at, what.name, false));
+  const auto all = entries(at, copy_entries(*at.state, {what.name}));
   return all.empty() ? problem(404, "no member has the key '" + what.name + "'") : json_answer(all);
 }
 

@@ -11,6 +11,7 @@
 
 #include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/messages/notify.hpp"
+#include "actors/cluster/state/state_copy.hpp"
 #include "actors/cluster/threads/ending.hpp"
 #include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -265,13 +266,18 @@ expected<void> event_stream_actor::add_state(const subscribe_state& what, update
   const auto who = caf::actor_cast<caf::actor_addr>(what.subscriber);
   std::uint64_t since = 0;
   std::vector<gossip_update> stored;
-  if (what.first == start_with::snapshot && state_)
-    state_->copy([&](const gossiper& core) {
+  if (what.first == start_with::snapshot && state_) {
+    node_id self_id;
+    state_->read([&](const gossiper& core) {
       since = core.revision();
-      stored = core.read_updates(what.key, what.is_prefix);
-      // This node's own writes are not told later either.
-      std::erase_if(stored, [&](const auto& update) { return update.member_id == core.self().id; });
+      self_id = core.self().id;
     });
+    // An entry that changes during the copy is left out, because its update follows.
+    stored = copy_entries(*state_,
+                          {.key = what.key, .is_prefix = what.is_prefix, .revision_max = since});
+    // This node's own writes are not told later either.
+    std::erase_if(stored, [&](const auto& update) { return update.member_id == self_id; });
+  }
   const auto added = state_subscriptions_.add(who, what.key, what.is_prefix, since, decode);
   if (!added)
     return tl::unexpected<error>{added.error()};

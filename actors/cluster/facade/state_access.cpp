@@ -8,6 +8,7 @@
 #include "actors/cluster/module/module.hpp"
 #include "actors/cluster/serialization/value_search.hpp"
 #include "actors/cluster/state/library_state.hpp"
+#include "actors/cluster/state/state_copy.hpp"
 #include "caf_gossip/messages.hpp"
 #include "seam/sending.hpp"
 
@@ -122,14 +123,11 @@ expected<void> state_access::remove_map_state(std::string_view key, std::string_
 }
 
 expected<std::vector<std::string>> state_access::get_map_keys(std::string_view key) const {
-  return require_module().and_then(
-      [&] { return shared()->copy([&](const gossiper& core) { return core.get_map_keys(key); }); });
+  return require_module().and_then([&] { return copy_map_keys(*shared(), key); });
 }
 
 expected<merged_map> state_access::get_merged_map_state(std::string_view key) const {
-  return require_module().and_then([&] {
-    return shared()->copy([&](const gossiper& core) { return core.get_merged_map(key); });
-  });
+  return require_module().and_then([&] { return copy_merged_map(*shared(), key); });
 }
 
 expected<merged_map> state_access::get_merged_map_state(std::string_view key,

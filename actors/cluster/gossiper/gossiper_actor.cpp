@@ -11,6 +11,7 @@
 #include <caf/exit_reason.hpp>
 
 #include "actors/cluster/messages/notify.hpp"
+#include "actors/cluster/state/state_copy.hpp"
 #include "actors/cluster/threads/ending.hpp"
 #include "caf_gossip/net/driver.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
@@ -29,15 +30,13 @@ store_reader::behavior_type read_store(store_reader::pointer,
                                        const std::shared_ptr<const shared_gossiper>& state) {
   return {
       [state](const get_map_keys& what) {
-        return to_result(state->copy([&](const gossiper& core) {
-          return core.get_map_keys(what.key).map(
-              [](auto keys) { return map_state_keys{std::move(keys)}; });
+        return to_result(copy_map_keys(*state, what.key).map([](auto keys) {
+          return map_state_keys{std::move(keys)};
         }));
       },
       [state](const get_merged_map& what) {
-        return to_result(state->copy([&](const gossiper& core) {
-          return core.get_merged_map(what.key).map(
-              [](auto entries) { return merged_map_values{std::move(entries)}; });
+        return to_result(copy_merged_map(*state, what.key).map([](auto entries) {
+          return merged_map_values{std::move(entries)};
         }));
       },
   };
@@ -46,7 +45,7 @@ store_reader::behavior_type read_store(store_reader::pointer,
 } // namespace
 
 gossiper_actor::gossiper_actor(caf::actor_config& cfg, gossiper_context context)
-    : in_turn(cfg, context.thread, context.state), context_(std::move(context)) {
+    : apart(cfg, context.thread), context_(std::move(context)) {
   context_.state->on_outcome(
       std::make_shared<wake_up>(notify<gossiper_actor_handle, outcome_ready>(ctrl())));
   context_.state->node().number_requests_by(

@@ -28,7 +28,6 @@
 #include "actors/cluster/membership/membership_coordinator_actor.hpp"
 #include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/state/actor_counter.hpp"
-#include "actors/cluster/state/in_turn.hpp"
 #include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/cluster/threads/actor_thread.hpp"
 #include "actors/cluster/threads/supervisor.hpp"
@@ -67,7 +66,7 @@ struct gossiper_context {
   caf::actor tables = nullptr;
 };
 
-class gossiper_actor : public in_turn<gossiper_actor_handle::base> {
+class gossiper_actor : public apart<gossiper_actor_handle::base> {
 public:
   gossiper_actor(caf::actor_config& cfg, gossiper_context context);
 

@@ -1,7 +1,6 @@
 #include "actors/cluster/membership/membership_coordinator_actor.hpp"
 
 #include <utility>
-#include <variant>
 
 #include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/messages/notify.hpp"
@@ -144,20 +143,17 @@ caf::result<void> membership_coordinator_actor::shut_down() {
 }
 
 void membership_coordinator_actor::carry_out(node_outcome what) {
+  // After `conflict_detected`, writes must fail, even if the gossiper actor has not run yet.
+  if (context_.state->node().news().excludes_writes())
+    context_.state->exclude_writes();
   if (what.wakes_other_plane)
     context_.state->wake();
   if (what.membership.voters_to_save)
     save_voters(std::move(*what.membership.voters_to_save));
   // Whoever gets an event can read already what it is about.
   auto& events = what.membership.events;
-  for (auto& event : events) {
+  for (auto& event : events)
     context_.view->learn(event);
-    // After this event, writes must fail, even if the gossiper actor has not run yet.
-    if (const auto* conflict = std::get_if<conflict_detected>(&event);
-        conflict != nullptr && conflict->refused == core_.self().address)
-      context_.state->with(
-          [this](gossiper&, time_point now) { (void)context_.state->node().informed_state(now); });
-  }
   std::vector<member_view> changed;
   changed.reserve(what.membership.changed.size());
   for (const auto& entry : what.membership.changed)

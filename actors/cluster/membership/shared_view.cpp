@@ -11,7 +11,7 @@ void shared_view::update(membership_snapshot now, const std::vector<member_view>
   const auto mode = now.mode;
   {
     const std::lock_guard guard{mutex_};
-    if (changed.empty() && now == summary_)
+    if (!std::exchange(has_new_topology_, false) && changed.empty() && now == summary_)
       return;
     for (const auto& member : changed)
       members_.apply(member);
@@ -23,8 +23,8 @@ void shared_view::update(membership_snapshot now, const std::vector<member_view>
     summary_ = std::move(now);
     snapshot_.reset();
   }
-  if (listener_)
-    listener_(mode);
+  for (const auto& listener : listeners_)
+    listener(mode);
   changed_.notify_all();
 }
 
@@ -108,11 +108,11 @@ void shared_view::learn(membership_event& what) {
   const std::lock_guard guard{mutex_};
   failures_.learn(what, summary_.joined);
   id_conflict_.learn(what, summary_.self);
-  if (const auto* changed = std::get_if<topology_updated>(&what))
+  if (const auto* changed = std::get_if<topology_updated>(&what)) {
+    has_new_topology_ = true;
     if (auto done = view_.apply(changed->update, changed->stamp.observed_at); !done)
       what = topology_apply_failed{changed->stamp, done.error().text};
-  if (view_.applied() == 1)
-    changed_.notify_all();
+  }
 }
 
 std::string shared_view::last_refusal() const {

@@ -32,9 +32,11 @@ class shared_view {
 public:
   using snapshot_ptr = std::shared_ptr<const membership_snapshot>;
 
-  /// Before the node starts. The membership actor calls `listener` after each change of the summary
-  /// or a member, outside the lock.
-  void on_change(std::function<void(node_mode)> listener) { listener_ = std::move(listener); }
+  /// Adds a listener, before the node starts. The membership actor calls it after each change of
+  /// the summary, a member or the applied topology, outside the lock.
+  void on_change(std::function<void(node_mode)> listener) {
+    listeners_.push_back(std::move(listener));
+  }
 
   // -- for the membership actor -----------------------------------------------------------------
 
@@ -97,7 +99,7 @@ public:
             std::chrono::milliseconds limit) const;
 
 private:
-  std::function<void(node_mode)> listener_;
+  std::vector<std::function<void(node_mode)>> listeners_;
   mutable std::mutex mutex_;
   mutable std::condition_variable changed_;
   membership_snapshot summary_;
@@ -109,6 +111,8 @@ private:
   /// Null after a change of `members_`, until the next `owner_of`.
   mutable std::shared_ptr<const detail::key_owners> owners_;
   cluster_view view_;
+  /// `learn` has applied a topology since the last `update`.
+  bool has_new_topology_ = false;
   join_failures failures_;
   id_conflict_tracker id_conflict_;
 };

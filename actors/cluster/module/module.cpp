@@ -281,7 +281,7 @@ void cluster_module::spawn_actors(const config& cfg) {
   consensus_ = std::make_shared<consensus_registry>(state_);
   add_until_finish(
       caf::actor_cast<caf::actor>(system_.spawn<consensus_actor, caf::hidden>(state_, consensus_)));
-  node_actor_ = spawn_node_actor(system_, membership_, stream_);
+  node_actor_ = spawn_node_actor(system_, membership_, stream_, node_thread_);
   add_until_finish(caf::actor_cast<caf::actor>(node_actor_));
   const std::function reload = [this] { return reload_key_files(); };
   auto risks = risks_of(cfg);
@@ -293,7 +293,8 @@ void cluster_module::spawn_actors(const config& cfg) {
 caf::actor cluster_module::add_tables(const config& cfg) {
   auto folder = saved_ ? std::shared_ptr<const state_folder>{saved_, &saved_->folder()} : nullptr;
   auto tables = std::make_unique<table_extension>(
-      system_, table_extension::node_parts{cfg, network_, view_, membership_, std::move(folder)});
+      system_,
+      table_extension::node_parts{cfg, network_, view_, state_, membership_, std::move(folder)});
   const auto actors = tables->take_actors();
   for (const auto& actor : actors)
     add(actor);

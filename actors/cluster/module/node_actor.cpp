@@ -1,5 +1,7 @@
 #include "actors/cluster/module/node_actor.hpp"
 
+#include <algorithm>
+#include <atomic>
 #include <functional>
 #include <list>
 #include <map>
@@ -9,6 +11,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/messages/notify.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "actors/cluster/threads/ending.hpp"
 #include "actors/cluster/time/clocks.hpp"
@@ -19,7 +22,7 @@ namespace caf_gossip {
 
 namespace {
 
-using polling_node_handle = node_actor_handle::extend<compat::signature<loop_tick>>;
+using node_shell_handle = node_actor_handle::extend<compat::signature<outcome_ready>>;
 
 consensus_values same_bytes(const consensus_values& values) {
   return values;
@@ -32,17 +35,24 @@ caf::result<Response> or_unknown(std::optional<Value> value, const std::string& 
   return Response{std::move(*value)};
 }
 
-class node_actor final : public apart<polling_node_handle::base> {
+class node_actor final : public apart<node_shell_handle::base> {
 public:
   node_actor(caf::actor_config& cfg, membership_actor_handle membership,
-             event_stream_actor_handle events)
-      : apart(cfg, nullptr), membership_(std::move(membership)), events_(std::move(events)) {}
+             event_stream_actor_handle events, std::shared_ptr<actor_thread> alarms)
+      : apart(cfg, nullptr),
+        membership_(std::move(membership)),
+        events_(std::move(events)),
+        alarms_(std::move(alarms)) {
+    owner_.state()->on_progress(progress_);
+    owner_.view()->on_change([progress = progress_](node_mode) { progress->request(); });
+  }
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.node_actor"; }
 
   void on_exit() override {
     for (auto& waiting : std::exchange(waiters_, {}))
       (void)waiting.try_respond(true);
+    set_deadline(never);
     for (const auto& [id, check] : std::exchange(watches_, {}))
       dismiss(check.subscriber);
     membership_ = nullptr;
@@ -97,14 +107,11 @@ protected:
           return wait(request.timeout,
                       [keys = request.keys](node_actor& self) { return self.agreement(keys); });
         },
-        [this](const loop_tick&) { poll(); },
+        [this](const outcome_ready&) { retry_waiters(); },
     };
   }
 
 private:
-  /// The conditions change on several threads, and few actors wait for long.
-  static constexpr std::chrono::milliseconds poll_interval{10};
-
   struct waiter {
     time_point deadline;
     /// Returns whether it has responded, which it does at the last attempt in any case.
@@ -121,13 +128,16 @@ private:
     return compat::delegate(this, receiver, std::move(request));
   }
 
-  /// Repeats `attempt` while it returns a timeout.
+  /// Repeats `attempt` after each wake-up, while it returns a timeout.
   template <class Attempt,
             class Value = typename std::invoke_result_t<Attempt, node_actor&>::value_type>
   caf::result<Value> wait(milliseconds timeout, const Attempt& attempt) {
+    *is_waiting_ = true; // Before the attempt, so that no change is missed.
     auto first = std::invoke(attempt, *this);
-    if (first || first.error().code != errc::timeout || timeout.count() <= 0)
+    if (first || first.error().code != errc::timeout || timeout.count() <= 0) {
+      *is_waiting_ = !waiters_.empty();
       return to_result(std::move(first));
+    }
     if (waiters_.size() >= node_waiters_max)
       return to_caf({errc::limit_reached,
                      std::to_string(node_waiters_max) + " await requests are waiting already"});
@@ -144,18 +154,29 @@ private:
         promise.deliver(std::move(*result));
       return true;
     };
-    if (waiters_.empty())
-      compat::send_after(this, this, poll_interval, loop_tick{});
     waiters_.push_back({clock().now() + clamp_limit(timeout), try_respond});
+    set_deadline(std::min(deadline_, waiters_.back().deadline));
     return promise;
   }
 
-  void poll() {
+  void retry_waiters() {
+    progress_->reset();
     waiters_.remove_if([now = clock().now()](waiter& waiting) {
       return waiting.try_respond(now >= waiting.deadline);
     });
-    if (!waiters_.empty())
-      compat::send_after(this, this, poll_interval, loop_tick{});
+    set_deadline(waiters_.empty()
+                     ? never
+                     : std::ranges::min_element(waiters_, {}, &waiter::deadline)->deadline);
+  }
+
+  /// Unlike a message from CAF's clock, an alarm can be withdrawn.
+  void set_deadline(time_point deadline) {
+    *is_waiting_ = !waiters_.empty();
+    const bool has_changed = std::exchange(deadline_, deadline) != deadline;
+    if (!alarms_)
+      wake_at(deadline, outcome_ready{});
+    else if (has_changed)
+      alarms_->set_alarm(id(), deadline, notify<node_shell_handle, outcome_ready>(ctrl()));
   }
 
   expected<void> joined() {
@@ -231,7 +252,15 @@ private:
   cluster_module& owner_ = *cluster_module::of(system());
   membership_actor_handle membership_;
   event_stream_actor_handle events_;
+  const std::shared_ptr<actor_thread> alarms_;
   std::list<waiter> waiters_;
+  /// The earliest deadline of the waiters.
+  time_point deadline_ = never;
+  const std::shared_ptr<std::atomic<bool>> is_waiting_ = std::make_shared<std::atomic<bool>>(false);
+  /// The state, the membership view, the tables and the admission of entity types request it.
+  const std::shared_ptr<wake_up> progress_ =
+      std::make_shared<wake_up>(notify<node_shell_handle, outcome_ready>(ctrl()),
+                                [is_waiting = is_waiting_] { return is_waiting->load(); });
   std::map<std::uint64_t, watched_check> watches_;
 };
 
@@ -239,8 +268,9 @@ private:
 
 node_actor_handle spawn_node_actor(caf::actor_system& sys,
                                    const membership_actor_handle& membership,
-                                   const event_stream_actor_handle& events) {
-  return sys.spawn<node_actor, caf::hidden>(membership, events);
+                                   const event_stream_actor_handle& events,
+                                   std::shared_ptr<actor_thread> alarms) {
+  return sys.spawn<node_actor, caf::hidden>(membership, events, std::move(alarms));
 }
 
 } // namespace caf_gossip

@@ -1,8 +1,8 @@
 /// Offers the calls of the facade to actors, where no other actor of the node does.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
+#include <memory>
 
 #include <caf/fwd.hpp>
 
@@ -16,9 +16,10 @@ namespace caf_gossip {
 inline constexpr std::size_t node_waiters_max = 4096;
 
 /// The actor holds the subscribers of `watch_agreement` until it terminates, and then dismisses
-/// them.
+/// them. `alarms` keeps the deadline of its waiting requests; it is null in virtual time.
 [[nodiscard]] node_actor_handle spawn_node_actor(caf::actor_system& sys,
                                                  const membership_actor_handle& membership,
-                                                 const event_stream_actor_handle& events);
+                                                 const event_stream_actor_handle& events,
+                                                 std::shared_ptr<actor_thread> alarms);
 
 } // namespace caf_gossip

@@ -14,15 +14,27 @@ shared_gossiper::shared_gossiper(const config& cfg, std::uint64_t seed, time_sou
 
 shared_gossiper::~shared_gossiper() = default;
 
+void shared_gossiper::on_progress(std::shared_ptr<wake_up> waiter) {
+  const lock guard{mutex_};
+  on_progress_ = std::move(waiter);
+}
+
 node_outcome shared_gossiper::step(const std::function<void(node_core&, time_point)>& call) {
   if (on_outcome_)
     on_outcome_->reset();
   lock guard{mutex_};
+  apply_pending_exclusion();
   const auto now = now_();
   call(*node_, now);
   auto result = node_->take_outcome(now, planes::state);
   leave(guard, true);
   return result;
+}
+
+void shared_gossiper::apply_pending_exclusion() {
+  if (has_pending_exclusion_ && has_pending_exclusion_.exchange(false))
+    state_.exclude("another process runs as '" + state_.self().id
+                   + "', so other members ignore this node's writes");
 }
 
 void shared_gossiper::leave(lock& guard, bool is_step) {
@@ -38,9 +50,12 @@ void shared_gossiper::leave(lock& guard, bool is_step) {
   const std::pair stand{core.revision(), core.is_whole()};
   const bool has_changed = std::exchange(stand_, stand) != stand;
   const bool has_waiters = waiting_ > 0;
+  auto* const requests = on_progress_.get();
   guard.unlock();
   if (has_waiters)
     called_.notify_all();
+  if (requests != nullptr)
+    requests->request();
   if (is_awaited && !is_step)
     wake();
   if (has_changed)

@@ -2,7 +2,9 @@
 /// everybody who reads and writes state directly, from any thread and from the handlers of actors.
 ///
 /// Nobody waits for an actor: the lock is held for one call of the core at a time. The gossiper
-/// actor carries out what comes out of the core; a wake-up tells it to.
+/// actor carries out what comes out of the core; a wake-up tells it to. That actor shares its
+/// thread with the membership, so a long read takes the lock once for each page: see
+/// state_copy.hpp.
 #pragma once
 
 #include <atomic>
@@ -45,8 +47,10 @@ public:
   explicit wake_up(std::function<void()> send, std::function<bool()> is_needed = {})
       : send_(std::move(send)), is_needed_(std::move(is_needed)) {}
 
+  [[nodiscard]] bool is_needed() const { return !is_needed_ || is_needed_(); }
+
   void request() {
-    if ((!is_needed_ || is_needed_()) && !is_requested_.exchange(true))
+    if (is_needed() && !is_requested_.exchange(true))
       send_();
   }
 
@@ -75,6 +79,8 @@ public:
   void on_outcome(std::shared_ptr<wake_up> whom) { on_outcome_ = std::move(whom); }
   /// Adds an actor to wake when the revision has changed, or whether the state is whole.
   void on_change(std::shared_ptr<wake_up> whom) { on_change_.push_back(std::move(whom)); }
+  /// Sets the actor to wake after each call, and by `notify_progress`. Calls may run already.
+  void on_progress(std::shared_ptr<wake_up> waiter);
 
   // -- calls of the core --------------------------------------------------------------------------
 
@@ -104,23 +110,12 @@ public:
     return std::forward<Call>(call)(std::as_const(state_));
   }
 
-  /// The same for a call that may copy very much. The actors of the node let others have their
-  /// thread meanwhile.
-  template <class Call>
-  auto copy(Call&& call) const {
-    // One after the other, or the actors would never have their turn.
-    const std::lock_guard one{copying_};
-    // It is a courtesy: who waits longer may hold what those actors wait for.
-    const turn mine{turn_, lock_clock::now() + milliseconds{100}};
-    return read(std::forward<Call>(call));
-  }
-
   [[nodiscard]] gossiper_status status() const;
   /// Does this node have the state of all members of the moment in which it came, and does its
   /// directory of actors know them?
   [[nodiscard]] bool is_whole() const { return is_whole_; }
 
-  /// What readiness needs besides. They take no lock, so health checks wait for no copy.
+  /// What readiness needs besides. They take no lock, so health checks never wait.
   [[nodiscard]] bool is_stopping() const { return is_stopping_; }
   [[nodiscard]] bool has_refusals() const { return has_refusals_; }
   [[nodiscard]] std::uint64_t entries() const { return entries_; }
@@ -131,10 +126,6 @@ public:
 
   // -- for the actors of the node -----------------------------------------------------------------
 
-  using turn = std::unique_lock<std::recursive_timed_mutex>;
-
-  /// While they have it, nobody copies much. Others have it if it is not owned after a moment.
-  [[nodiscard]] turn take_turn() const { return turn{turn_, lock_clock::now() + milliseconds{1}}; }
   /// When the core wants time to pass.
   [[nodiscard]] time_point next_deadline() const { return next_deadline_; }
 
@@ -145,6 +136,9 @@ public:
     if (on_outcome_)
       on_outcome_->request();
   }
+  /// For the membership, without the lock: another process has this node's id. Writes fail from now
+  /// on, although the core learns of the conflict only in the next step.
+  void exclude_writes() { has_pending_exclusion_ = true; }
 
   // -- for the directory of actors ----------------------------------------------------------------
 
@@ -158,6 +152,14 @@ public:
   /// Waits until `done`, which is called outside the lock and again after every change that it
   /// could see. Returns whether it was fulfilled within `limit`. Not for the handlers of actors.
   bool wait_until(const std::function<bool()>& done, milliseconds limit) const;
+  /// A condition of an `await_` request may have changed outside the core.
+  void notify_progress() const {
+    if (on_progress_)
+      on_progress_->request();
+  }
+  [[nodiscard]] bool has_waiting_requests() const {
+    return on_progress_ && on_progress_->is_needed();
+  }
 
   // -- what it knows ------------------------------------------------------------------------------
 
@@ -175,6 +177,7 @@ private:
 
   template <class Call>
   auto run(lock& guard, Call&& call) {
+    apply_pending_exclusion();
     if constexpr (std::is_void_v<std::invoke_result_t<Call, gossiper&, time_point>>) {
       std::forward<Call>(call)(state_, now_());
       leave(guard, false);
@@ -185,6 +188,7 @@ private:
     }
   }
 
+  void apply_pending_exclusion();
   /// Ends a call: unlocks, then wakes the actors that the call concerns. After a step the gossiper
   /// actor looks by itself.
   void leave(lock& guard, bool is_step);
@@ -192,8 +196,6 @@ private:
   time_source now_;
   unix_clock clock_;
   mutable std::timed_mutex mutex_;
-  mutable std::mutex copying_;
-  mutable std::recursive_timed_mutex turn_;
   mutable std::condition_variable_any called_;
   const std::unique_ptr<node_core> node_;
   /// Part of `node_`.
@@ -209,11 +211,13 @@ private:
   std::atomic<bool> is_whole_{false};
   std::atomic<bool> is_stopping_{false};
   std::atomic<bool> has_refusals_{false};
+  std::atomic<bool> has_pending_exclusion_{false};
   std::atomic<std::uint64_t> entries_{0};
   std::atomic<std::uint64_t> entries_expected_{0};
   std::atomic<time_point> next_deadline_{never};
   std::shared_ptr<wake_up> on_outcome_;
   std::vector<std::shared_ptr<wake_up>> on_change_;
+  std::shared_ptr<wake_up> on_progress_;
   std::atomic<std::uint64_t> undecodable_{0};
 };
 

@@ -203,6 +203,7 @@ private:
     // No member can respond any more, and the shutdown waits for the admin endpoint's requests.
     if (registry().host().is_stopped)
       fail_waiters("the node has stopped");
+    context_.notify_progress();
     wake_at(network().is_running() || has_waiters() ? deadline : never, outcome_ready{});
   }
 

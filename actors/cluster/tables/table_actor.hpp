@@ -2,6 +2,7 @@
 /// them, carries out their outcomes, and offers their calls as messages.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 
@@ -17,6 +18,8 @@ struct table_actor_context {
   std::shared_ptr<table_network> network;
   /// Nothing without a state directory.
   std::optional<journal_writer> journals;
+  /// Is called after each step, in which a table may have loaded.
+  std::function<void()> notify_progress;
 };
 
 /// The actor starts with its first message. Besides the handle's messages it takes `outcome_ready`

@@ -13,7 +13,10 @@ table_extension::table_extension(caf::actor_system& sys, const node_parts& node)
       node.folder ? std::make_shared<journal_files>(node.folder, node.cfg.cluster_name) : nullptr;
   registry_ = std::make_shared<table_registry>(sys, node.cfg, files);
   table_actor_context context{
-      registry_, std::make_shared<table_network>(node.cfg, node.network, node.view, traffic_), {}};
+      registry_,
+      std::make_shared<table_network>(node.cfg, node.network, node.view, traffic_),
+      {},
+      [state = node.state] { state->notify_progress(); }};
   if (files)
     actors_.push_back(
         context.journals.emplace(sys, files, add_thread(sys), registry_->wake()).actor());

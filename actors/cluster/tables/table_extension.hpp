@@ -21,6 +21,7 @@ public:
     const config& cfg;
     std::shared_ptr<net::transport> network;
     std::shared_ptr<shared_view> view;
+    std::shared_ptr<const shared_gossiper> state;
     membership_actor_handle membership;
     /// Null without a state directory.
     std::shared_ptr<const state_folder> folder;

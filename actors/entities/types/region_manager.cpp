@@ -214,8 +214,10 @@ void region_manager::refresh() {
     });
   }
   region_->refresh(std::move(view), context());
-  if (admission_)
+  if (admission_) {
     region_->verdict().set(admission_->status());
+    module_.state()->notify_progress();
+  }
   share_settled_view();
 }
 

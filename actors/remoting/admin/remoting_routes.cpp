@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/admin/route_support.hpp"
+#include "actors/cluster/state/state_copy.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "actors/remoting/links/remoting.hpp"
@@ -55,8 +56,7 @@ json traffic_json(const remoting& wire) {
 /// Nodes that reach no actors of others know them, too.
 net::http_response list_actors(const shared_gossiper& state, const admin_request&) {
   json result = json::array();
-  for (const auto& entry :
-       state.copy([](const gossiper& core) { return core.read_updates(actors_key, false); })) {
+  for (const auto& entry : copy_entries(state, {actors_key})) {
     const auto actor = from_bytes<published_actor>(entry.value);
     if (actor && !actor->has_ended && actor->name != gate_name)
       result.push_back({{"name", actor->name},

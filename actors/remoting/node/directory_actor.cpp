@@ -72,7 +72,7 @@ expected<void> admit_peer(actor_directory& directory, const net::caller& peer) {
 }
 
 directory_actor::directory_actor(caf::actor_config& cfg, directory_context context)
-    : in_turn(cfg, context.thread, context.state), context_(std::move(context)) {
+    : apart(cfg, context.thread), context_(std::move(context)) {
   compat::set_default_handler(*this, caf::drop);
   const auto post = poster(ctrl());
   context_.directory->run_in(post);

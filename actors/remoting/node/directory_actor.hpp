@@ -10,7 +10,7 @@
 
 #include "actors/cluster/events/event_stream_actor.hpp"
 #include "actors/cluster/membership/shared_view.hpp"
-#include "actors/cluster/state/in_turn.hpp"
+#include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/cluster/threads/actor_thread.hpp"
 #include "actors/remoting/clients/client_guide.hpp"
 #include "actors/remoting/clients/client_links.hpp"
@@ -47,7 +47,7 @@ struct directory_context {
 /// wrong_protocol for a member whose release is too old.
 [[nodiscard]] expected<void> admit_peer(actor_directory& directory, const net::caller& peer);
 
-class directory_actor : public in_turn<directory_actor_handle::base> {
+class directory_actor : public apart<directory_actor_handle::base> {
 public:
   directory_actor(caf::actor_config& cfg, directory_context context);
 

@@ -654,18 +654,46 @@ const byte_buffer* state_store::live_value(const node_id& id, std::string_view s
   return found != of->entries.end() && is_live(*found) ? &found->second.kv.value : nullptr;
 }
 
-std::optional<entry_name> state_store::scan(std::string_view key, bool is_prefix,
-                                            const entry_name& after,
-                                            const entry_visitor& visit) const {
+template <class Visit>
+std::optional<entry_name> state_store::scan_items(const entry_query& query, const entry_name& after,
+                                                  const Visit& visit) const {
   for (auto owner = members_.lower_bound(after.member_id); owner != members_.end(); ++owner) {
+    if (query.is_own_only && &owner->second != self_)
+      continue;
     const auto& entries = owner->second.entries;
     auto next = owner->first == after.member_id ? entries.upper_bound(after.stored_key)
-                                                : entries.lower_bound(key);
-    for (; next != entries.end() && is_under(next->first, key, is_prefix); ++next)
-      if (!visit(owner->first, next->first, is_live(*next) ? &next->second.kv.value : nullptr))
+                                                : entries.lower_bound(query.key);
+    for (; next != entries.end() && is_under(next->first, query.key, query.is_prefix); ++next)
+      if (!visit(*next))
         return entry_name{owner->first, next->first};
   }
   return std::nullopt;
+}
+
+std::optional<entry_name> state_store::scan(std::string_view key, bool is_prefix,
+                                            const entry_name& after,
+                                            const entry_visitor& visit) const {
+  return scan_items({key, is_prefix}, after, [&](const item& entry) {
+    const auto& [name, place] = entry;
+    return visit(place.owner->id, name, is_live(entry) ? &place.kv.value : nullptr);
+  });
+}
+
+entry_page state_store::read_page(const entry_query& query, const entry_name& after) const {
+  entry_page page;
+  std::size_t visited = 0;
+  std::size_t bytes = 0;
+  page.end = scan_items(query, after, [&](const item& entry) {
+    const auto& place = entry.second;
+    if (place.arrival <= query.revision_max && is_live(entry)) {
+      const std::chrono::milliseconds written_at{place.kv.local_timestamp_unix_milliseconds};
+      page.entries.push_back(update_of(entry, unix_time{written_at}));
+      page.entries.back().revision = std::min(revision_, query.revision_max);
+      bytes += place.kv.value.size();
+    }
+    return ++visited < entry_page::entries_max && bytes < entry_page::bytes_max;
+  });
+  return page;
 }
 
 std::optional<gossip_key_value> state_store::read(const member& of, std::string_view key) const {

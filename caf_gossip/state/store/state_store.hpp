@@ -233,6 +233,27 @@ struct swept_entries {
   bool is_last = false;
 };
 
+/// Selects the live entries under a key, or under all keys that begin with it.
+struct entry_query {
+  std::string_view key;
+  bool is_prefix = false;
+  bool is_own_only = false;
+  /// Leaves out the entries that have changed after this revision.
+  std::uint64_t revision_max = std::numeric_limits<std::uint64_t>::max();
+};
+
+/// A part of a long read, which takes about a millisecond at most.
+struct entry_page {
+  /// Tombstones count too.
+  static constexpr std::size_t entries_max = 1024;
+  /// The last value may exceed it.
+  static constexpr std::size_t bytes_max = 1U << 20U;
+
+  std::vector<gossip_update> entries;
+  /// The next page follows this entry; nothing after the last page.
+  std::optional<entry_name> end;
+};
+
 class state_store {
 public:
   state_store(const state_limits& limits, unix_clock clock,
@@ -361,6 +382,9 @@ public:
   [[nodiscard]] std::optional<entry_name> scan(std::string_view key, bool is_prefix,
                                                const entry_name& after,
                                                const entry_visitor& visit) const;
+  /// Returns the entries that follow `after`, by owner and key. Each has at most the revision
+  /// `query.revision_max`.
+  [[nodiscard]] entry_page read_page(const entry_query& query, const entry_name& after) const;
 
   // -- queries ----------------------------------------------------------------------------------
 
@@ -531,6 +555,9 @@ private:
                                         std::uint64_t sequence);
   [[nodiscard]] static bool is_live_plain(const member& owner, std::string_view key);
   [[nodiscard]] static bool is_live(const item& what);
+  template <class Visit>
+  std::optional<entry_name> scan_items(const entry_query& query, const entry_name& after,
+                                       const Visit& visit) const;
   template <class Visit>
   static void visit_live(const member& of, std::string_view key, bool is_prefix,
                          const Visit& visit);

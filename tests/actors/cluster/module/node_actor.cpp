@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,15 @@ struct asked_nodes : labeled_nodes {
     nodes.push_back(&world.add("d", {deterministic_actors::through_first()}));
     return nodes.size() - 1;
   }
+
+  /// The first timer of the node actor of a member.
+  time_point next_timer(std::size_t index) {
+    std::set<caf::actor_id> others;
+    for (caf::actor_id id = 1; id <= nodes[index]->sys().latest_actor_id(); ++id)
+      others.insert(id);
+    others.erase(facade(index).node_actor().id());
+    return detail::first_timer_except(nodes[index]->scheduler(), others);
+  }
 };
 
 } // namespace
@@ -65,6 +75,43 @@ BOOST_AUTO_TEST_CASE(responds_when_the_node_has_joined) {
   BOOST_TEST(joining.code() == errc::none);
   BOOST_TEST(facade(late).is_joined());
   BOOST_TEST(facade(late).members().size() == 4U);
+}
+
+BOOST_AUTO_TEST_CASE(responds_at_the_moment_of_the_change) {
+  const auto late = add_idle();
+  const auto joining = ask(await_joined{1h}, late);
+  BOOST_REQUIRE(nodes[late]->start().code() == errc::none);
+  BOOST_REQUIRE(world.advance_until(
+      [&] { return facade(late).is_joined() && !facade(late).members().empty(); }));
+  BOOST_TEST(joining.code() == errc::none);
+
+  for (const auto index : {1U, 2U, 3U})
+    BOOST_REQUIRE(facade(index).set_state("key", {1}));
+  const auto agreement = ask<agreement_changed>(await_agreement{{"key"}, 1h});
+  world.advance(2s);
+  BOOST_TEST(!agreement.arrived());
+  BOOST_REQUIRE(sut.set_state("key", {1}));
+  world.settle(); // No time passes.
+  BOOST_TEST(agreement.code() == errc::none);
+
+  cut_off(2);
+  BOOST_REQUIRE(sut.set_state("key", {2}));
+  const auto converging = ask(await_converged{1h});
+  world.advance(200ms);
+  BOOST_TEST(!converging.arrived());
+  reconnect(2);
+  BOOST_REQUIRE(world.advance_until([&] { return sut.await_converged(0s).has_value(); }));
+  BOOST_TEST(converging.code() == errc::none);
+}
+
+BOOST_AUTO_TEST_CASE(has_no_timer_but_for_the_deadline_of_a_waiter) {
+  const auto late = add_idle();
+  BOOST_CHECK(next_timer(late) == never);
+  const auto joining = ask(await_joined{1min}, late);
+  BOOST_CHECK(next_timer(late) == world.now() + 1min);
+  world.advance(1min);
+  BOOST_TEST((joining.arrived() && joining.code() == errc::timeout));
+  BOOST_CHECK(next_timer(late) == never);
 }
 
 BOOST_AUTO_TEST_CASE(gives_each_waiter_its_own_timeout) {

@@ -128,6 +128,15 @@ BOOST_FIXTURE_TEST_CASE(lets_the_membership_go_on_while_the_store_is_busy, runni
   BOOST_TEST(holders() == 1U);
 }
 
+BOOST_FIXTURE_TEST_CASE(excludes_writes_without_the_lock_until_the_core_admits_them, running_core) {
+  sut.read([&](const gossiper&) { sut.exclude_writes(); });
+  BOOST_TEST(set("key").error().code == errc::authority_conflict);
+  BOOST_TEST(set("key").error().text.starts_with("another process runs as 'self'"));
+  sut.exclude_writes();
+  (void)sut.step([](node_core& node, time_point) { node.state().exclude(""); });
+  BOOST_TEST(set("key").has_value());
+}
+
 BOOST_FIXTURE_TEST_CASE(lets_threads_wait_for_a_change, running_core) {
   auto waiting = std::async(std::launch::async,
                             [&] { return sut.wait_until([&] { return has("key"); }, 1h); });

@@ -30,9 +30,9 @@ struct one_node : started_nodes {
 
 BOOST_AUTO_TEST_SUITE(state_facade)
 
-BOOST_FIXTURE_TEST_CASE(tells_whether_it_is_ready_while_the_state_is_copied, one_node) {
+BOOST_FIXTURE_TEST_CASE(tells_whether_it_is_ready_while_the_state_is_locked, one_node) {
   const auto& state = *cluster_module::of(nodes[0]->sys())->state();
-  BOOST_TEST(state.copy([&](const gossiper&) { return !facade(0).why_not_ready(); }));
+  BOOST_TEST(state.read([&](const gossiper&) { return !facade(0).why_not_ready(); }));
 }
 
 BOOST_FIXTURE_TEST_CASE(brings_typed_values_over, two_nodes) {

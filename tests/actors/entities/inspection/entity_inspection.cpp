@@ -367,7 +367,7 @@ BOOST_AUTO_TEST_CASE(counts_conflicts_and_failures_but_gossips_nothing_while_idl
   const auto entries = [&] {
     std::vector<std::uint64_t> sequences;
     for (const auto key : {entity_stats_key, entity_health_key})
-      for (const auto& entry : nodes[3]->owner().state()->copy(
+      for (const auto& entry : nodes[3]->owner().state()->read(
                [&](const gossiper& core) { return core.read_updates(std::string{key}, false); }))
         sequences.push_back(entry.sequence_number);
     return sequences;

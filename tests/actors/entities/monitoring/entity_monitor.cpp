@@ -73,7 +73,7 @@ struct monitored_nodes : two_nodes {
 
   /// The sequence number of the published findings; 0 without findings.
   std::uint64_t last_update() {
-    const auto entries = nodes[0]->owner().state()->copy([](const gossiper& core) {
+    const auto entries = nodes[0]->owner().state()->read([](const gossiper& core) {
       return core.read_updates(std::string{entity_faults_key}, false);
     });
     return entries.empty() ? 0 : entries.front().sequence_number;
