@@ -16,7 +16,7 @@ import psycopg
 # cursor in one snapshot. With CAF 0.17.6, the fields of states and events have positions instead of names.
 CREATE = """
 CREATE TABLE order_report (id text PRIMARY KEY, status text NOT NULL, total bigint NOT NULL, events bigint NOT NULL);
-DELETE FROM caf_gossip_followers WHERE name = 'order_report';
+DELETE FROM caf_gossip_followers WHERE name = 'order_report' AND source_type IS NULL;
 WITH head AS (
   INSERT INTO caf_gossip_followers (name, position, stamp)
   (SELECT 'order_report', position, stamp FROM caf_gossip_feed ORDER BY position DESC LIMIT 1)
@@ -33,8 +33,8 @@ ON CONFLICT (id) DO UPDATE SET status = excluded.status, total = excluded.total,
 
 def apply_page(database: psycopg.Connection[Any]) -> bool:
     """Each event takes effect once, because the cursor commits with the rows. Returns False at the end of the feed."""
-    cursor = database.execute(
-        "SELECT position, stamp FROM caf_gossip_followers WHERE name = 'order_report' FOR UPDATE").fetchone()
+    cursor = database.execute("SELECT position, stamp FROM caf_gossip_followers "
+                              "WHERE name = 'order_report' AND source_type IS NULL FOR UPDATE").fetchone()
     if cursor is None:
         sys.exit("the follower order_report was dropped; drop the table order_report to rebuild it")
     # The function reads the view caf_gossip_feed, and fails if the cursor would skip events.

@@ -68,6 +68,7 @@ struct used_database : feed_database {
         {"queries", "SELECT count(*) FROM (SELECT * FROM caf_gossip_json) states"},
         {"reads", "TABLE caf_gossip_feed; TABLE caf_gossip_feed_meta;"
                   "SELECT min(position) FROM caf_gossip_read_feed(0, 0, 500)"},
+        {"also lists", "SELECT count(*) + 1 FROM caf_gossip_follower_status"},
         {"also stores",
          "INSERT INTO caf_gossip_followers (name, position, stamp) SELECT 'report', start_position,"
          " start_stamp FROM caf_gossip_feed_meta ON CONFLICT DO NOTHING;"
@@ -105,7 +106,7 @@ BOOST_AUTO_TEST_CASE(each_row_of_the_table_is_needed_and_enough) {
     server.sql(grants_of(task.substr(task.find('|')), role));
     BOOST_TEST(run_task(task, "user=" + role) == "1");
   }
-  BOOST_TEST(rows == 5);
+  BOOST_TEST(rows == 6);
 }
 
 BOOST_AUTO_TEST_CASE(each_group_of_grants_lets_a_host_use_its_features) {

@@ -116,6 +116,8 @@ BOOST_AUTO_TEST_CASE(migrations_match_their_golden_files) {
   check_golden("outdated_guard", postgres::outdated_guard_statement());
   check_golden("create_feed", postgres::create_feed_statement());
   check_golden("outdated_feed", postgres::outdated_feed_statement());
+  check_golden("create_follower_view", postgres::create_follower_view_statement());
+  check_golden("missing_follower_view", postgres::missing_follower_view_statement());
 }
 
 BOOST_AUTO_TEST_CASE(inbox_statements_match_their_golden_files) {

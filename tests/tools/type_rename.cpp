@@ -7,6 +7,7 @@
 
 #include "actors/stores/renamed_types.hpp"
 #include "tests/support/json_checks.hpp"
+#include "tests/support/manual_sql.hpp"
 #include "tests/tools/two_stores.hpp"
 
 namespace caf_gossip::test {
@@ -71,6 +72,21 @@ BOOST_AUTO_TEST_CASE(moves_everything_that_hosts_read_and_can_be_reversed) {
     BOOST_TEST(sql("SELECT max(state->>'text') FROM caf_gossip_json WHERE type = 'member'")
                == "text");
     require_commit(*store(), {"member", {anna.key, "next", high_tag, high_tag + 3}});
+  });
+}
+
+BOOST_AUTO_TEST_CASE(the_manuals_statement_changes_a_key_type_but_undoes_no_rename) {
+  in_both([&] {
+    const auto reuse = manual_statement(
+        "operate/stores.md", std::string{"INSERT INTO caf_gossip_key_types AS known VALUES ("}
+                                 + (is_postgres ? "'user'" : "CAST"));
+    sql("DELETE FROM caf_gossip_key_types");
+    BOOST_TEST((sql(reuse).empty() && key_type("user") == "string"));
+    sql("UPDATE caf_gossip_key_types SET key_type = 'int64'");
+    BOOST_TEST((sql(reuse).empty() && key_type("user") == "string"));
+    BOOST_TEST_REQUIRE(rename("user", "customer") == "");
+    BOOST_TEST(sql(reuse) == "");
+    BOOST_TEST(key_type("user") == "renamed to customer");
   });
 }
 

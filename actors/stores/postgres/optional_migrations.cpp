@@ -41,11 +41,20 @@ void migrate_erasure_guard(pool& connections) {
                   "the erasure guard of an older release stops logical subscribers");
 }
 
+void add_follower_view(pool& connections) {
+  migrate_or_warn(connections, warning_topic::follower_view, missing_follower_view_statement(),
+                  create_follower_view_statement(),
+                  "caf_gossip_follower_status and its guard are missing, so an SQL consumer with "
+                  "the name of a follower entity would miss events");
+}
+
 void migrate_feed_objects(pool& connections) {
   migrate_or_warn(connections, warning_topic::outdated_feed, outdated_feed_statement(),
                   create_feed_statement(),
                   "caf_gossip_feed and caf_gossip_read_feed are those of 0.6.0, which can fail or "
                   "mislead SQL readers");
+  if (!connections.warnings().has_warned(warning_topic::outdated_feed)) // It needs those objects.
+    add_follower_view(connections);
   const auto server =
       run_statement(connections, {"SELECT pg_is_in_recovery(), current_setting('server_encoding')"},
                     access::poll);

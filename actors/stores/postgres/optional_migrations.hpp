@@ -9,7 +9,10 @@ namespace caf_gossip::postgres {
 
 void migrate_erasure_guard(pool& connections);
 
-/// Also warns if the database's encoding lacks characters.
+/// With the guard of their rows. It needs today's objects of the feed.
+void add_follower_view(pool& connections);
+
+/// Also calls `add_follower_view`, and warns if the database's encoding lacks characters.
 void migrate_feed_objects(pool& connections);
 
 } // namespace caf_gossip::postgres

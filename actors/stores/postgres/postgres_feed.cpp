@@ -106,8 +106,11 @@ private:
   /// Reading first lets a role without the CREATE privilege use existing tables.
   expected<void> create() {
     return find().and_then([&](bool exists) {
-      return exists ? expected<void>{}
-                    : run(create_feed_statement(), access::write).map([](const row_set&) {});
+      if (exists)
+        return expected<void>{};
+      return run(create_feed_statement(), access::write).map([&](const row_set&) {
+        add_follower_view(pool_);
+      });
     });
   }
 

@@ -14,7 +14,13 @@ namespace caf_gossip::postgres {
 /// Keeps the first warning of each topic for the log. Thread-safe; `mutex_` is a leaf lock.
 class schema_warnings {
 public:
-  enum class topic : std::uint8_t { outdated_guard, outdated_feed, feed_encoding, end };
+  enum class topic : std::uint8_t {
+    outdated_guard,
+    outdated_feed,
+    follower_view,
+    feed_encoding,
+    end
+  };
 
   void add(topic subject, std::string text) {
     const std::lock_guard guard{mutex_};

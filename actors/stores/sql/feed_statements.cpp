@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "caf_gossip/entities/feed/feed_records.hpp"
+
 namespace caf_gossip::detail {
 
 namespace {
@@ -75,16 +77,16 @@ constexpr const char* place_follower_guard =
 constexpr const char* add_follower_sql = R"(
 INSERT INTO caf_gossip_followers (name, position, stamp, source_type, target_type, target_key)
 SELECT ?1, ?2, ?3, CASE WHEN length(?4) > 0 THEN ?4 END, ?5, ?6
-WHERE {guarded} AND (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = 0) < ?7
+WHERE {guarded} AND (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = {active}) < ?7
 ON CONFLICT DO NOTHING RETURNING 1)";
 
 // Arguments: name, position, stamp, the range of the states that allow it, the prefix of a note,
 // the highest position from which it may go back.
 constexpr const char* place_follower_sql = R"(
-UPDATE caf_gossip_followers SET position = ?2, stamp = ?3, is_dropped = 0
+UPDATE caf_gossip_followers SET position = ?2, stamp = ?3, is_dropped = {active}
 WHERE name = ?1 AND is_dropped BETWEEN ?4 AND ?5 AND {guarded}
   AND (position <= ?2 OR position <= ?7)
-  AND (is_dropped = 0 OR (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = 0) < 1000)
+  AND (is_dropped = {active} OR (SELECT count(*) FROM caf_gossip_followers WHERE is_dropped = {active}) < 1000)
 RETURNING 1)";
 
 // A place and its note commit together, so a note that no row names is obsolete.
@@ -99,22 +101,22 @@ UPDATE caf_gossip_followers SET name = ?2
 WHERE name = ?1 AND NOT EXISTS (SELECT 1 FROM caf_gossip_followers WHERE name = ?2))";
 
 constexpr const char* rename_follower_sql = R"(
-INSERT INTO caf_gossip_followers (name, is_dropped) SELECT ?3, 1 WHERE {guarded}
-ON CONFLICT (name) DO UPDATE SET is_dropped = 1 RETURNING 1)";
+INSERT INTO caf_gossip_followers (name, is_dropped) SELECT ?3, {dropped} WHERE {guarded}
+ON CONFLICT (name) DO UPDATE SET is_dropped = {dropped} RETURNING 1)";
 
-// An active follower becomes dropped, and a deleted one retired.
 constexpr const char* drop_follower_sql = R"(
-UPDATE caf_gossip_followers SET is_dropped = is_dropped + 1, credit = 0
-WHERE name = ?1 AND is_dropped IN (0, 3) RETURNING 1)";
+UPDATE caf_gossip_followers
+SET is_dropped = CASE is_dropped WHEN {active} THEN {dropped} ELSE {retired} END, credit = 0
+WHERE name = ?1 AND is_dropped IN ({active}, {deleted}) RETURNING 1)";
 
-// `is_dropped` becomes 2 in the commit that discards an event, so no move can miss the loss.
-// Arguments: name, target type, target key, source type, the first byte of an event, limit.
+// The follower becomes incomplete in the commit that discards an event, so no move can miss the
+// loss. Arguments: name, target type, target key, source type, the first byte of an event, limit.
 constexpr const char* discard_copies_guard = R"(
-UPDATE caf_gossip_followers SET is_dropped = 2
-WHERE name = ?1 AND is_dropped > 0 AND EXISTS (
+UPDATE caf_gossip_followers SET is_dropped = {incomplete}
+WHERE name = ?1 AND is_dropped > {active} AND EXISTS (
     SELECT 1 FROM caf_gossip_inbox
     WHERE type = ?2 AND {key} = {hash}(?3) AND sender_type = ?4 AND substr(payload, 1, 1) = ?5)
-  AND NOT EXISTS (SELECT 1 FROM caf_gossip_followers WHERE is_dropped = 0
+  AND NOT EXISTS (SELECT 1 FROM caf_gossip_followers WHERE is_dropped = {active}
                   AND target_type = ?2 AND target_key = ?3 AND source_type = ?4))";
 
 // With `= ANY (ARRAY(...))`, PostgreSQL looks each row up in the index.
@@ -153,7 +155,7 @@ WHERE sender_type = ?3 GROUP BY sender_key)";
 constexpr const char* advance_follower_guard = R"(
 UPDATE caf_gossip_followers SET position = ?11, stamp = ?12, credit = 0
 WHERE name = ?1 AND target_type = ?2 AND target_key = ?3 AND source_type = ?5
-  AND position = ?9 AND stamp = ?10 AND is_dropped = 0
+  AND position = ?9 AND stamp = ?10 AND is_dropped = {active}
   AND ?8 = (SELECT stamp FROM caf_gossip_events WHERE position = ?7))";
 
 constexpr const char* remove_note_sql = R"(
@@ -161,7 +163,7 @@ DELETE FROM caf_gossip_followers WHERE {guarded} AND ?10 < 0 AND name = ?14 || (
 
 constexpr const char* add_note_sql = R"(
 INSERT INTO caf_gossip_followers (name, target_key, is_dropped)
-SELECT ?14 || (0 - ?12), ?15, 1 WHERE {guarded} AND ?12 < 0 ON CONFLICT DO NOTHING)";
+SELECT ?14 || (0 - ?12), ?15, {dropped} WHERE {guarded} AND ?12 < 0 ON CONFLICT DO NOTHING)";
 
 // A copy has its position in front of its name: see `event_position_delimiter`.
 constexpr const char* postgres_copy_events_sql = R"(
@@ -191,7 +193,7 @@ ORDER BY position RETURNING 1)";
 // Arguments: name, the feed's time, its checkpoints, the feed's time that it replaces.
 constexpr const char* write_timeline_sql = R"(
 INSERT INTO caf_gossip_followers AS n (name, position, stamp, target_key, is_dropped)
-VALUES (?1, ?2, {now}, ?3, 1)
+VALUES (?1, ?2, {now}, ?3, {dropped})
 ON CONFLICT (name) DO UPDATE SET position = ?2, stamp = {now}, target_key = ?3 WHERE n.position = ?4
 RETURNING 1)";
 
@@ -200,7 +202,7 @@ SELECT version, start_position, (SELECT coalesce(max(position), 0) - 1 FROM caf_
   (SELECT min(CASE WHEN source_type IS NULL OR stamp < 0 THEN position ELSE (
      SELECT position - 1 FROM caf_gossip_events WHERE type = f.source_type AND {by_type} > f.position
      ORDER BY {by_type} LIMIT 1) END)
-   FROM caf_gossip_followers f WHERE is_dropped = 0)
+   FROM caf_gossip_followers f WHERE is_dropped = {active})
 FROM caf_gossip_feed_meta)";
 
 // Arguments: version, the old start, the new start.
@@ -213,7 +215,7 @@ WHERE version = ?1 AND start_position = ?2)";
 constexpr const char* pass_other_types_sql = R"(
 UPDATE caf_gossip_followers AS f
 SET position = ?3, stamp = (SELECT stamp FROM caf_gossip_events WHERE position = ?3)
-WHERE {guarded} AND source_type IS NOT NULL AND is_dropped < 2 AND stamp >= 0
+WHERE {guarded} AND source_type IS NOT NULL AND is_dropped < {incomplete} AND stamp >= 0
   AND position >= ?2 AND position < ?3
   AND stamp = coalesce((SELECT stamp FROM caf_gossip_events WHERE position = f.position), stamp)
   AND coalesce((SELECT position FROM caf_gossip_events
@@ -232,7 +234,7 @@ SELECT version, (SELECT max(position) FROM (
   SELECT position FROM caf_gossip_events
   WHERE is_deletion = 1 AND type = ?1 AND {now} - time_ms >= ?2 AND position > ?3 AND position <= (
     SELECT coalesce(min(position), 9223372036854775807) FROM caf_gossip_followers
-    WHERE is_dropped = 0 AND coalesce(source_type, ?1) = ?1)
+    WHERE is_dropped = {active} AND coalesce(source_type, ?1) = ?1)
   ORDER BY position LIMIT ?4) due)
 FROM caf_gossip_feed_meta)";
 
@@ -241,8 +243,8 @@ constexpr const char* erase_events_guard =
 
 // A dropped follower that has not got these deletions would keep the erased data.
 constexpr const char* note_missed_deletions_sql = R"(
-UPDATE caf_gossip_followers SET is_dropped = 2
-WHERE {guarded} AND is_dropped = 1 AND source_type = ?1 AND position < ?3)";
+UPDATE caf_gossip_followers SET is_dropped = {incomplete}
+WHERE {guarded} AND is_dropped = {dropped} AND source_type = ?1 AND position < ?3)";
 
 // Arguments: type, the range of the deletions, limit, version, whether to erase the deletions.
 constexpr const char* postgres_erase_events_sql = R"(
@@ -287,7 +289,7 @@ feed_sql_table make_feed_sql(bool is_postgres) {
   constexpr auto write = feed_access::write;
   constexpr auto long_write = feed_access::long_write;
   // clang-format off
-  return std::to_array<feed_sql>({
+  auto table = std::to_array<feed_sql>({
     slice_query("slice", all_events, "ASC"),
     slice_query("slice_of_type", events_by_type, "ASC"),
     slice_query("slice_of_entity", events_by_entity, "ASC"),
@@ -298,7 +300,7 @@ feed_sql_table make_feed_sql(bool is_postgres) {
     {"any_row_of_type", "b", is_postgres ? "SELECT 1 FROM caf_gossip_states WHERE type = ?1 ORDER BY key_hash LIMIT 1"
                                          : "SELECT 1 FROM caf_gossip_tags WHERE type = ?1 LIMIT 1"},
 
-    followers_query("active_followers", "", "is_dropped = 0"),
+    followers_query("active_followers", "", "is_dropped = {active}"),
     followers_query("matching_followers", "tbbb", "name = ?1 OR source_type = ?2 AND target_type = ?3 AND target_key = ?4"),
     followers_query("followers_of_entity", "bb", "target_type = ?1 AND target_key = ?2"),
     {"follower_entities", "b", "SELECT target_key FROM caf_gossip_followers WHERE target_type = ?1"},
@@ -322,6 +324,13 @@ feed_sql_table make_feed_sql(bool is_postgres) {
     {"event_sources", "bii", event_sources_sql},
     {"unread_deletions", "bib", unread_deletions_sql}});
   // clang-format on
+  for (auto& sql : table) {
+    sql.main = fill_follower_states(std::move(sql.main));
+    sql.guard = fill_follower_states(std::move(sql.guard));
+    for (auto& write : sql.side_writes)
+      write = fill_follower_states(std::move(write));
+  }
+  return table;
 }
 
 } // namespace
@@ -330,6 +339,16 @@ const feed_sql& sql_of(feed_query query, feed_dialect dialect) {
   // Never destroyed, because a store's threads can outlive `main`.
   static const auto& tables = *new std::array{make_feed_sql(true), make_feed_sql(false)};
   return tables.at(static_cast<std::size_t>(dialect)).at(static_cast<std::size_t>(query));
+}
+
+std::string fill_follower_states(std::string sql) {
+  using enum follower_state;
+  const auto number = [](follower_state state) { return std::to_string(static_cast<int>(state)); };
+  return replace_in_sql(std::move(sql), {{"{active}", number(active)},
+                                         {"{dropped}", number(dropped)},
+                                         {"{incomplete}", number(incomplete)},
+                                         {"{deleted}", number(deleted)},
+                                         {"{retired}", number(retired)}});
 }
 
 std::string

@@ -79,6 +79,9 @@ struct feed_sql {
   return sql_of(query, feed_dialect::sqlite).mode;
 }
 
+/// Replaces `{active}` and the other names of `follower_state` by their numbers in `is_dropped`.
+[[nodiscard]] std::string fill_follower_states(std::string sql);
+
 [[nodiscard]] std::string
 replace_in_sql(std::string sql,
                std::initializer_list<std::pair<std::string_view, std::string_view>> replacements);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/stores/sql/feed_tables.hpp"
+#include "actors/stores/sql/follower_view.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/feed_scripts.hpp"
 #include "actors/stores/sqlite/schema.hpp"
@@ -52,6 +53,19 @@ FROM (SELECT *, name_end + instr(substr(payload, name_end + 1), x'00') AS id_end
       FROM (SELECT *, instr(payload, x'00') AS name_end FROM caf_gossip_events));
 )";
 
+// The feed of 0.7.0 lacks these.
+constexpr const char* create_follower_view_sql = R"(
+CREATE VIEW IF NOT EXISTS caf_gossip_follower_status AS {status_query};
+CREATE TRIGGER IF NOT EXISTS caf_gossip_guard_name BEFORE INSERT ON caf_gossip_followers
+WHEN {takes_name} BEGIN SELECT RAISE(ABORT, {name_error}); END;
+CREATE TRIGGER IF NOT EXISTS caf_gossip_guard_cursor BEFORE UPDATE OF position ON caf_gossip_followers
+WHEN {moves_cursor} BEGIN SELECT RAISE(ABORT, {cursor_error}); END;
+)";
+
+constexpr const char* has_follower_view_sql = R"(
+SELECT 1 WHERE 3 = (SELECT count(*) FROM sqlite_master WHERE name IN (
+  'caf_gossip_follower_status', 'caf_gossip_guard_name', 'caf_gossip_guard_cursor')))";
+
 constexpr const char* next_batch_sql = R"(
 SELECT count(*), (SELECT coalesce(max(position), 0) FROM caf_gossip_events),
        random() & 4503599627370495
@@ -75,7 +89,7 @@ public:
                   session_.description() + " is in UTF-16; the event feed needs UTF-8");
     if (auto prepared = session_.prepare_groups(); !prepared)
       return prepared;
-    return session_.read_value<bool>(has_feed_tables).and_then([&](bool exist) {
+    return session_.read_value<bool>(has_all_objects).and_then([&](bool exist) {
       return exist ? expected<void>{} : session_.write([&] { return create(); });
     });
   }
@@ -123,9 +137,17 @@ public:
   }
 
 private:
+  static result<bool> has_all_objects(connection& database) {
+    const auto has_tables = has_feed_tables(database);
+    return has_tables.value_or(false) ? database.has_row(has_follower_view_sql) : has_tables;
+  }
+
   result<void> create() {
     return has_feed_tables(database_).and_then([&](bool exist) {
-      return exist ? result<void>{} : database_.execute_script(create_feed_sql);
+      const auto script =
+          std::string{exist ? "" : create_feed_sql}
+          + fill_follower_view(create_follower_view_sql, detail::feed_dialect::sqlite);
+      return database_.execute_script(script.c_str());
     });
   }
 

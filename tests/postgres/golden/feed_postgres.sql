@@ -210,7 +210,8 @@ SELECT (SELECT set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_co
 FROM (SELECT) AS always LEFT JOIN (SELECT true, * FROM main) r ON true;
 -- drop_follower
 WITH main AS (
-UPDATE caf_gossip_followers SET is_dropped = is_dropped + 1, credit = 0
+UPDATE caf_gossip_followers
+SET is_dropped = CASE is_dropped WHEN 0 THEN 1 ELSE 4 END, credit = 0
 WHERE name = convert_from($2::bytea, 'UTF8') AND is_dropped IN (0, 3) RETURNING 1)
 SELECT (SELECT set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL), r.*
 FROM (SELECT) AS always LEFT JOIN (SELECT true, * FROM main) r ON true;

@@ -156,7 +156,8 @@ INSERT INTO caf_gossip_followers (name, is_dropped) SELECT CAST(?3 AS TEXT), 1 W
 ON CONFLICT (name) DO UPDATE SET is_dropped = 1 RETURNING 1;
 -- drop_follower
 WITH unused AS (SELECT ?2)
-UPDATE caf_gossip_followers SET is_dropped = is_dropped + 1, credit = 0
+UPDATE caf_gossip_followers
+SET is_dropped = CASE is_dropped WHEN 0 THEN 1 ELSE 4 END, credit = 0
 WHERE name = CAST(?1 AS TEXT) AND is_dropped IN (0, 3) RETURNING 1;
 -- remove_row
 WITH unused AS (SELECT ?2) DELETE FROM caf_gossip_followers WHERE name = CAST(?1 AS TEXT) AND source_type IS NULL RETURNING 1;

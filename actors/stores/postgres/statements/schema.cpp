@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/stores/postgres/statements/sql_builder.hpp"
+#include "actors/stores/sql/follower_view.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -283,6 +284,64 @@ SELECT pg_is_in_recovery(), (
   WHERE t.oid = to_regclass('caf_gossip_states') AND proargmodes IS NULL
     AND pg_proc.oid = to_regprocedure('caf_gossip_read_feed(bigint, bigint, bigint)')))";
 
+// The view reads through a function, because a view that is bound to the tables would keep
+// `pg_restore --clean` of an older dump from dropping them. The function finds its schema by the
+// argument, and has its caller's privileges, so the grants to PUBLIC reveal nothing.
+// The trigger's condition spares the deliveries to follower entities.
+constexpr const char* create_follower_view_sql = R"sql(DO $$
+DECLARE table_owner regrole;
+BEGIN
+PERFORM set_config('synchronous_commit', 'off', true);
+PERFORM pg_advisory_xact_lock(x'636166676f737370'::bigint);
+SELECT relowner INTO table_owner FROM pg_class WHERE oid = 'caf_gossip_followers'::regclass;
+PERFORM set_config('search_path', relnamespace::regnamespace || ', pg_temp', true)
+FROM pg_class WHERE oid = 'caf_gossip_followers'::regclass;
+-- All deliveries queue behind the wait for the table's lock.
+PERFORM set_config('lock_timeout', '1000', true);
+CREATE OR REPLACE FUNCTION caf_gossip_list_followers(own_function oid)
+RETURNS TABLE (name text, state text, source_type text, target_type text, "position" bigint,
+               is_valid boolean)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $body$
+BEGIN
+  PERFORM set_config('search_path', pronamespace::regnamespace || ', pg_temp', true)
+  FROM pg_proc WHERE oid = own_function;
+  RETURN QUERY {status_query};
+END $body$;
+CREATE OR REPLACE FUNCTION caf_gossip_guard_follower() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $body$
+BEGIN
+  PERFORM set_config('search_path', quote_ident(TG_TABLE_SCHEMA) || ', pg_temp', true);
+  IF TG_OP = 'INSERT' THEN
+    IF {takes_name} THEN RAISE {name_error}; END IF;
+  ELSIF {moves_cursor} THEN RAISE {cursor_error};
+  END IF;
+  RETURN NEW;
+END $body$;
+IF to_regclass('caf_gossip_follower_status') IS NULL THEN
+  CREATE VIEW caf_gossip_follower_status AS
+  SELECT * FROM caf_gossip_list_followers('caf_gossip_list_followers'::regproc);
+  GRANT SELECT ON caf_gossip_follower_status TO PUBLIC;
+  GRANT EXECUTE ON FUNCTION caf_gossip_list_followers TO PUBLIC;
+END IF;
+IF NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'caf_gossip_followers'::regclass
+                                        AND tgname = 'caf_gossip_guard_follower') THEN
+  CREATE TRIGGER caf_gossip_guard_follower
+  BEFORE INSERT OR UPDATE OF position ON caf_gossip_followers FOR EACH ROW
+  WHEN ((NEW.source_type IS NULL) = (NEW.is_dropped = {active}))
+  EXECUTE FUNCTION caf_gossip_guard_follower();
+END IF;
+EXECUTE format('ALTER VIEW caf_gossip_follower_status OWNER TO %1$s;'
+               'ALTER FUNCTION caf_gossip_list_followers OWNER TO %1$s;'
+               'ALTER FUNCTION caf_gossip_guard_follower OWNER TO %1$s', table_owner);
+END $$)sql";
+
+constexpr const char* missing_follower_view_sql = R"(
+SELECT pg_is_in_recovery(), (
+  SELECT pg_has_role(relowner, 'USAGE') AND has_schema_privilege(relnamespace, 'CREATE')
+  FROM pg_class t WHERE oid = to_regclass('caf_gossip_followers') AND (
+    to_regclass(relnamespace::regnamespace || '.caf_gossip_follower_status') IS NULL OR NOT EXISTS (
+      SELECT FROM pg_trigger WHERE tgrelid = t.oid AND tgname = 'caf_gossip_guard_follower'))))";
+
 } // namespace
 
 result<std::string> read_identity(connection& database, const std::string& preamble,
@@ -347,6 +406,17 @@ statement create_feed_statement() {
 
 statement outdated_feed_statement() {
   return {outdated_feed_sql};
+}
+
+statement create_follower_view_statement() {
+  // Never destroyed, because a store's threads can outlive `main`.
+  static const auto& sql = *new auto(
+      detail::fill_follower_view(create_follower_view_sql, detail::feed_dialect::postgres));
+  return {sql.c_str()};
+}
+
+statement missing_follower_view_statement() {
+  return {missing_follower_view_sql};
 }
 
 } // namespace caf_gossip::postgres

@@ -49,4 +49,11 @@ result<void> upgrade_tables(connection& database, deadline_clock::time_point& de
 /// Like `outdated_guard_statement`, for the view and functions of the feed.
 [[nodiscard]] statement outdated_feed_statement();
 
+/// Adds the view of the followers and the guard of their rows, which the feed of 0.7.0 lacks. Safe
+/// when several nodes run it at once.
+[[nodiscard]] statement create_follower_view_statement();
+
+/// Like `outdated_guard_statement`: NULL if the view and the guard exist.
+[[nodiscard]] statement missing_follower_view_statement();
+
 } // namespace caf_gossip::postgres
