@@ -97,9 +97,7 @@ struct scripted_payers {
 
   static std::vector<listed_message> reports(test_cluster& nodes) {
     auto listed = nodes.node().list_messages({.type = "payer", .page_size = 1000}).value().messages;
-    std::erase_if(listed, [](const listed_message& message) {
-      return !message.last_error.starts_with("interrupted work");
-    });
+    std::erase_if(listed, [](const listed_message& message) { return message.kind != "report"; });
     return listed;
   }
 };
