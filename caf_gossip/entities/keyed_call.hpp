@@ -14,7 +14,14 @@ namespace caf_gossip::detail {
 
 /// The first byte of an id.
 inline constexpr char chosen_key_prefix = 'k';
+inline constexpr char derived_key_prefix = 'd';
 inline constexpr char generated_key_prefix = 'g';
+
+/// Another caller, or another run of the calling handler, can send the same key. A failure leaves
+/// no receipt, so it does not prove that such a key has no effect.
+[[nodiscard]] inline bool is_shared_key(std::string_view id) {
+  return id.starts_with(chosen_key_prefix) || id.starts_with(derived_key_prefix);
+}
 
 struct keyed_call {
   /// Unique for one entity.
@@ -32,8 +39,6 @@ struct keyed_call {
   /// Equal requests can have different bytes, so the upper half of `request_hash` covers the
   /// content, and the lower half the bytes. Either proves a match.
   bool has_hash_table = false;
-  /// Its owner remembers an earlier request with this key.
-  bool is_repeated = false;
 };
 
 /// Without a response the receipt says that the handler has returned a promise.

@@ -41,7 +41,7 @@ FAULTS = [
     Fault("another key for each attempt of a service", "std::string key_of_call(",
           "static unsigned calls = 0; return std::to_string(++calls);", "should have 'card' once"),
     Fault("an undelivered repetition taken for a refusal", " nested_call::end(",
-          "is_repeatable_ = false;", "had no effect"),
+          "has_shared_key_ = false;", "had no effect"),
     Fault("an undelivered plain request passed on after a commit", "bool passes_on_doubt(",
           "if (facts.result->is_not_run && facts.status == work_status::committed) return false;",
           "is refused after an unknown outcome"),

@@ -43,18 +43,17 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
 detail::call_end call_end_of(const retried_call& call, const caf::error& failure) {
   if (call.schedule.is_in_doubt())
     return detail::call_end::unknown;
-  // A coordinator that cannot read the arguments has not looked for the receipt of an earlier run.
-  if (!call.region && fields_of(failure).cause == failure_cause::unknown_message)
-    return detail::call_end::shed;
   const auto kind = classify_attempt(failure);
   const bool is_final =
       kind == detail::attempt_failure::permanent || kind == detail::attempt_failure::overload;
   return detail::classify_end(from_caf(failure), !is_final);
 }
 
-caf::error unknown_after(std::string_view prefix, const caf::error& last) {
-  return to_caf(
-      detail::unknown_outcome(detail::with_prefix(prefix, detail::as_in_doubt(from_caf(last)))));
+/// An error of CAF, such as `unexpected_message`, keeps its category if it keeps its code.
+caf::error with_unknown_outcome(const caf::error& failure, bool is_from_handler) {
+  const auto reason = from_caf(failure);
+  const auto unknown = detail::leave_in_doubt(reason, is_from_handler);
+  return unknown.code == reason.code ? to_caf(failure, unknown, false) : to_caf(unknown);
 }
 
 caf::error timeout_of(const retried_call& call) {
@@ -240,18 +239,20 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
       call.schedule.may_crash_hosts()
           ? "it is not retried after three lost connections, because it may crash its hosts; "
           : "";
-  give_up(entry, unknown_after(prefix, failure));
+  give_up(entry, to_caf(detail::unknown_outcome(
+                     detail::with_prefix(prefix, detail::as_in_doubt(from_caf(failure))))));
 }
 
 void call_retrier::fail_call(retried_call& call, caf::error failure) {
-  const bool is_repeated = call.on_end && call.on_end(call_end_of(call, failure));
-  if (is_repeated && !call.schedule.is_in_doubt())
-    failure = unknown_after("an earlier or later run of the call may take effect: ", failure);
   if (call.on_outcome)
-    call.on_outcome(tl::unexpected<error>{from_caf(failure)});
-  else if (call.caller.has_requester())
+    return call.on_outcome(tl::unexpected<error>{from_caf(failure)});
+  const auto next = call.on_end ? call.on_end(call_end_of(call, failure))
+                                : detail::call_consequence{detail::is_shared_key(call.request.id)};
+  if (next.is_in_doubt && !call.schedule.is_in_doubt())
+    failure = with_unknown_outcome(failure, call.on_end != nullptr);
+  if (call.caller.has_requester())
     call.caller.fail(failure, !not_delivered(failure), context());
-  else if (!is_repeated)
+  else if (!next.is_repeated)
     directory_->wire()->give_up(*compat::make_element(nullptr, caf::make_message_id(), {}),
                                 failure);
 }

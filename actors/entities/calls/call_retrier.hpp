@@ -37,8 +37,8 @@ struct retried_call {
   std::string target;
   /// An empty id is generated.
   keyed_request request;
-  /// For a call of an entity, before its response. Returns whether the call may still take effect.
-  std::function<bool(detail::call_end)> on_end;
+  /// For a call of an entity, before its response.
+  std::function<detail::call_consequence(detail::call_end)> on_end;
   /// For a call queue. The function replaces `caller`, and gets the bytes of the response.
   std::optional<call_origin> origin;
   std::function<void(const expected<std::string>&)> on_outcome;

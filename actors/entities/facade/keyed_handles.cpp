@@ -53,22 +53,24 @@ std::string generate_nested_key() {
   return prefix + std::to_string(count++);
 }
 
-void hold_nested_call(entity_activation& entity, const caf::mailbox_element& element,
-                      retried_call& call) {
+/// Returns null if the entity's store has no effects.
+detail::call_ref hold_nested_call(entity_activation& entity, const caf::mailbox_element& element,
+                                  retried_call& call) {
   auto& request = call.request;
   if (request.id.empty())
     request.id = generate_nested_key();
-  const auto held = entity.hold_call(element, {call.region ? call.region->name() : "", call.target,
-                                               request.id, request.expires_at, request.message,
-                                               detail::encode_context(call.trace)});
+  auto held = entity.hold_call(element, {call.region ? call.region->name() : "", call.target,
+                                         request.id, request.expires_at, request.message,
+                                         detail::encode_context(call.trace)});
   if (!held)
-    return;
+    return nullptr;
   call.on_end = [held, caller = entity.weak_from_this()](detail::call_end outcome) {
     const auto next = held->end(outcome);
     if (const auto activation = next.needs_turn ? caller.lock() : nullptr)
       activation->post([held](detail::activation_machine& machine) { machine.end_call(held); });
-    return next.is_in_doubt;
+    return next;
   };
+  return held;
 }
 
 void watch_blocking_call(caf::actor_system& sys, entity_activation& entity, retried_call& call) {
@@ -78,10 +80,7 @@ void watch_blocking_call(caf::actor_system& sys, entity_activation& entity, retr
       call.request.id);
   entity.reports().note_unfinished_work(entity.key(), watched->origin());
   const bool reports_rollback = entity.machine().note_blocking_call(watched);
-  call.on_end = [watched](detail::call_end outcome) {
-    watched->end(outcome);
-    return false;
-  };
+  call.on_end = [watched](detail::call_end outcome) { return watched->end(outcome); };
   // The store cannot take a report of these failures.
   auto log_loss = [watched, reports_rollback, trace = detail::trace_scope::current(),
                    caller = entity.shared_from_this()](const caf::error& failure) {
@@ -111,8 +110,11 @@ private:
     const auto* module = entity_services::of(sys);
     if (element->content().match_elements<caf::exit_msg>())
       return;
-    if (module == nullptr || !module->directory() || !module->directory()->wire())
-      return turn_back(*element, to_caf({errc::not_started, "this node has no entities"}));
+    if (module == nullptr || !module->directory() || !module->directory()->wire()) {
+      const auto failure = to_caf({errc::not_started, "this node has no entities"});
+      return target().key ? fail_request(element->sender, element->mid, failure)
+                          : turn_back(*element, failure);
+    }
     if (!target().region && element->sender)
       if (auto* const caller = dynamic_cast<entity_body*>(element->sender->get()))
         if (auto* const activation = dynamic_cast<entity_activation*>(caller->home()))
@@ -124,8 +126,12 @@ private:
     const auto call = target().check().and_then([&] { return make_call(*element); });
     if (!call)
       return module->directory()->wire()->give_up(*element, to_caf(call.error()));
-    auto submit = [service = module->entities().retrier(sys),
-                   added = *call](const caf::error& failure) {
+    const auto held =
+        entity != nullptr && !is_blocking ? hold_nested_call(*entity, *element, **call) : nullptr;
+    auto submit = [service = module->entities().retrier(sys), added = *call,
+                   held](const caf::error& failure) {
+      if (held && held->retries_overload())
+        added->schedule.retry_overload();
       if (failure && !added->caller.has_requester()
           && outcome_of(failure) == call_outcome::rolled_back)
         return; // The call is undone with its turn, which is no loss.
@@ -137,7 +143,6 @@ private:
       watch_blocking_call(sys, *entity, **call);
     if (entity == nullptr || is_blocking)
       return submit({});
-    hold_nested_call(*entity, *element, **call);
     after_commit(sys, *entity, std::move(submit), entity->region().config().has_effects());
   }
 
@@ -183,7 +188,7 @@ private:
     const auto& derived = *derivation;
     const auto* outer = derived ? caller->machine().handled_call() : nullptr;
     return expiry(derived.has_value()).map([&](wake_time expires_at) {
-      return keyed_request{derived        ? 'd' + *derived
+      return keyed_request{derived        ? detail::derived_key_prefix + *derived
                            : target().key ? detail::chosen_key_prefix + *target().key
                                           : "",
                            expires_at,

@@ -85,18 +85,13 @@ receipt_table::step shard_host::admit_call(shard_id shard, entity_message& messa
                                            time_point now) {
   using step = receipt_table::step;
   const auto& key = message.header.key;
-  auto& call = message.payload->call;
+  const auto& call = message.payload->call;
   const auto valid = config_.require_effects("once")
                          .and_then([&] { return check_expiry(*call, wakeups_.wall(now)); })
                          .and_then([&] { return storage_.admit_effects(shard, key); });
   if (!valid) {
     buffer_.reject(std::move(message), valid.error());
     return step::reject;
-  }
-  if (call->needs_lookup && inboxes_.receipts().has_ended(key, call->id)) {
-    auto repeated = std::make_shared<keyed_call>(*call);
-    repeated->is_repeated = true;
-    call = std::move(repeated);
   }
   auto [next, response] = inboxes_.receipts().admit(key, call);
   // The earlier request may wait for the store, which the caller has to know to await a failover.

@@ -35,11 +35,6 @@ receipt_table::verdict receipt_table::admit(const std::string& key,
   return known.current;
 }
 
-bool receipt_table::has_ended(const std::string& key, const std::string& id) const {
-  const auto known = calls_.find({key, id});
-  return known != calls_.end() && known->second.call.expired();
-}
-
 void receipt_table::look_up(const std::string& key, const std::shared_ptr<const keyed_call>& call) {
   calls_[{key, call->id}] = {call, {step::wait}};
   queued_.push_back({key, call});

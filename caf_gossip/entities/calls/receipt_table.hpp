@@ -42,8 +42,6 @@ public:
   /// May be repeated for a call.
   [[nodiscard]] verdict admit(const std::string& key,
                               const std::shared_ptr<const keyed_call>& call);
-  /// Has an earlier call with this id ended here? The table forgets ended calls when it is full.
-  [[nodiscard]] bool has_ended(const std::string& key, const std::string& id) const;
   /// `admit` returns `wait` for the running call until a new lookup has ended.
   void look_up(const std::string& key, const std::shared_ptr<const keyed_call>& call);
 

@@ -59,6 +59,9 @@ public:
         now + std::min<std::chrono::milliseconds>(failover_time_max, key_lifetime / 2);
   }
 
+  /// For a call that overload could not end, because the library would repeat it anyway.
+  void retry_overload() { retries_overload_ = true; }
+
   /// For the error of any attempt, before `failed`. The later deadline also holds after the
   /// failover, while the hosts catch up.
   void note_error(const error& reason) {
@@ -80,7 +83,7 @@ public:
     awaits_reply_ |= kind == attempt_failure::awaits_reply;
     if (awaits_reply_) // No handler runs any more, so the request cannot crash a host.
       kind = attempt_failure::transient;
-    if ((kind == attempt_failure::overload && !is_in_doubt_)
+    if ((kind == attempt_failure::overload && !is_in_doubt_ && !retries_overload_)
         || (kind == attempt_failure::disconnect && ++disconnects_ >= disconnects_max))
       return never;
     // Hosts that are killed together must not use up the last attempt.
@@ -103,6 +106,7 @@ private:
   unsigned disconnects_ = 0;
   bool is_in_doubt_ = false;
   bool awaits_reply_ = false;
+  bool retries_overload_ = false;
 };
 
 } // namespace caf_gossip::detail

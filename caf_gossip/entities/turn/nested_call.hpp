@@ -3,7 +3,9 @@
 ///
 ///     in memory -> in the entity's record -> done, or in the call queue of the entity's type
 ///
-/// Invariant: no call is repeated after a continuation has committed on "it had no effect".
+/// Invariants:
+/// * A call with a shared key gets its receiver's response, or an unknown outcome.
+/// * No call is repeated after a continuation has committed on "it had no effect".
 ///
 /// Threads: `end` is for any thread, and the other calls belong to the actor's thread.
 #pragma once
@@ -15,6 +17,7 @@
 
 #include "caf_gossip/entities/stored_call.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
+#include "caf_gossip/entities/turn/work_verdict.hpp"
 
 namespace caf_gossip::detail {
 
@@ -22,46 +25,51 @@ enum class call_end : std::uint8_t {
   pending,
   /// With a value, or with the receiver's own error.
   responded,
-  /// The call is invalid.
+  /// The call is invalid, or the receiver's turn has failed.
   rejected,
-  /// It has not run, and is not worth a retry now, as after overload.
+  /// It has not run, and is not worth a retry now, as after overload or in a rollout.
   shed,
   /// Without an effect so far: the time for retries is over, or the caller's commit has failed.
   given_up,
   unknown,
-  /// The receiver's turn has failed. That leaves no receipt, so the key can still take effect.
-  rolled_back,
 };
 
 /// For a call whose attempts have all failed without an effect. `is_retryable`: the last would have
 /// been retried.
 [[nodiscard]] call_end classify_end(const error& failure, bool is_retryable);
 
+/// For a call with a shared key.
+[[nodiscard]] call_doubt doubt_after(call_end outcome);
+
+/// For a call that has failed without an effect, but whose key can still take effect. The result
+/// keeps a code such as that of overload, unless programs would compensate after that code.
+[[nodiscard]] error leave_in_doubt(error failure, bool is_from_handler);
+
+struct call_consequence {
+  /// The key can still take effect, so the requester must get an unknown outcome.
+  bool is_in_doubt = false;
+  /// The library sends the call again, so a one-way call is not lost.
+  bool is_repeated = false;
+  /// No continuation will run, so call `activation_machine::end_call` in some turn.
+  bool needs_turn = false;
+};
+
 class nested_call {
 public:
-  struct consequence {
-    /// Another run of the call may take effect, so its requester must get an unknown outcome.
-    bool is_in_doubt = false;
-    /// No continuation will run, so call `activation_machine::end_call` in some turn.
-    bool needs_turn = false;
-  };
-
   nested_call(unfinished_work::work_id id, stored_call call, bool is_awaited);
 
-  /// It leaves before its message or key is consumed, so an earlier run may have sent it too.
-  void note_repeatable() { is_repeatable_ = true; }
-
-  /// Its work handles a durable request, whose refusal must be certain.
-  void note_durable_request() { serves_request_ = true; }
-  /// The receiver has failed, but the call of an earlier run may arrive later and succeed.
-  [[nodiscard]] bool has_failed_in_doubt() const { return has_failed_in_doubt_; }
-  /// The same without a durable request: the continuation gets the receiver's failure unchanged.
-  [[nodiscard]] bool may_still_succeed() const {
-    return is_repeatable_ && outcome_ == call_end::rolled_back;
+  /// For a call that only forwards a keyed request. It leaves after that request's receipt has
+  /// committed, and is never stored, so no other run sends a key that was derived for it.
+  void claim_key() { has_shared_key_ = has_shared_key_ && !has_derived_key_; }
+  /// Its continuation could not end it after overload, so waiting costs less than an open call.
+  [[nodiscard]] bool retries_overload() const {
+    return has_shared_key_ && is_awaited_ && custody_ == custody::record;
   }
 
   /// Call it once, before the requester gets the response.
-  [[nodiscard]] consequence end(call_end outcome);
+  [[nodiscard]] call_consequence end(call_end outcome);
+  /// What `end` has found, if the key is shared.
+  [[nodiscard]] call_doubt doubt() const { return doubt_; }
 
   /// The present turn commits the call's work. `type` is that of the entity.
   void store(entity_turn& turn, const std::string& type);
@@ -75,15 +83,14 @@ private:
 
   const unfinished_work::work_id id_;
   const bool has_derived_key_;
+  std::atomic<bool> has_shared_key_;
   stored_call call_;
   std::atomic<call_end> outcome_ = call_end::pending;
+  std::atomic<call_doubt> doubt_ = call_doubt::none;
   std::atomic<custody> custody_ = custody::memory;
   std::atomic<bool> is_awaited_;
-  std::atomic<bool> is_repeatable_ = false;
   /// A continuation has got the outcome.
   bool is_handled_ = false;
-  std::atomic<bool> serves_request_ = false;
-  std::atomic<bool> has_failed_in_doubt_ = false;
 };
 
 using call_ref = std::shared_ptr<nested_call>;

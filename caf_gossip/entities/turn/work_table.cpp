@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cassert>
-#include <span>
 
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/feed/event_format.hpp"
@@ -24,19 +23,6 @@ work_mark mark_of_work(const message_work& work) {
   auto mark = untraced_mark_of(work);
   mark.origin += work.trace_suffix;
   return mark;
-}
-
-/// A run at another host, or one that has ended with its activation, leaves no trace.
-earlier_run history_of(const message_work& work) {
-  if (const auto& message = work.delivery.message)
-    return message->attempts > 0 || work.delivery.is_suspect ? earlier_run::likely
-                                                             : earlier_run::possible;
-  if (!work.key || !work.key->needs_lookup)
-    return earlier_run::none;
-  // A chosen or derived key is looked up from its first attempt, so its lookup proves nothing.
-  return work.key->is_repeated || work.key->id.starts_with(generated_key_prefix)
-             ? earlier_run::likely
-             : earlier_run::possible;
 }
 
 } // namespace
@@ -68,7 +54,6 @@ work_facts work_table::facts_of(const message_work& work, work_moment moment) co
           .status = work.status,
           .promise = work.promise,
           .doubt = work.doubt,
-          .history = history_of(work),
           .is_durable_request = work.delivery.message && is_request(work.delivery.message->payload),
           .is_repeatable = work.is_repeatable(),
           .has_open_requests = !work.requests.empty(),
@@ -85,7 +70,6 @@ work_facts work_table::facts_of(const message_work& work, work_moment moment) co
                   : draft_.exit_reason ? actor_fate::terminates
                                        : actor_fate::stays,
           .response = draft_.response,
-          .may_call_still_succeed = draft_.continued && draft_.continued->may_still_succeed(),
           .closes_promise = work.result_turn == turn_.number(),
           .lingers = draft_.lingers,
           .has_barrier = draft_.has_barrier,
@@ -96,10 +80,6 @@ std::string work_table::text_of(work_problem problem, const std::string& cause) 
   switch (problem) {
     case work_problem::none:
       break;
-    case work_problem::call_may_succeed:
-      return "the receiver of its keyed call has thrown or aborted, but the same call of an "
-             "earlier "
-             "run may still take effect; use request_durable, or let the receiver return an error";
     case work_problem::passed_on_doubt:
       return "its handler has passed on an unknown outcome (" + cause + ")";
     case work_problem::refused_in_doubt:
@@ -196,13 +176,10 @@ bool work_table::begin_continuation(request_number request, const response_facts
   draft_.continued = call;
   draft_.has_siblings = !work.requests.empty();
   work.last_turn = turn_.number();
-  if (call && call->has_failed_in_doubt())
-    work.doubt = call_doubt::failed_call;
-  else if (response.outcome == response_outcome::unknown)
+  if (call)
+    work.doubt = std::max(work.doubt, call->doubt());
+  if (response.outcome == response_outcome::unknown)
     work.doubt = std::max(work.doubt, call_doubt::unknown_outcome);
-  if (const auto problem = judge(facts_of(work, work_moment::response)).problem;
-      problem != work_problem::none)
-    work.problem = text_of(problem);
   else if (response.outcome == response_outcome::refused && work.effects > 0)
     --work.effects;
   if (response.excuse)
@@ -252,6 +229,8 @@ void work_table::take_result(const work_ref& work, const handler_result& result)
   work->result_turn = turn_.number();
   if (work != draft_.work)
     touched_.push_back(work);
+  else if (draft_.last_blocking_call)
+    work->doubt = std::max(work->doubt, draft_.last_blocking_call->doubt());
   auto facts = facts_of(*work, work_moment::result);
   facts.result = &result;
   const auto [step, problem] = judge(facts);
@@ -329,8 +308,6 @@ call_ref work_table::hold_call(request_number request, stored_call call, bool is
   // Its receipt is no longer held once the message is consumed.
   call.expires_at = receipt_hold::earliest_end(call.expires_at);
   auto held = std::make_shared<nested_call>(++last_id_, std::move(call), request != 0);
-  if (work.delivery.message && is_request(work.delivery.message->payload))
-    held->note_durable_request();
   work.has_keyed_calls = true;
   work.calls.push_back(held);
   ++work.new_effects;
@@ -346,6 +323,10 @@ call_ref work_table::hold_call(request_number request, stored_call call, bool is
 void work_table::note_blocking_call(std::shared_ptr<const blocking_call> call) {
   if (!draft_.work)
     begin(work_origin::call)->description = call->origin();
+  if (draft_.work->origin == work_origin::durable) {
+    draft_.work->has_keyed_calls |= call->has_derived_key();
+    draft_.last_blocking_call = call;
+  }
   // The inbox repeats its message, whose handler then gets the stored response.
   if (draft_.work != unconsumed_ || (!call->has_derived_key() && !draft_.work->has_read_key))
     draft_.blocking_calls.push_back(std::move(call));
@@ -398,9 +379,6 @@ void work_table::close_cancelled(const work_ref& work, const actor_port& actor) 
 void work_table::prepare(const turn_facts& facts, const actor_port& actor) {
   static_cast<turn_facts&>(draft_) = facts;
   draft_.exit_reason = actor.exit_reason();
-  if (draft_.continued && draft_.work && !has_crashed()
-      && judge(facts_of(*draft_.work, work_moment::response)).step == work_step::repeat)
-    turn_.fail({errc::entity_failed, text_of(work_problem::call_may_succeed)});
   if (draft_.work)
     add_requests(draft_.work, actor);
   if (draft_.work && draft_.work->first_turn == turn_.number())
@@ -465,11 +443,6 @@ void work_table::finish() {
           *work, runs(*work) && (work->origin == work_origin::keyed ? changes_baseline : changes));
     if (work->status == work_status::committed)
       follow_committed(*work);
-    // Its new calls are among these. Committed work has no calls left.
-    if (work->origin != work_origin::call)
-      for (const auto& call :
-           std::span{work->calls}.last(std::min(work->new_effects, work->calls.size())))
-        call->note_repeatable();
     work->effects += std::exchange(work->new_effects, 0);
     if (work->calls.size() > 2 * work->requests.size())
       std::erase_if(work->calls, [](const call_ref& call) { return call->is_over(); });
@@ -514,8 +487,8 @@ void work_table::commit(message_work& work, bool changes) {
   if (!work.key)
     return;
   // No change depends on that call, so its failure is final for the requester.
-  if (!changes)
-    std::erase(work.calls, draft_.delegated);
+  if (!changes && std::erase(work.calls, draft_.delegated) > 0)
+    draft_.delegated->claim_key();
   if (work.first_turn == turn_.number())
     turn_.add_receipt(work.key);
   else

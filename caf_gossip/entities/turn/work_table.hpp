@@ -99,6 +99,8 @@ private:
     call_ref delegated;
     /// Those that no later run of the handler accounts for.
     std::vector<std::shared_ptr<const blocking_call>> blocking_calls;
+    /// Of a durable message, whose handler may pass the call's failure on.
+    std::shared_ptr<const blocking_call> last_blocking_call;
     /// Of a continuation.
     response_facts response;
     call_ref continued;

@@ -20,20 +20,12 @@ bool delivers_result(const work_facts& facts) {
   return facts.closes_promise && facts.promise != promise_status::dropped;
 }
 
-/// The continuation may refuse or compensate, and the call of an earlier run may then take effect.
-/// Programs refuse by throwing, so a run that may be the first has to commit.
-work_verdict judge_response(const work_facts& facts) {
-  if (!facts.may_call_still_succeed || facts.history == earlier_run::none)
-    return {};
-  const bool can_repeat = is_tentative_work(facts) && facts.is_repeatable;
-  return {can_repeat && facts.history == earlier_run::likely ? work_step::repeat
-                                                             : work_step::proceed,
-          work_problem::call_may_succeed};
-}
-
 // -- results --------------------------------------------------------------------------------------
 
 bool passes_on_doubt(const work_facts& facts) {
+  // The requester would take any error for a refusal.
+  if (facts.doubt == call_doubt::failed_call)
+    return facts.result->is_error();
   if (facts.result->is_unknown)
     return facts.doubt != call_doubt::none || facts.result->is_external;
   // The same request of an earlier run may have been delivered. A plain request waits for no
@@ -44,29 +36,32 @@ bool passes_on_doubt(const work_facts& facts) {
          && facts.response.excuse == delay_reason::no_response;
 }
 
+/// A receiver's exception counts like one of the work itself, which repeats any tentative work.
+bool prefers_repetition(const work_facts& facts) {
+  return facts.is_repeatable || facts.doubt == call_doubt::failed_call;
+}
+
 /// The receipt would keep the unknown outcome for all repetitions.
 work_verdict judge_keyed_result(const work_facts& facts) {
-  if (!facts.is_repeatable || !passes_on_doubt(facts))
+  if (!prefers_repetition(facts) || !passes_on_doubt(facts))
     return {};
   return {is_tentative_work(facts) && runs_in_turn(facts) ? work_step::repeat : work_step::proceed,
           work_problem::passed_on_doubt};
 }
 
 work_verdict judge_durable_result(const work_facts& facts) {
-  const bool is_error = facts.result->is_error();
   const bool is_late_timeout =
       facts.result->is_unknown && facts.is_durable_request && facts.role != turn_role::handler;
-  const bool refuses_after_failed_call = is_error && facts.doubt == call_doubt::failed_call;
-  if (passes_on_doubt(facts) || is_late_timeout || refuses_after_failed_call) {
-    if (facts.is_repeatable && is_tentative_work(facts))
+  if (passes_on_doubt(facts) || is_late_timeout) {
+    if (prefers_repetition(facts) && is_tentative_work(facts))
       return {work_step::repeat, work_problem::passed_on_doubt};
-    return {facts.is_repeatable || facts.is_durable_request ? work_step::withhold
-                                                            : work_step::proceed,
+    return {prefers_repetition(facts) || facts.is_durable_request ? work_step::withhold
+                                                                  : work_step::proceed,
             work_problem::passed_on_doubt};
   }
   const bool has_timed_out =
       runs_in_turn(facts) && facts.response.outcome == response_outcome::unknown;
-  if (is_error && has_timed_out && facts.is_repeatable)
+  if (facts.result->is_error() && has_timed_out && facts.is_repeatable)
     return {work_step::proceed, work_problem::refused_in_doubt};
   return {};
 }
@@ -165,14 +160,11 @@ work_verdict judge_conclusion(const work_facts& facts) {
 
 work_verdict judge(const work_facts& facts) {
   const bool is_durable = facts.origin == work_origin::durable;
-  assert(facts.status != work_status::ended || facts.moment == work_moment::response);
+  assert(facts.status != work_status::ended);
   assert(is_durable || !facts.is_durable_request);
-  assert(facts.is_durable_request || facts.doubt != call_doubt::failed_call);
   assert(!facts.lingers || facts.fate != actor_fate::stays);
   assert((facts.result != nullptr) == (facts.moment == work_moment::result));
   switch (facts.moment) {
-    case work_moment::response:
-      return judge_response(facts);
     case work_moment::result:
       assert(facts.closes_promise && (is_durable || facts.origin == work_origin::keyed));
       return is_durable ? judge_durable_result(facts) : judge_keyed_result(facts);

@@ -14,15 +14,12 @@ struct handler_result;
 enum class work_origin : std::uint8_t { durable, keyed, reminder, call };
 enum class work_status : std::uint8_t { tentative, committed, ended };
 enum class promise_status : std::uint8_t { absent, open, fulfilled, refused, dropped };
-/// The worst response so far. `failed_call`: see `nested_call::has_failed_in_doubt`.
+/// The worst response so far. `failed_call` is an unknown outcome that waiting does not resolve:
+/// the receiver of a call with a shared key has thrown, or has rejected the call.
 enum class call_doubt : std::uint8_t { none, unknown_outcome, failed_call };
-/// Has the handler run before, for the same message or key?
-enum class earlier_run : std::uint8_t { none, possible, likely };
 
 /// When the verdict is due, in the order of a turn.
 enum class work_moment : std::uint8_t {
-  /// A continuation gets its response.
-  response,
   /// The work's promise gets its result.
   result,
   /// The handler is over, and the work's durable message is still in its inbox.
@@ -46,7 +43,6 @@ struct work_facts {
   work_status status = work_status::tentative;
   promise_status promise = promise_status::absent;
   call_doubt doubt = call_doubt::none;
-  earlier_run history = earlier_run::none;
   bool is_durable_request = false;
   bool is_repeatable = false;
   bool has_open_requests = false;
@@ -59,8 +55,6 @@ struct work_facts {
   turn_failure failure = turn_failure::none;
   actor_fate fate = actor_fate::stays;
   response_facts response{};
-  /// The response is the failure of a call that an earlier run may have made too.
-  bool may_call_still_succeed = false;
   /// Only at the moment `result`.
   const handler_result* result = nullptr;
   bool closes_promise = false;
@@ -91,7 +85,6 @@ enum class work_step : std::uint8_t {
 /// Why an operator has to check the work, unless it runs again.
 enum class work_problem : std::uint8_t {
   none,
-  call_may_succeed,
   passed_on_doubt,
   refused_in_doubt,
   failed_after_call,

@@ -124,7 +124,7 @@ expected<detail::keyed_call> model_context::key_for(const row_id& target) {
       return detail::keyed_call{detail::generated_key_prefix
                                     + std::to_string(environment.world.random().bits()),
                                 0, expiry};
-    return detail::keyed_call{'d' + **derived, 0, expiry,
+    return detail::keyed_call{detail::derived_key_prefix + **derived, 0, expiry,
                               origin.outer == nullptr || origin.outer->needs_lookup};
   });
 }
@@ -144,7 +144,7 @@ void model_context::once(model_call call, wait_mode mode, continuation next) {
     if (auto* const self = weak.lock().get(); self != nullptr && consequence.needs_turn)
       self->run_in_turn([self, held] { self->machine.end_call(held); });
     if (consequence.is_in_doubt)
-      response = {tl::unexpected<error>{detail::unknown_outcome(errc::timeout, "it is in doubt")}};
+      response.leave_in_doubt(true);
     respond(response);
   };
   after_commit([&services = environment, call](const std::optional<error>& failure) {

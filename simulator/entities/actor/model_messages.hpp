@@ -42,6 +42,12 @@ struct model_response {
     return {tl::unexpected<error>{reason}, false};
   }
 
+  /// For the failure of a call whose key can still take effect.
+  void leave_in_doubt(bool is_for_handler) {
+    value = tl::unexpected<error>{detail::leave_in_doubt(value.error(), is_for_handler)};
+    was_delivered = true;
+  }
+
   /// A handler's own error travels as a value, from `encode_refusal`.
   expected<std::string> value;
   bool was_delivered = true;

@@ -116,10 +116,17 @@ void effect_world::call(host from, std::size_t operation, bool needs_lookup) {
                                                                  : planned.accounts.front(),
                      std::to_string(operation)};
   if (planned.expires_at != 0) {
-    request.key = {request.values, 0, planned.expires_at, needs_lookup};
-    request.on_end = [this, operation](const model_response& response, detail::call_end) {
-      history.totals.failed += response.value ? 0U : 1U;
-      if (!response.value && !response.was_delivered)
+    const auto prefix = needs_lookup || planned.has_duplicate ? detail::chosen_key_prefix
+                                                              : detail::generated_key_prefix;
+    request.key = {prefix + request.values, 0, planned.expires_at, needs_lookup};
+    request.on_end = [this, operation, id = request.key->id](model_response response,
+                                                             detail::call_end) {
+      if (response.value)
+        return;
+      ++history.totals.failed;
+      if (detail::is_shared_key(id))
+        response.leave_in_doubt(false);
+      if (!response.was_delivered || response.value.error().outcome == call_outcome::rolled_back)
         history.aborted(operation);
     };
   }

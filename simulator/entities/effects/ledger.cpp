@@ -169,7 +169,7 @@ void ledger::acknowledged(std::size_t operation, std::size_t execution) {
 
 void ledger::aborted(std::size_t operation) {
   auto& request = operations[operation];
-  request.is_aborted = !request.has_duplicate;
+  request.is_aborted = true;
   if (request.outcome != 0)
     decide(request.outcome);
 }

@@ -72,7 +72,7 @@ struct account_operation {
   /// A receiver has begun to handle this message.
   bool was_tried = false;
   bool has_duplicate = false;
-  /// Its caller was told that it has no effect.
+  /// A caller was told that its key has no effect.
   bool is_aborted = false;
 };
 

@@ -30,7 +30,7 @@ void saga_history::add_report(const std::string& key, const detail::work_report&
   if (job == jobs.end())
     return world_.report(world_.node(0), "a report names no job: " + interrupted.text());
   ++job->reports;
-  if (!job->changes_first && !job->has_failed_finally && !job->has_failed_call)
+  if (!job->changes_first && !job->has_failed_finally)
     report(*job, "could run again, but is reported: " + interrupted.text());
 }
 

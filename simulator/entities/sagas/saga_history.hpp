@@ -72,8 +72,6 @@ struct saga_job {
   bool aborts = false;
   /// A continuation has failed in a way that ends the retries of its key.
   bool has_failed_finally = false;
-  /// A continuation has got the exception of a receiver, which is reported if the order commits.
-  bool has_failed_call = false;
 
   /// The last activation that has started the order.
   std::weak_ptr<model_context> activation{};

@@ -235,7 +235,9 @@ void saga_program::continue_order(model_context& self, saga_job& job, std::size_
   // The library cannot rewrite the error of a plain request, so the program only passes it on.
   const bool is_refused = !response.value && !has_unknown_outcome(response)
                           && (response.was_delivered || job.callee != job_callee::provider);
-  job.has_failed_call |= is_refused && response.value.error().code == errc::entity_failed;
+  if (is_refused && job.has_key() && job.callee != job_callee::provider
+      && response.value.error().code != errc::application_error)
+    history_.report(job, "has got a definite failure for a key that another run can send");
   if (response.value && index + 1 < order_steps.size()) {
     call_step(self, job, index + 1, promise);
   } else if (response.value) {

@@ -24,9 +24,7 @@ BOOST_AUTO_TEST_CASE(a_duplicate_is_rejected_while_its_original_runs_and_is_look
   const auto duplicate = std::make_shared<detail::keyed_call>();
   BOOST_TEST((table.admit("a", original).next == step::run));
   BOOST_TEST((table.admit("a", duplicate).next == step::reject));
-  BOOST_TEST(!table.has_ended("a", original->id));
   original.reset();
-  BOOST_TEST((table.has_ended("a", duplicate->id) && !table.has_ended("b", duplicate->id)));
   BOOST_TEST((table.admit("a", duplicate).next == step::wait));
   duplicate->needs_lookup = true;
   for (std::size_t key = 0; key < detail::receipt_table::batch_max; ++key)

@@ -39,7 +39,7 @@ BOOST_AUTO_TEST_CASE(a_rollback_after_a_blocking_call_is_reported_unless_it_lose
     return [=, this] {
       const auto blocking = std::make_shared<detail::blocking_call>("origin", call_key);
       BOOST_TEST(machine.note_blocking_call(blocking));
-      blocking->end(ending);
+      (void)blocking->end(ending);
     };
   };
   const auto pay = block(call_end::responded, "derived");
@@ -208,42 +208,59 @@ BOOST_AUTO_TEST_CASE(a_stored_call_is_queued_unless_its_outcome_was_handled) {
   turn(change & send);
   BOOST_TEST(held->end(call_end::rejected).is_in_doubt);
   BOOST_TEST(turn([&] { machine.end_call(held); }) == "queued");
+  stored.id = detail::chosen_key_prefix;
   turn(send);
-  BOOST_TEST(!held->end(call_end::unknown).is_in_doubt);
+  BOOST_TEST(!held->end(call_end::unknown).is_repeated);
 }
 
-BOOST_AUTO_TEST_CASE(a_call_that_has_not_run_may_have_run_in_an_earlier_attempt) {
-  const auto is_in_doubt = [&](const script& handler, errc code) {
-    keyed(handler & call);
-    return held->end(detail::classify_end({code, ""}, code == errc::unreachable)).is_in_doubt;
-  };
-  BOOST_TEST(is_in_doubt(nothing, errc::unreachable));
-  BOOST_TEST(is_in_doubt(nothing, errc::limit_reached));
-  BOOST_TEST(!is_in_doubt(nothing, errc::entity_failed));
-  BOOST_TEST(!is_in_doubt(change, errc::limit_reached));
+BOOST_AUTO_TEST_CASE(only_a_call_with_a_generated_key_fails_for_certain) {
+  for (const auto code :
+       {errc::limit_reached, errc::entity_failed, errc::invalid_argument, errc::wrong_interface})
+    for (const auto& handler : {call, change & call}) {
+      const auto ending = detail::classify_end({code, ""}, false);
+      keyed(handler);
+      BOOST_TEST(held->end(ending).is_in_doubt);
+      durable(handler);
+      BOOST_TEST(held->end(ending).is_in_doubt);
+      turn(handler);
+      BOOST_TEST(!held->end(ending).is_in_doubt);
+    }
 }
 
-BOOST_AUTO_TEST_CASE(a_repeated_handler_does_not_commit_on_the_rollback_of_its_call) {
-  const auto after = [&](call_end ending, const script& reaction) {
-    (void)held->end(ending);
-    return continuation(reaction, outcome::refused);
+BOOST_AUTO_TEST_CASE(an_error_response_after_a_failed_call_fails_the_attempt) {
+  const auto after = [&](errc code, const script& reaction) {
+    (void)held->end(detail::classify_end({code, ""}, false));
+    return continuation(reaction, outcome::unknown);
   };
-  durable(call);
-  BOOST_TEST(after(call_end::rolled_back, refuse) == "consumed sent report");
-  message->attempts = 1;
-  for (const auto& reaction : {refuse, change & respond, call}) {
+  for (const auto& reaction : {refuse, pass_on}) {
     durable(call);
-    BOOST_TEST(after(call_end::rolled_back, reaction) == "failed");
+    BOOST_TEST(after(errc::entity_failed, reaction) == "failed");
+    BOOST_CHECK(result.delay == detail::delay_reason::handler_failed);
+    keyed(call);
+    BOOST_TEST(after(errc::entity_failed, reaction) == "failed");
   }
   durable(call);
-  BOOST_TEST(after(call_end::responded, refuse) == "consumed sent");
+  BOOST_TEST(after(errc::wrong_interface, pass_on) == "failed");
+  BOOST_CHECK(result.delay == detail::delay_reason::no_response);
+  durable(call);
+  BOOST_TEST(after(errc::entity_failed, change & respond) == "consumed");
+  durable(change & call);
+  BOOST_TEST(after(errc::entity_failed, refuse) == "queued report");
+}
 
-  sent_key.id = detail::generated_key_prefix;
-  keyed(call);
-  BOOST_TEST(after(call_end::rolled_back, refuse) == "receipt");
-  sent_key.needs_lookup = true;
-  keyed(call);
-  BOOST_TEST(after(call_end::rolled_back, refuse) == "failed receipt report");
+BOOST_AUTO_TEST_CASE(the_failure_of_a_blocking_call_does_not_return_a_durable_message) {
+  const auto block = [this](call_end ending) -> script {
+    return [=, this] {
+      const auto blocking = std::make_shared<detail::blocking_call>("origin", "derived");
+      BOOST_TEST(machine.note_blocking_call(blocking));
+      BOOST_TEST(blocking->end(ending).is_in_doubt == (ending != call_end::responded));
+    };
+  };
+  BOOST_TEST(durable(block(call_end::responded) & refuse) == "consumed sent");
+  BOOST_TEST(durable(block(call_end::rejected) & refuse) == "failed");
+  BOOST_CHECK(result.delay == detail::delay_reason::handler_failed);
+  BOOST_TEST(durable(block(call_end::shed) & pass_on) == "failed");
+  BOOST_CHECK(result.delay == detail::delay_reason::no_response);
 }
 
 BOOST_AUTO_TEST_CASE(the_report_of_a_blocking_call_names_its_trace) {

@@ -21,9 +21,7 @@ namespace caf_gossip::test {
 
 namespace {
 
-constexpr std::array origin_names{"message",         "message-retry", "request",
-                                  "chosen-key",      "chosen-retry",  "generated",
-                                  "generated-retry", "reminder",      "other"};
+constexpr std::array origin_names{"message", "request", "keyed", "reminder", "other"};
 constexpr std::array handler_names{"ask",       "key,ask",     "change,key,ask", "call",
                                    "call,call", "change,call", "call,respond"};
 constexpr std::array response_names{"value", "refusal", "exception", "timeout", "shed"};
@@ -44,13 +42,8 @@ struct named_work : serving_entity {
     }
     if (origin == "request")
       message->payload = detail::encode_request({1, "context", "values"});
-    message->attempts = origin == "message-retry" ? 1 : 0;
-    if (origin == "request" || origin.starts_with("message"))
+    if (origin != "keyed")
       return durable(steps);
-    sent_key.id =
-        origin.starts_with("chosen") ? detail::chosen_key_prefix : detail::generated_key_prefix;
-    sent_key.needs_lookup = origin != "generated";
-    sent_key.is_repeated = origin == "chosen-retry";
     return keyed(steps);
   }
 
@@ -59,7 +52,7 @@ struct named_work : serving_entity {
     using detail::call_end;
     static const std::map<std::string, call_end> endings{{"value", call_end::responded},
                                                          {"refusal", call_end::responded},
-                                                         {"exception", call_end::rolled_back},
+                                                         {"exception", call_end::rejected},
                                                          {"timeout", call_end::unknown},
                                                          {"shed", call_end::shed}};
     const bool is_in_doubt = held && held->end(endings.at(response)).is_in_doubt;
@@ -122,7 +115,7 @@ struct named_work : serving_entity {
   void block(const char* call_key) {
     const auto blocking = std::make_shared<detail::blocking_call>("origin", call_key);
     BOOST_TEST(machine.note_blocking_call(blocking));
-    blocking->end(detail::call_end::responded);
+    (void)blocking->end(detail::call_end::responded);
   }
 
   void exit_with_error() {
@@ -260,11 +253,9 @@ BOOST_AUTO_TEST_CASE(the_manual_has_the_verdicts_on_crashes_and_exceptions) {
       check("a durable message or request", origin, handler);
     check("a reminder that fires once", "reminder", handler);
   }
-  for (const auto* origin : {"chosen-key", "generated"}) {
-    for (const auto* handler : {"key,ask", "call"})
-      check("a keyed request, if the work is repeatable", origin, handler);
-    check("any other keyed request", origin, "ask");
-  }
+  for (const auto* handler : {"key,ask", "call"})
+    check("a keyed request, if the work is repeatable", "keyed", handler);
+  check("any other keyed request", "keyed", "ask");
   check("any other message, if the work makes a keyed call", "other", "call");
   check("any other message", "other", "ask");
 }
@@ -280,25 +271,14 @@ BOOST_AUTO_TEST_CASE(the_manual_has_the_verdicts_on_timeouts) {
   check("is repeatable, but replaces the timeout by its own error", "key,ask", "refuse");
 }
 
-BOOST_AUTO_TEST_CASE(the_manual_has_the_verdicts_on_a_receivers_exception) {
-  const auto check = [](const char* label, const std::string& origin, const char* handler) {
-    named_work entity;
-    entity.start(origin, handler);
-    const auto summary = entity.resume("exception", "change,respond");
-    const bool is_unknown = entity.received.outcome == named_work::outcome::unknown;
-    const std::string change = has_word(summary, "failed") ? "is rolled back" : "commits";
-    check_documented(label, {is_unknown ? "an unknown outcome" : "`entity_failed`",
-                             change + (has_word(summary, "report") ? ", and is reported" : "")});
-  };
-  for (const auto* origin : origin_names)
-    check("anything, and has committed before the call", origin, "change,call");
-  check("a durable request", "request", "call");
-  check("a durable message that has failed before", "message-retry", "call");
-  check("any other durable message", "message", "call");
-  check("the first attempt of a generated key", "generated", "call");
-  for (const auto* origin : {"generated-retry", "chosen-retry"})
-    check("a retry of a generated key, or a chosen key that its host remembers", origin, "call");
-  check("any other chosen key", "chosen-key", "call");
+BOOST_AUTO_TEST_CASE(a_receivers_exception_refuses_no_message_or_key) {
+  for (const auto* origin : {"message", "request", "keyed"})
+    for (const auto* continuation : {"forward", "refuse", "throw"}) {
+      BOOST_TEST(fate_after(origin, "call", "exception", continuation) == "repeated");
+      BOOST_TEST(fate_after(origin, "change,call", "exception", continuation) == "reported");
+      BOOST_TEST(fate_after(origin, "ask,call", "exception", continuation)
+                 == fate_after(origin, "ask,call", "value", "throw"));
+    }
 }
 
 BOOST_AUTO_TEST_CASE(the_manual_has_the_verdicts_on_blocking_calls) {
@@ -311,7 +291,7 @@ BOOST_AUTO_TEST_CASE(the_manual_has_the_verdicts_on_blocking_calls) {
           "`idempotency_key`",
           origin, "block-with-key,throw");
   }
-  for (const auto* origin : {"chosen-key", "generated", "reminder", "other"})
+  for (const auto* origin : {"keyed", "reminder", "other"})
     check("anything else", origin, "block,throw");
 }
 

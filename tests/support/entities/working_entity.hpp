@@ -84,7 +84,10 @@ struct working_entity : scripted_activation {
   const turn_script read_key = [this] { BOOST_CHECK(machine.read_idempotency_key({})); };
   const turn_script call = [this] {
     derived = machine.derive_key({}, "2").value().value_or("");
-    held = machine.hold_call(ask(), stored);
+    auto made = stored;
+    if (derived.empty())
+      made.id = detail::generated_key_prefix;
+    held = machine.hold_call(ask(), std::move(made));
   };
   const turn_script send = [this] { held = machine.hold_call(0, stored); };
   const turn_script respond = [this] { machine.take_result(work, {}); };

@@ -271,13 +271,13 @@ BOOST_AUTO_TEST_CASE(a_keyed_request_that_its_host_does_not_know_can_be_repeated
   const auto check_temporary = [](const caf::error& failure) {
     BOOST_TEST((from_caf(failure).code == errc::wrong_interface), to_string(from_caf(failure)));
     BOOST_TEST(from_caf(failure).text.ends_with("during a rollout, repeat the request later"));
-    BOOST_TEST(not_delivered(failure));
   };
   const auto send_to_earlier_release = [&](const caf::actor& receiver) {
     const auto start = nodes.now();
     const auto response = nodes.request<int>(once(receiver, "key"), 1, coupon{7, 20});
     is_earlier_release = true;
     check_temporary(response.error());
+    BOOST_TEST(!not_delivered(response.error())); // Another caller may have sent the key.
     is_earlier_release = false;
     BOOST_TEST((nodes.now() - start < 1s));
   };
@@ -286,6 +286,7 @@ BOOST_AUTO_TEST_CASE(a_keyed_request_that_its_host_does_not_know_can_be_repeated
   send_to_earlier_release(nodes.transaction("redeem"));
   const auto without_handler = nodes.request<int>(once(invoices), 1, 2, 3).error();
   check_temporary(without_handler);
+  BOOST_TEST(not_delivered(without_handler));
   BOOST_CHECK(without_handler == caf::sec::unexpected_message);
 }
 

@@ -264,37 +264,6 @@ BOOST_FIXTURE_TEST_CASE(an_exception_in_a_nested_call_refuses_no_request, script
   BOOST_TEST(parked.front().id == "-3");
 }
 
-BOOST_FIXTURE_TEST_CASE(a_retried_message_does_not_compensate_a_nested_exception, scripted_payers) {
-  int runs = 0;
-  int failures = 0;
-  script = [&](payer_actor* self, int id, const std::string& command) -> caf::result<int> {
-    if (command == "start")
-      return send_durable(self, entities_handle_of(self), id, std::string{"forward"}) ? 0 : -1;
-    if (command == "pay" ? failures-- > 0 : ++runs == 1)
-      throw std::runtime_error{"broken"};
-    if (command == "pay")
-      return ++compat::state_of(self);
-    compat::request(self, once(payees_of(self)), 3600s, id, std::string{"pay"})
-        .then([self](int) { compat::state_of(self) = confirmed; },
-              [self](const caf::error&) { compat::state_of(self) = -1; });
-    return 0;
-  };
-  test_cluster nodes{setup(), {.hosts = 1}};
-  const auto payers = nodes.entities<int>("payer");
-  for (const int payments : {1, 0}) {
-    runs = 0;
-    failures = payments == 1 ? 1 : 1000;
-    nodes.call<int>(payers, payments, std::string{"start"});
-    nodes.advance(10min);
-    BOOST_TEST(nodes.call<int>(payers, payments, 0) == payments * confirmed);
-    BOOST_TEST(nodes.call<int>(nodes.entities<int>("payee"), payments, 0) == payments);
-  }
-  const auto parked =
-      nodes.node().list_messages({.type = "payer", .selects_waiting = false}).value().messages;
-  BOOST_TEST_REQUIRE(parked.size() == 1U);
-  BOOST_TEST(parked.front().last_error.find("an earlier run") != std::string::npos);
-}
-
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

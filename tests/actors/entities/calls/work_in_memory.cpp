@@ -221,7 +221,7 @@ BOOST_AUTO_TEST_CASE(the_calls_of_a_factory_leave_with_its_commit) {
   };
   on_work = [](const payer&) { throw std::runtime_error{"invalid"}; };
   for (int count = 0; count < 3; ++count)
-    BOOST_TEST(work().error_code() == errc::entity_failed);
+    BOOST_TEST(work().error_code() == errc::timeout);
   BOOST_TEST(balance("payee") == 0);
   BOOST_TEST(balance("payer") == 1);
   restart();
@@ -320,7 +320,7 @@ BOOST_AUTO_TEST_CASE(a_failed_call_is_repeated_only_if_no_continuation_has_handl
     compat::request(entity.self, once(entity.payees), 60s, 1, 10)
         .await([](int) {}, [entity](const caf::error&) { entity.finish(10); });
   };
-  BOOST_TEST(work().value() == -1);
+  BOOST_TEST(nodes.call<int>(payers, 1, true) == -1);
   nodes.run();
   is_payee_broken = false;
   restart();
