@@ -41,12 +41,13 @@ template <class Result>
 void relay(const exchange& pending, const auto& receiver, const auto&... values) {
   const auto requester = [=](caf::event_based_actor* self, const exchange& client) {
     const auto on_error = [client](const caf::error& reason) {
-      const auto [code, text] = caf_gossip::from_caf(reason);
+      const auto failure = caf_gossip::from_caf(reason);
+      const auto code = failure.code;
       client.respond(code == errc::application_error  ? status::conflict
                      : code == errc::state_not_found  ? status::not_found
                      : code == errc::invalid_argument ? status::unprocessable_entity
                                                       : status::service_unavailable,
-                     {{"error", text}});
+                     {{"error", failure.text}});
     };
     caf_gossip::compat::mail(self, values...)
         .request(caf_gossip::traced(receiver, client.span.context()), std::chrono::seconds{40})
