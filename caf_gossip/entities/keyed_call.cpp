@@ -51,8 +51,8 @@ std::string encode_receipt(const keyed_call& call, std::optional<std::string_vie
 
 expected<std::string> read_receipt(const keyed_call& call, std::string_view receipt) {
   if (receipt.empty())
-    return fail(errc::invalid_state,
-                "the request has taken effect, but a purge has erased its response");
+    return tl::unexpected<error>{unknown_outcome(
+        errc::invalid_state, "the request has run, but a purge has erased its response")};
   const bool has_other_generation =
       receipt.size() > request_hash_bytes && is_other_generation(call, receipt[request_hash_bytes]);
   const bool is_key_enough =

@@ -149,7 +149,8 @@ private:
   [[nodiscard]] expected<void> checked(const char* prefix, const expected<void>& result) const {
     if (result)
       return {};
-    return activation_.machine().send(fail(result.error().code, prefix + result.error().text));
+    return activation_.machine().send(
+        tl::unexpected<error>{detail::with_prefix(prefix, result.error())});
   }
 
   [[nodiscard]] expected<void> check_deferral(detail::call_number token) const {

@@ -17,6 +17,7 @@
 #include "actors/entities/spans/traced_handle.hpp"
 #include "actors/entities/tracing/trace_data.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
+#include "caf_gossip/base/failure_cause.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -105,7 +106,7 @@ expected<outbox_message> make_outbox_message(shard_region& senders, const std::s
                            : expected<void>{})
         .and_then([&] { return detail::make_event_message(senders, key, message.content); })
         .map_error([](const error& failure) {
-          return error{failure.code, "cannot add an event: " + failure.text};
+          return detail::with_prefix("cannot add an event: ", failure);
         });
   outbox_message result;
   return senders.config()
@@ -123,7 +124,7 @@ expected<outbox_message> make_outbox_message(shard_region& senders, const std::s
         return std::move(result);
       })
       .map_error([](const error& failure) {
-        return error{failure.code, "cannot send a durable message: " + failure.text};
+        return detail::with_prefix("cannot send a durable message: ", failure);
       });
 }
 

@@ -141,7 +141,8 @@ caf::message decode_response(caf::actor_system& sys, std::string_view bytes) {
   if (!values)
     return caf::make_message(to_caf(
         {errc::invalid_state,
-         "the request has taken effect, but its response cannot be read: " + values.error().text}));
+         "the request has taken effect, but its response cannot be read: " + values.error().text,
+         failure_cause::none, call_outcome::unknown}));
   if (bytes.front() != detail::payload_prefix::error || values->size() < 2
       || !values->match_element<std::uint8_t>(0) || !values->match_element<std::uint64_t>(1))
     return std::move(*values);

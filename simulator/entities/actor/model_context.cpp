@@ -211,8 +211,8 @@ void model_context::send_response(const model_promise& promise, const std::strin
                                       is_in_doubt](const std::optional<error>& failure) {
         if (!failure)
           return services.respond(request, {bytes});
-        services.respond(request,
-                         {fail(is_in_doubt ? errc::timeout : failure->code, failure->text)});
+        services.respond(request, {tl::unexpected<error>{is_in_doubt ? detail::as_in_doubt(*failure)
+                                                                     : *failure}});
       })};
   if (promise.key)
     output.receipt = std::make_unique<receipt_completion>(receipt_completion{promise.key, bytes});

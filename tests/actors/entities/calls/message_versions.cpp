@@ -295,6 +295,7 @@ BOOST_AUTO_TEST_CASE(still_tell_a_retry_from_a_different_request) {
   BOOST_CHECK(read_receipt(keyed(fare{5, "USD"}, fare{6}), second));
   BOOST_TEST(mentions(error_text(read_receipt(keyed(fare{5, "USD"}, fare{6}), first)), "was used"));
   BOOST_TEST(mentions(error_text(read_receipt(keyed(fare{5}), "")), "a purge has erased"));
+  BOOST_CHECK(read_receipt(keyed(fare{5}), "").error().outcome == call_outcome::unknown);
   const fare free;
   BOOST_TEST(keyed(free, free, free, free, free, free).equivalent_hashes.size()
              == request_encodings_max);
