@@ -123,9 +123,12 @@ private:
       entity_activation::running()->machine().note_transaction();
     auto* const entity = entity_activation::running();
     const bool is_blocking = entity != nullptr && is_blocking_call(*element);
-    const auto call = target().check().and_then([&] { return make_call(*element); });
+    auto& wire = *module->directory()->wire();
+    if (const auto valid = target().check(); !valid)
+      return wire.give_up(*element, to_caf(valid.error()));
+    const auto call = make_call(*element);
     if (!call)
-      return module->directory()->wire()->give_up(*element, to_caf(call.error()));
+      return fail_unsent(wire, *element, call.error(), entity);
     const auto held =
         entity != nullptr && !is_blocking ? hold_nested_call(*entity, *element, **call) : nullptr;
     auto submit = [service = module->entities().retrier(sys), added = *call,
@@ -144,6 +147,20 @@ private:
     if (entity == nullptr || is_blocking)
       return submit({});
     after_commit(sys, *entity, std::move(submit), entity->region().config().has_effects());
+  }
+
+  /// Another release may have sent the same key, although this one cannot make the call.
+  void fail_unsent(remoting& wire, const caf::mailbox_element& element, const error& reason,
+                   entity_activation* caller) const {
+    const bool can_run_again = caller != nullptr
+                               && (caller->machine().handled_call() != nullptr
+                                   || caller->machine().handled_message() != nullptr);
+    if (can_run_again)
+      caller->turn().fail(reason);
+    if (!element.mid.is_request() || (!target().key && !can_run_again))
+      return wire.give_up(element, to_caf(reason));
+    fail_request(element.sender, element.mid,
+                 to_caf(detail::leave_in_doubt(reason, can_run_again)));
   }
 
   expected<std::shared_ptr<retried_call>> make_call(caf::mailbox_element& element) const {

@@ -25,6 +25,12 @@ work_mark mark_of_work(const message_work& work) {
   return mark;
 }
 
+/// A blocking call has ended before the handler goes on.
+void add_doubt(message_work& work, const blocking_call* ended) {
+  if (ended != nullptr)
+    work.doubt = std::max(work.doubt, ended->doubt());
+}
+
 } // namespace
 
 const message_work* work_table::of_request(request_number request) const {
@@ -229,8 +235,8 @@ void work_table::take_result(const work_ref& work, const handler_result& result)
   work->result_turn = turn_.number();
   if (work != draft_.work)
     touched_.push_back(work);
-  else if (draft_.last_blocking_call)
-    work->doubt = std::max(work->doubt, draft_.last_blocking_call->doubt());
+  else
+    add_doubt(*work, draft_.last_blocking_call.get());
   auto facts = facts_of(*work, work_moment::result);
   facts.result = &result;
   const auto [step, problem] = judge(facts);
@@ -325,7 +331,7 @@ void work_table::note_blocking_call(std::shared_ptr<const blocking_call> call) {
     begin(work_origin::call)->description = call->origin();
   if (draft_.work->origin == work_origin::durable) {
     draft_.work->has_keyed_calls |= call->has_derived_key();
-    draft_.last_blocking_call = call;
+    add_doubt(*draft_.work, std::exchange(draft_.last_blocking_call, call).get());
   }
   // The inbox repeats its message, whose handler then gets the stored response.
   if (draft_.work != unconsumed_ || (!call->has_derived_key() && !draft_.work->has_read_key))
@@ -379,8 +385,10 @@ void work_table::close_cancelled(const work_ref& work, const actor_port& actor) 
 void work_table::prepare(const turn_facts& facts, const actor_port& actor) {
   static_cast<turn_facts&>(draft_) = facts;
   draft_.exit_reason = actor.exit_reason();
-  if (draft_.work)
+  if (draft_.work) {
     add_requests(draft_.work, actor);
+    add_doubt(*draft_.work, draft_.last_blocking_call.get());
+  }
   if (draft_.work && draft_.work->first_turn == turn_.number())
     draft_.work->trace_suffix = actor.trace_suffix();
   if (draft_.exit_reason && draft_.work) {

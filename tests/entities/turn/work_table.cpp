@@ -259,6 +259,7 @@ BOOST_AUTO_TEST_CASE(the_failure_of_a_blocking_call_does_not_return_a_durable_me
   BOOST_TEST(durable(block(call_end::responded) & refuse) == "consumed sent");
   BOOST_TEST(durable(block(call_end::rejected) & refuse) == "failed");
   BOOST_CHECK(result.delay == detail::delay_reason::handler_failed);
+  BOOST_TEST(durable(block(call_end::rejected) & block(call_end::responded) & refuse) == "failed");
   BOOST_TEST(durable(block(call_end::shed) & pass_on) == "failed");
   BOOST_CHECK(result.delay == detail::delay_reason::no_response);
 }

@@ -39,7 +39,9 @@ struct late_receivers : scripted_payers {
       const auto receiver = uses_transaction ? transaction(node, "reserve").value()
                                              : node.entities<int>("stock").value();
       auto promise = self->make_response_promise<int>();
-      compat::request(self, once(receiver, patient), 3600s, id, id)
+      const auto request =
+          has_wrong_id_type ? caf::make_message(0.5, id) : caf::make_message(id, id);
+      compat::request(self, once(receiver, patient), 3600s, request)
           .then([=](int) mutable { promise.deliver(compat::state_of(self) = confirmed); },
                 [=](const caf::error& failure) mutable {
                   if (cause_of(failure) == errc::entity_failed || not_delivered(failure))
@@ -117,6 +119,7 @@ struct late_receivers : scripted_payers {
   const once_options patient{.retry_for = 5min};
   bool uses_transaction = false;
   bool is_broken = false;
+  bool has_wrong_id_type = false;
   std::chrono::milliseconds age_max{0};
   std::set<int> warm;
   test_cluster nodes{setup(), {.hosts = 1, .seed = 1}};
@@ -232,6 +235,21 @@ BOOST_AUTO_TEST_CASE(work_whose_receiver_always_throws_ends_and_can_finish_after
   BOOST_TEST(nodes.node().retry_messages({"payer"}).value().retried == 1U);
   BOOST_TEST(nodes.call<int>(once(payers, "checkout"), 2, std::string{"book"}) == confirmed);
   nodes.advance(1min);
+  BOOST_TEST(order(1) == confirmed);
+}
+
+BOOST_AUTO_TEST_CASE(a_release_that_cannot_make_the_call_does_not_decide_its_key) {
+  add_receiver();
+  has_wrong_id_type = true;
+  nodes.call<int>(payers, 1, std::string{"send"});
+  nodes.advance(5s);
+  BOOST_TEST(order(1) == 0);
+  const auto failure = nodes.request(once(nodes.entities<int>("stock"), "chosen"), 0.5, 1).error();
+  BOOST_TEST(!not_delivered(failure));
+  BOOST_CHECK(from_caf(failure).outcome == call_outcome::unknown);
+
+  has_wrong_id_type = false;
+  nodes.advance(10min);
   BOOST_TEST(order(1) == confirmed);
 }
 
