@@ -18,6 +18,8 @@
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/type_ids.hpp"
+#include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/remoting/links/remoting.hpp"
@@ -89,9 +91,19 @@ void activation_termination::resume_passivation(entity_body& body, bool has_skip
 }
 
 void activation_termination::limit_restart(caf::scheduled_actor& self) {
-  if (const auto limit = machine_.limit_restart(actor_adapter{self, region_}))
-    compat::tell_after(caf::strong_actor_ptr{self.ctrl()}, *limit,
-                       passivation_signal{passivation_mode::at_once});
+  const auto limit = machine_.limit_restart(actor_adapter{self, region_});
+  const auto manager =
+      limit ? region_.services().entities().hosting_manager(region_.name()) : caf::actor{};
+  if (!manager)
+    return;
+  // A timer to the actor itself would keep it and its record in memory after the restart.
+  compat::tell_after(manager, *limit, directory_call{[weak = caf::weak_actor_ptr{self.ctrl()}] {
+                       if (const auto actor = weak.lock())
+                         compat::enqueue(
+                             actor, nullptr, caf::make_message_id(),
+                             caf::make_message(passivation_signal{passivation_mode::at_once}),
+                             nullptr);
+                     }});
 }
 
 bool activation_termination::refuses_passivation(entity_body& body) {

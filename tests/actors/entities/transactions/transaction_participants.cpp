@@ -268,6 +268,17 @@ BOOST_AUTO_TEST_CASE(messages_wait_for_a_continuation_but_transactions_do_not) {
   BOOST_TEST(factory_runs == 2);
 }
 
+BOOST_AUTO_TEST_CASE(nothing_keeps_an_actor_after_its_restart) {
+  std::vector<caf::weak_actor_ptr> actors;
+  in_factory = [&](card_actor* self, int) { actors.emplace_back(self->ctrl()); };
+  const auto response = continue_after(2s);
+  add({1}, 5);
+  BOOST_TEST(captured() == 5);
+  nodes.advance(1s);
+  BOOST_TEST_REQUIRE(actors.size() == 2U);
+  BOOST_TEST(!actors.front().lock());
+}
+
 BOOST_AUTO_TEST_CASE(a_due_reminder_waits_for_the_restart_and_no_longer) {
   on_put = [](card_actor* self) {
     set_reminder(self, "read", 1s, caf::put_atom{});
