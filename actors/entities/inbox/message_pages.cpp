@@ -22,6 +22,7 @@
 #include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/services/call_queue.hpp"
+#include "caf_gossip/entities/services/pause_lease.hpp"
 #include "caf_gossip/entities/turn/durable_calls.hpp"
 #include "caf_gossip/entities/work_report.hpp"
 
@@ -156,6 +157,10 @@ expected<void> message_pages::execute() {
       count_messages(*rows);
       return {};
     case inbox_operation::retry:
+      // Not the owner, which may be migrating or gone.
+      if (query_.type.starts_with(service_type_prefix))
+        if (auto ended = store_.release_lease(pause_lease_of(query_.type), pause_holder); !ended)
+          return ended.map_error(as_store_error);
       return change(std::move(*rows), inbox_edit::action::retry);
     case inbox_operation::discard:
       if (*key) // Ends the hold of an earlier discard, even if its message has gone since.

@@ -75,8 +75,11 @@ void call_queue::reread() {
   held_until_.clear();
   finder_.rewind();
   // The rejected call may be withdrawn or refused, and then no row shows an operator's retry.
-  if (schedule_.failing() == 0)
-    end_pause();
+  // That command has released the lease, so the store tells whether the pause still holds.
+  if (schedule_.failing() == 0) {
+    pacer_.resume();
+    permit_.forget();
+  }
 }
 
 std::optional<std::int64_t> call_queue::hold(std::span<const std::int64_t> positions,

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "caf_gossip/entities/services/call_pacer.hpp"
+#include "caf_gossip/entities/services/pause_lease.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
 
-constexpr const char* pause_holder = "pause";
 constexpr const char* probe_holder = "probe";
 constexpr std::chrono::milliseconds probe_term{1};
 /// A permit is renewed when so little of it is left, so that a busy queue never waits for a claim.
@@ -70,13 +70,13 @@ void start_permit::fill(std::vector<lease_call>& calls, bool wants_attempts, tim
     return;
   writing_pause_ = std::exchange(unwritten_pause_, std::nullopt);
   if (writing_pause_ > now) {
-    const auto name = lease_name(pause_lease_prefix);
+    const auto name = pause_lease_of(config_.type);
     calls.push_back({name, probe_holder});
     calls.push_back({name, pause_holder, lease_term(*writing_pause_ - now)});
     return;
   }
   if (writing_pause_ == no_pause)
-    calls.push_back({lease_name(pause_lease_prefix), pause_holder});
+    calls.push_back({pause_lease_of(config_.type), pause_holder});
   if (wants_attempts && is_needed(known_since, now)
       && valid_until_ < now + renewal_lead + 2 * query_time_)
     claim(calls, now);
@@ -88,7 +88,7 @@ void start_permit::claim(std::vector<lease_call>& calls, time_point now) {
   assert(now + window >= valid_until_);
   claiming_until_ = now + window;
   may_have_missed_pause_ = false;
-  calls.push_back({lease_name(pause_lease_prefix), probe_holder, probe_term});
+  calls.push_back({pause_lease_of(config_.type), probe_holder, probe_term});
   if (interval_ == duration{})
     return;
   if (holder_.empty())

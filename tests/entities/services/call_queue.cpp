@@ -17,6 +17,7 @@
 #include "caf_gossip/entities/call_queue_key.hpp"
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/services/call_table.hpp"
+#include "caf_gossip/entities/services/pause_lease.hpp"
 
 using namespace caf_gossip;
 using namespace std::chrono_literals;
@@ -830,6 +831,10 @@ BOOST_AUTO_TEST_CASE(an_operator_ends_a_pause_whose_call_is_withdrawn) {
   const auto next = add("ok");
   pass(1min);
   BOOST_TEST((responses == std::set<std::int64_t>{1}));
+  queue().reread(); // As after a discard.
+  pass(1min);
+  BOOST_TEST(!responses.contains(next));
+  leases.erase(detail::pause_lease_of(config.type));
   queue().reread();
   pass(1s);
   BOOST_TEST(responses.contains(next));
@@ -1119,6 +1124,7 @@ BOOST_AUTO_TEST_CASE(an_operator_ends_the_pause_of_a_previous_owner_for_all_owne
   add("ok");
   pass(1min);
   BOOST_TEST(responses.empty());
+  leases.erase(detail::pause_lease_of(config.type));
   queue().reread();
   pass(100ms);
   BOOST_TEST(responses.size() == 1U);

@@ -364,6 +364,30 @@ BOOST_AUTO_TEST_CASE(a_pause_holds_through_each_disruption_although_its_call_is_
   }
 }
 
+BOOST_AUTO_TEST_CASE(only_a_retry_ends_a_pause_whose_call_is_refused) {
+  test_cluster nodes{setup(), {.hosts = 2, .seed = 1}};
+  int starts = 0;
+  charge = [&](int cents) -> service_result<int> {
+    if (++starts == 1)
+      return retry_after{1h, "HTTP 429"};
+    return cents;
+  };
+  const message_query calls{.type = "service:card", .selects_waiting = true};
+  for (const int id : {1, 2}) {
+    order(nodes, id, 5);
+    nodes.advance(1s);
+    BOOST_TEST(nodes.node().discard_messages(calls).value().refused_requests == 1U);
+    nodes.advance(1min);
+  }
+  order(nodes, 3, 5);
+  nodes.advance(1min);
+  BOOST_TEST(starts == 1);
+  BOOST_REQUIRE(nodes.node().retry_messages(calls));
+  nodes.restart_all();
+  nodes.advance(1min);
+  BOOST_TEST(starts == 2);
+}
+
 BOOST_AUTO_TEST_CASE(each_form_of_provider_can_pause_its_service) {
   int calls = 0;
   const retry_after pause{1min, "HTTP 429"};
