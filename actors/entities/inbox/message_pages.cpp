@@ -157,8 +157,8 @@ expected<void> message_pages::execute() {
       count_messages(*rows);
       return {};
     case inbox_operation::retry:
-      // Not the owner, which may be migrating or gone.
-      if (query_.type.starts_with(service_type_prefix))
+      // A retry of all calls ends a pause here, because the owner may be migrating or gone.
+      if (query_.type.starts_with(service_type_prefix) && !query_.position)
         if (auto ended = store_.release_lease(pause_lease_of(query_.type), pause_holder); !ended)
           return ended.map_error(as_store_error);
       return change(std::move(*rows), inbox_edit::action::retry);
