@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
@@ -18,8 +19,6 @@
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/messages/type_ids.hpp"
-#include "actors/entities/node/entity_services.hpp"
-#include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/remoting/links/remoting.hpp"
@@ -41,6 +40,28 @@ bool is_missed_silently(const caf::mailbox_element& element) {
          && !content.match_elements<caf::timeout_msg>() && !content.match_elements<caf::error>()
          && !compat::is_stream_message(element);
 }
+
+/// The receiver of a timer, which would otherwise keep a terminated actor and its record in memory.
+class weak_forwarder final : public compat::mailboxless_actor {
+public:
+  weak_forwarder(caf::actor_config& cfg, caf::weak_actor_ptr target)
+      : compat::mailboxless_actor(cfg), target_(std::move(target)) {}
+
+  static caf::strong_actor_ptr to(caf::scheduled_actor& target) {
+    auto& sys = target.home_system();
+    caf::actor_config cfg;
+    return caf::make_actor<weak_forwarder, caf::strong_actor_ptr>(
+        sys.next_actor_id(), sys.node(), &sys, cfg, caf::weak_actor_ptr{target.ctrl()});
+  }
+
+private:
+  void on_enqueue(caf::mailbox_element_ptr element, detail::execution_unit* ctx) override {
+    if (const auto target = target_.lock())
+      target->enqueue(std::move(element), ctx);
+  }
+
+  const caf::weak_actor_ptr target_;
+};
 
 } // namespace
 
@@ -91,19 +112,9 @@ void activation_termination::resume_passivation(entity_body& body, bool has_skip
 }
 
 void activation_termination::limit_restart(caf::scheduled_actor& self) {
-  const auto limit = machine_.limit_restart(actor_adapter{self, region_});
-  const auto manager =
-      limit ? region_.services().entities().hosting_manager(region_.name()) : caf::actor{};
-  if (!manager)
-    return;
-  // A timer to the actor itself would keep it and its record in memory after the restart.
-  compat::tell_after(manager, *limit, directory_call{[weak = caf::weak_actor_ptr{self.ctrl()}] {
-                       if (const auto actor = weak.lock())
-                         compat::enqueue(
-                             actor, nullptr, caf::make_message_id(),
-                             caf::make_message(passivation_signal{passivation_mode::at_once}),
-                             nullptr);
-                     }});
+  if (const auto limit = machine_.limit_restart(actor_adapter{self, region_}))
+    compat::tell_after(weak_forwarder::to(self), *limit,
+                       passivation_signal{passivation_mode::at_once});
 }
 
 bool activation_termination::refuses_passivation(entity_body& body) {
