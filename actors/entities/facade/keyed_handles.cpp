@@ -94,6 +94,12 @@ void watch_blocking_call(caf::actor_system& sys, entity_activation& entity, retr
   after_commit(sys, entity, std::move(log_loss), false);
 }
 
+struct encoded_call {
+  /// The key of the entity, or the name of the transaction.
+  std::string name;
+  std::string message;
+};
+
 class keyed_handle final : public keyed_target_holder {
 public:
   using keyed_target_holder::keyed_target_holder;
@@ -126,9 +132,12 @@ private:
     auto& wire = *module->directory()->wire();
     if (const auto valid = target().check(); !valid)
       return wire.give_up(*element, to_caf(valid.error()));
-    const auto call = make_call(*element);
+    auto encoded = encode(*element);
+    if (!encoded)
+      return fail_unsent(wire, *element, encoded.error(), entity);
+    const auto call = make_call(*element, std::move(*encoded));
     if (!call)
-      return fail_unsent(wire, *element, call.error(), entity);
+      return wire.give_up(*element, to_caf(call.error()));
     const auto held =
         entity != nullptr && !is_blocking ? hold_nested_call(*entity, *element, **call) : nullptr;
     auto submit = [service = module->entities().retrier(sys), added = *call,
@@ -149,7 +158,7 @@ private:
     after_commit(sys, *entity, std::move(submit), entity->region().config().has_effects());
   }
 
-  /// Another release may have sent the same key, although this one cannot make the call.
+  /// Another release may have sent the same key, although this one cannot encode the call.
   void fail_unsent(remoting& wire, const caf::mailbox_element& element, const error& reason,
                    entity_activation* caller) const {
     const bool can_run_again = caller != nullptr
@@ -163,8 +172,7 @@ private:
                  to_caf(detail::leave_in_doubt(reason, can_run_again)));
   }
 
-  expected<std::shared_ptr<retried_call>> make_call(caf::mailbox_element& element) const {
-    auto& sys = home_system();
+  [[nodiscard]] expected<encoded_call> encode(caf::mailbox_element& element) const {
     auto content = compat::copy_content(element);
     auto name = target().transaction;
     if (target().region) {
@@ -174,10 +182,16 @@ private:
       name.assign(key->begin(), key->end());
       content = compat::without_first(content);
     }
-    auto message = encode_reminder_message(sys, content);
+    auto message = encode_reminder_message(home_system(), content);
     if (!message)
       return fail(message.error().code, "cannot send a keyed request: " + message.error().text);
-    auto request = make_request(name, std::move(*message));
+    return encoded_call{std::move(name), std::move(*message)};
+  }
+
+  expected<std::shared_ptr<retried_call>> make_call(caf::mailbox_element& element,
+                                                    encoded_call encoded) const {
+    auto& sys = home_system();
+    auto request = make_request(encoded.name, std::move(encoded.message));
     if (!request)
       return tl::unexpected<error>{request.error()};
     auto call =
@@ -186,7 +200,7 @@ private:
       call->schedule.allow_failover(sys.clock().now(), target().key_lifetime());
     call->region = target().region;
     call->request = std::move(*request);
-    call->target = std::move(name);
+    call->target = std::move(encoded.name);
     call->trace = detail::trace_scope::current();
     return call;
   }
