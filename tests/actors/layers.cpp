@@ -52,15 +52,15 @@ BOOST_AUTO_TEST_SUITE(layers)
 
 BOOST_AUTO_TEST_CASE(load_adds_each_extension_once_in_any_order) {
   BOOST_TEST(loaded_configuration({load_cluster, load_cluster}).extensions() == 1U);
-  BOOST_TEST(loaded_configuration({load_cluster, load}).extensions() == 3U);
-  BOOST_TEST(loaded_configuration({load, load_cluster}).extensions() == 3U);
-  BOOST_TEST(loaded_configuration({load, load}).extensions() == 3U);
+  BOOST_TEST(loaded_configuration({load_cluster, load}).extensions() == 4U);
+  BOOST_TEST(loaded_configuration({load, load_cluster}).extensions() == 4U);
+  BOOST_TEST(loaded_configuration({load, load}).extensions() == 4U);
 }
 
 BOOST_AUTO_TEST_CASE(one_configuration_serves_two_systems) {
   loaded_configuration full{load};
-  BOOST_TEST(full.extensions() == 3U);
-  BOOST_TEST(full.extensions() == 3U);
+  BOOST_TEST(full.extensions() == 4U);
+  BOOST_TEST(full.extensions() == 4U);
 }
 
 BOOST_AUTO_TEST_CASE(calls_of_higher_layers_are_disabled_after_load_cluster) {
