@@ -47,7 +47,7 @@ struct party {
 };
 
 template <class Inspector>
-detail::inspect_result<Inspector> inspect(Inspector& f, party& x) {
+caf_gossip::detail::inspect_result<Inspector> inspect(Inspector& f, party& x) {
   return compat::fields(f, x, "steps", x.steps, "caller", x.caller);
 }
 

@@ -76,7 +76,7 @@ struct totals {
 };
 
 template <class Inspector>
-detail::inspect_result<Inspector> inspect(Inspector& f, totals& x) {
+caf_gossip::detail::inspect_result<Inspector> inspect(Inspector& f, totals& x) {
   return compat::fields(f, x, "count", x.count, "next_index", x.next_index);
 }
 

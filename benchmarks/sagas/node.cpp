@@ -55,7 +55,7 @@ struct saga {
 };
 
 template <class Inspector>
-detail::inspect_result<Inspector> inspect(Inspector& f, saga& x) {
+caf_gossip::detail::inspect_result<Inspector> inspect(Inspector& f, saga& x) {
   return compat::fields(f, x, "caller", x.caller);
 }
 
