@@ -75,18 +75,19 @@ const cause_tag* tag_in(errc code, std::string_view text) {
   });
 }
 
-bool heeds_unknown_outcome_tag(errc code, failure_cause cause) {
+/// In other errors, the tag is ordinary text.
+bool accepts_unknown_outcome_tag(errc code, failure_cause cause) {
   return (code == errc::invalid_state && cause == failure_cause::none)
          || implied_outcome(code, cause) == call_outcome::not_run;
 }
 
 void write_outcome(std::string& text, errc code, failure_cause cause, bool is_unknown) {
-  const bool is_heeded = heeds_unknown_outcome_tag(code, cause);
+  const bool accepts_tag = accepts_unknown_outcome_tag(code, cause);
   const bool loses_cause = (code == errc::invalid_state || code == errc::limit_reached)
                            && !text.starts_with(entity_label);
   if (text.starts_with(unknown_outcome_tag))
-    text.insert(0, !is_unknown && is_heeded ? " " : "");
-  else if (is_unknown && (is_heeded || loses_cause))
+    text.insert(0, !is_unknown && accepts_tag ? " " : "");
+  else if (is_unknown && (accepts_tag || loses_cause))
     text.insert(0, unknown_outcome_tag);
 }
 
@@ -108,7 +109,7 @@ error to_tagged(const error& failure) {
   const auto cause = tag != nullptr ? tag->cause : implied_cause(code);
   const bool is_unknown = failure.outcome == call_outcome::unknown;
   if (is_unknown && implied_outcome(code, cause) != call_outcome::unknown
-      && !heeds_unknown_outcome_tag(code, cause))
+      && !accepts_unknown_outcome_tag(code, cause))
     return to_tagged({errc::invalid_state, failure.text, failure_cause::none, call_outcome::unknown,
                       failure.awaits_failover});
   auto text = cause == failure_cause::deferred ? std::string{} : failure.text;
@@ -125,7 +126,7 @@ error from_tagged(errc code, std::string text) {
   const auto* tag = tag_in(code, text);
   text.resize(text.size() - (tag != nullptr ? tag->label.size() : 0));
   error failure{code, std::move(text), tag != nullptr ? tag->cause : implied_cause(code)};
-  if (heeds_unknown_outcome_tag(code, failure.cause)
+  if (accepts_unknown_outcome_tag(code, failure.cause)
       && failure.text.starts_with(unknown_outcome_tag))
     failure.outcome = call_outcome::unknown;
   failure.awaits_failover =

@@ -17,16 +17,16 @@ namespace caf_gossip {
 namespace {
 
 constexpr auto not_sent_mark = static_cast<compat::wire_atom>(atom_number("not sent"));
-/// Its last three letters count the cause, the outcome and the failover from '0'.
+/// The last three characters encode the cause, the outcome and the failover as offsets from '0'.
 constexpr std::uint64_t fields_base = atom_number("cause 000");
-constexpr unsigned letter_bits = 6;
-constexpr std::uint64_t letter_mask = (1U << letter_bits) - 1;
+constexpr unsigned character_bits = 6;
+constexpr std::uint64_t character_mask = (1U << character_bits) - 1;
 
 compat::wire_atom fields_atom(const error& failure) {
   const auto cause = static_cast<std::uint64_t>(failure.cause);
   const auto outcome = static_cast<std::uint64_t>(failure.outcome);
-  return static_cast<compat::wire_atom>(fields_base + (cause << 2 * letter_bits)
-                                        + (outcome << letter_bits)
+  return static_cast<compat::wire_atom>(fields_base + (cause << 2 * character_bits)
+                                        + (outcome << character_bits)
                                         + (failure.awaits_failover ? 1U : 0U));
 }
 
@@ -52,7 +52,7 @@ context_marks marks_of(const caf::error& failure) {
       return {};
     const auto atom = context.get_as<compat::wire_atom>(index);
     if (const auto fields = static_cast<std::uint64_t>(atom) - fields_base;
-        fields >> 3 * letter_bits == 0)
+        fields >> 3 * character_bits == 0)
       marks.fields = fields;
     else if (atom == not_sent_mark)
       marks.is_undelivered = true;
@@ -144,9 +144,9 @@ error fields_of(const caf::error& failure) {
   if (!fields)
     return {code_of(failure), std::move(text)};
   // A later release may have more values.
-  const auto number = static_cast<failure_cause>(*fields >> 2 * letter_bits);
+  const auto number = static_cast<failure_cause>(*fields >> 2 * character_bits);
   const auto cause = number <= failure_cause::in_progress ? number : failure_cause::none;
-  const auto outcome = static_cast<call_outcome>(*fields >> letter_bits & letter_mask);
+  const auto outcome = static_cast<call_outcome>(*fields >> character_bits & character_mask);
   return {code_of(failure, cause), std::move(text), cause, std::min(outcome, call_outcome::unknown),
           (*fields & 1U) != 0};
 }

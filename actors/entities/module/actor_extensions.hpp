@@ -6,6 +6,6 @@
 
 namespace caf_gossip {
 
-[[nodiscard]] extension_factory actor_extensions(letters_factory letters = make_letters);
+[[nodiscard]] extension_factory actor_extensions(letters_factory make_network = make_letters);
 
 } // namespace caf_gossip
