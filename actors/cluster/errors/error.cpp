@@ -6,23 +6,14 @@
 #include <caf/message.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/cluster/errors/printing.hpp"
 #include "actors/cluster/errors/response_origin.hpp"
-#include "caf_gossip/base/text/thrown.hpp"
 #include "seam/errors.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
 namespace {
-
-/// Printing calls the user's `inspect` functions and error renderers.
-template <class Print>
-std::string printed_by(Print print) {
-  std::string text;
-  if (const auto thrown = thrown_by([&] { text = print(); }))
-    return "an error whose printing has thrown: " + *thrown;
-  return text;
-}
 
 /// Stands in the context of an error between its text and the code of the refusal. It is a number,
 /// because receipts store it.

@@ -8,8 +8,8 @@
 #include <caf/deep_to_string.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/cluster/errors/printing.hpp"
 #include "caf_gossip/base/error_tags.hpp"
-#include "caf_gossip/base/text/thrown.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {
@@ -133,9 +133,7 @@ caf::error to_caf(const error& what) {
 std::string text_of_context(const caf::message& context) {
   if (starts_with_text(context))
     return context.get_as<std::string>(0);
-  std::string text; // Printing calls the user's `inspect` functions.
-  const auto thrown = thrown_by([&] { text = context.empty() ? "" : caf::to_string(context); });
-  return thrown ? "an error whose printing has thrown: " + *thrown : text;
+  return context.empty() ? "" : printed_by([&] { return caf::to_string(context); });
 }
 
 error fields_of(const caf::error& failure) {
