@@ -47,7 +47,8 @@ class entity_context {
 public:
   explicit entity_context(Self* self) : self_(self) {}
 
-  /// Rolls the turn back when the handler has returned. Its request fails with `entity_failed`.
+  /// Rolls the turn back when the handler has returned. Its request fails with `entity_failed`, or
+  /// with `timeout` if its key can be sent again.
   expected<void> abort(std::string reason) const {
     return detail::abort_turn(self_, std::move(reason));
   }
