@@ -238,6 +238,9 @@ public:
   [[nodiscard]] std::vector<detail::call_report> calls() const {
     return host_.inboxes().calls().reports();
   }
+  [[nodiscard]] detail::service_delay delay_of_service(time_point now) const {
+    return host_.inboxes().calls().delay(now);
+  }
   [[nodiscard]] std::vector<detail::planned_attempt>
   planned_attempts(std::span<const std::int64_t> positions, time_point now) const {
     return host_.inboxes().calls().plans(positions, now);

@@ -84,7 +84,7 @@ std::string listing_command(const std::string& type, bool is_parked) {
 }
 
 delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max,
-                                  duration time_of_day) {
+                                  duration time_of_day, time_point now) {
   const auto& backlog = core.backlog();
   delivery_sample sample{core.delivery(), core.evictions()};
   sample.scan_failure = backlog.failure;
@@ -99,6 +99,7 @@ delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max
   sample.interrupted = backlog.total.interrupted;
   sample.interrupted_key = backlog.interrupted_key;
   sample.queues = queue_statuses(core, time_of_day);
+  sample.service = core.delay_of_service(now);
   sample.is_oldest_call = is_call_queue(backlog.oldest_key);
   return sample;
 }
@@ -171,7 +172,7 @@ void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_c
   if (!late.what.empty())
     findings.push_back(std::move(late));
   for (const auto& queue : sample.queues)
-    if (auto found = queue_finding(queue))
+    if (auto found = queue_finding(queue, sample.service))
       findings.push_back(std::move(*found));
 }
 

@@ -17,6 +17,7 @@
 #include "caf_gossip/entities/activation/activation_table.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/inbox/delivery_report.hpp"
+#include "caf_gossip/entities/services/saturation_meter.hpp"
 
 namespace caf_gossip {
 class entity_core;
@@ -48,12 +49,13 @@ struct delivery_sample {
   std::optional<std::string> interrupted_key{};
   std::string interrupted_error{};
   std::vector<queue_status> queues{};
+  service_delay service{};
   /// The oldest waiting message is an open call.
   bool is_oldest_call = false;
 };
 
 [[nodiscard]] delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max,
-                                                duration time_of_day);
+                                                duration time_of_day, time_point now);
 
 /// Returns the command of `gossipctl` that lists a type's messages or a service's calls.
 [[nodiscard]] std::string listing_command(const std::string& type, bool is_parked = false);

@@ -1,8 +1,10 @@
 #include "actors/entities/services/call_status.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <chrono>
 #include <cstdint>
+#include <string>
 
 #include "actors/entities/ids/id_text.hpp"
 #include "actors/entities/monitoring/delay_limits.hpp"
@@ -12,6 +14,17 @@
 #include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip::detail {
+
+namespace {
+
+/// Findings are gossiped, so the figure changes rarely.
+std::string slot_wait_text(duration wait) {
+  const auto seconds = static_cast<std::uint64_t>(wait / std::chrono::seconds{1});
+  return seconds == 0 ? std::to_string(saturation_meter::wait_min.count()) + " ms or more"
+                      : std::to_string(std::bit_floor(seconds)) + " s or more";
+}
+
+} // namespace
 
 queue_status name_queue(const std::string& type, const std::string& key) {
   queue_status queue{type, format_entity_id({}, key), "transaction",
@@ -45,7 +58,7 @@ std::vector<queue_status> queue_statuses(const entity_core& core, duration time_
   return queues;
 }
 
-std::optional<finding> queue_finding(const queue_status& queue) {
+std::optional<finding> queue_finding(const queue_status& queue, const service_delay& delay) {
   const auto& calls = queue.calls;
   const std::chrono::seconds age{queue.oldest_seconds};
   const auto oldest = "; the oldest is call " + std::to_string(calls.oldest_position);
@@ -54,14 +67,27 @@ std::optional<finding> queue_finding(const queue_status& queue) {
   found.topic = finding_topic::calls;
   // A provider's errors do not come from the store.
   found.is_symptom = queue.kind != "service" || (calls.oldest_error.empty() && calls.overdue == 0);
-  if (!calls.oldest_error.empty() && (age >= long_delay || calls.oldest_sent_at == 0)) {
+  const bool is_delayed = calls.open > 0 && (age >= long_delay || calls.oldest_sent_at == 0);
+  if (delay.is_paused && is_delayed) {
+    found.is_symptom = false;
+    found.what += " are paused by the provider's `retry_after`" + oldest;
+    if (!calls.oldest_error.empty())
+      found.what += ", and its last error: " + untagged(calls.oldest_error);
+    found.advice = "wait, or end the pause with `gossipctl calls retry " + queue.name + " --all`";
+  } else if (!calls.oldest_error.empty() && is_delayed) {
     found.what +=
         " keep failing" + oldest + ", and its last error: " + untagged(calls.oldest_error);
     found.advice = "fix the cause, or refuse the calls; they are retried without a limit";
+  } else if (delay.slot_wait > duration{}) {
+    found.what += " keep waiting for a free slot, for " + slot_wait_text(delay.slot_wait);
+    found.advice = "raise the service's `concurrency` if the provider can take more calls at once, "
+                   "or find out why the calls are slow";
   } else if (age >= old_message && calls.open > calls.running - calls.overdue) {
-    found.what += " wait for a free slot" + oldest;
-    found.advice =
-        "find out why the calls are slow, or raise a service's `concurrency` or `calls_per_second`";
+    found.what += " have waited for " + std::to_string(old_message.count()) + " s or more" + oldest;
+    found.advice = queue.kind == "service"
+                       ? "find out why the calls are slow, or raise a `calls_per_second` that "
+                         "limits them"
+                       : "find out why the calls are slow";
   } else if (calls.overdue > 0) {
     found.what += " have timed out";
     found.advice = "give the function a timeout of its own, or restart the host";

@@ -8,6 +8,7 @@
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/messages/inbox_messages.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/services/saturation_meter.hpp"
 
 namespace caf_gossip {
 class entity_core;
@@ -21,6 +22,7 @@ namespace caf_gossip::detail {
 [[nodiscard]] std::vector<queue_status> queue_statuses(const entity_core& core,
                                                        duration time_of_day);
 /// Returns nothing for a healthy queue.
-[[nodiscard]] std::optional<finding> queue_finding(const queue_status& queue);
+[[nodiscard]] std::optional<finding> queue_finding(const queue_status& queue,
+                                                   const service_delay& delay);
 
 } // namespace caf_gossip::detail

@@ -266,9 +266,9 @@ void region_manager::publish_stats() {
       {}, region_->are_wakeups_paused(), std::move(probe.rival_cluster), has_claim};
   detail::delivery_sample sample;
   const auto time_of_day = region_->time_of_day();
-  region_->decide([&](const entity_core& core, time_point) {
+  region_->decide([&](const entity_core& core, time_point now) {
     notices.parked = core.parked_by_crashes();
-    sample = detail::sample_deliveries(core, region_->config().inbox_max, time_of_day);
+    sample = detail::sample_deliveries(core, region_->config().inbox_max, time_of_day, now);
   });
   print_parkings(sample.delivery.parked);
   sample.is_paused = notices.are_wakeups_paused;

@@ -72,6 +72,7 @@ void call_queue::note(time_point now) {
 void call_queue::reread() {
   run();
   is_caught_up_ = false;
+  cache_.clear();
   held_until_.clear();
   finder_.rewind();
   // The rejected call may be withdrawn or refused, and then no row shows an operator's retry.
@@ -86,6 +87,7 @@ std::optional<std::int64_t> call_queue::hold(std::span<const std::int64_t> posit
                                              time_point until, time_point now) {
   std::erase_if(held_until_, [now](const auto& held) { return held.second <= now; });
   is_caught_up_ = false;
+  cache_.clear();
   std::optional<std::int64_t> in_progress;
   for (const auto position : positions) {
     held_until_[position] = until;
@@ -127,6 +129,7 @@ void call_queue::release() {
   is_running_ = is_searching_ = knows_leases_ = is_caught_up_ = false;
   is_released_ = true;
   finder_ = {};
+  cache_.clear();
   withdrawals_.clear();
   forget_calls_not_in_progress();
   if (!context_.config.service)
@@ -180,7 +183,7 @@ void call_queue::finish(const entity_action::start_call& call, attempt_outcome o
   }
 }
 
-void call_queue::expire(time_point now) {
+void call_queue::dispatch(time_point now) {
   while (const auto attempt = schedule_.take_timeout(now))
     if (schedule_.is_current(*attempt))
       fail(attempt->call,
@@ -189,6 +192,8 @@ void call_queue::expire(time_point now) {
            false, now);
   if (is_released_)
     forget_calls_not_in_progress();
+  start_cached_calls(now);
+  measure_saturation(now);
 }
 
 void call_queue::throttle(const call_attempt& attempt, const attempt_outcome& outcome,
@@ -230,6 +235,10 @@ void call_queue::complete(inbox_id row, row_id caller) {
 }
 
 void call_queue::committed(const write_result& result, time_point now) {
+  if (result.status != write_status::done)
+    cache_.clear();
+  if (result.status == write_status::conflict) // Another owner may have had some of the calls.
+    permit_.suspect_pause();
   for (auto& [call, response] : writer_.committed(result.status, now)) {
     if (result.status == write_status::done)
       complete(call, std::move(response.message.receiver));
@@ -321,9 +330,9 @@ void call_queue::add_lease_calls(std::vector<lease_call>& calls, time_point now)
 void call_queue::on_lease_calls(const expected<effect_rows>& rows, time_point now) {
   using outcome = start_permit::outcome;
   if (rows)
-    permit_.finish(rows->is_lease_refused ? outcome::refused : outcome::granted, now);
-  else
-    permit_.finish(outcome::unknown, now);
+    return permit_.finish(rows->is_lease_refused ? outcome::refused : outcome::granted, now);
+  permit_.finish(outcome::unknown, now);
+  cache_.clear();
 }
 
 bool call_queue::admit(const call_attempt& attempt, time_point now) {
@@ -348,9 +357,11 @@ bool call_queue::admit(const call_attempt& attempt, time_point now) {
 
 void call_queue::add_reads(std::vector<inbox_query>& reads, time_point now) {
   assert(starting_.empty() && verifying_.empty() && checking_leases_.empty() && !is_searching_);
+  queried_at_ = now;
   const auto allowed = may_start() && has_permit(now) ? pacer_.allowance(now) : 0;
   while (const auto attempt = starting_.size() < allowed ? schedule_.reserve(now) : std::nullopt)
     if (admit(*attempt, now)) {
+      cache_.erase(attempt->call);
       store(attempt->call, true);
       reads.push_back(read_of_call(inbox_, starting_.emplace_back(*attempt).call));
     }
@@ -370,6 +381,7 @@ void call_queue::add_reads(std::vector<inbox_query>& reads, time_point now) {
   }
   if (may_refuse())
     withdrawals_.add_reads(inbox_, reads);
+  measure_saturation(now);
 }
 
 void call_queue::on_pages(std::span<inbox_page> pages, time_point now) {
@@ -417,17 +429,41 @@ void call_queue::start(const call_attempt& attempt, inbox_page* page, time_point
   }
 }
 
-void call_queue::start_unmarked(inbox_message& call, time_point now) {
-  if (has_had_mark(call) || is_withdrawable(call) || is_held(call.id, now))
-    return;
-  if (!may_start() || !has_permit(now) || now < pacer_.next_start()
-      || !schedule_.is_next(call.id, now))
-    return;
-  if (const auto attempt = schedule_.reserve(now)) {
-    assert(attempt->call == call.id);
-    call.attempts = 1; // As after a mark.
-    begin(*attempt, std::move(call), now);
+std::optional<inbox_id> call_queue::next_call(time_point now) const {
+  // The attempts whose marks are in flight have taken their part of the allowance.
+  if (!may_start() || !has_permit(now) || pacer_.allowance(now) <= starting_.size())
+    return std::nullopt;
+  return schedule_.next_call(now);
+}
+
+void call_queue::start_new_calls(std::span<inbox_message* const> calls, time_point now) {
+  start_cached_calls(now);
+  for (auto* call : calls) {
+    if (has_had_mark(*call) || is_withdrawable(*call) || is_held(call->id, now))
+      continue;
+    if (next_call(now) == call->id)
+      start_unmarked(std::move(*call), now);
+    else
+      cache_.add(std::move(*call), queried_at_);
   }
+}
+
+void call_queue::start_cached_calls(time_point now) {
+  cache_.expire(now);
+  while (const auto next = cache_.empty() ? std::nullopt : next_call(now)) {
+    auto call = cache_.take(*next, now);
+    if (!call)
+      return;
+    start_unmarked(std::move(*call), now);
+  }
+}
+
+void call_queue::start_unmarked(inbox_message call, time_point now) {
+  assert(schedule_.find(call.id)->last_attempt == 0 && !is_held(call.id, now));
+  const auto attempt = schedule_.reserve(now).value();
+  assert(attempt.call == call.id);
+  call.attempts = 1; // As after a mark.
+  begin(attempt, std::move(call), now);
 }
 
 void call_queue::begin(const call_attempt& attempt, inbox_message call, time_point now) {
@@ -479,6 +515,7 @@ void call_queue::add_call(const inbox_message& message, bool may_be_leased, time
     call.attempts -= std::min(call.attempts, 1U); // The row counts the running attempt.
     call.due = std::min(wait.until, now + settings_.timeout);
   }
+  cache_.erase(message.id); // It may have left the schedule, and returned.
   schedule_.add(message.id, std::move(call), now);
 }
 
@@ -507,15 +544,34 @@ void call_queue::add_calls(inbox_page& page, time_point now) {
   knows_leases_ |= is_full || !page.has_more || !page.has_details;
   const bool ends_whole_pass = finder_.on_page(page, now);
   withdrawals_.on_page(ends_whole_pass);
-  if (std::exchange(is_caught_up_, !page.has_more) && is_service() && has_details_)
-    for (auto* call : added)
-      start_unmarked(*call, now);
-  if (!ends_whole_pass)
-    return;
-  for (auto next = schedule_.calls().begin(); next != schedule_.calls().end();)
+  for (auto next = schedule_.calls().begin(); ends_whole_pass && next != schedule_.calls().end();)
     if (const auto& [id, call] = *next++;
         call.generation != finder_.generation() && call.current == queued_call::stage::waiting)
       schedule_.erase(id);
+  if (is_caught_up_ && is_service() && has_details_)
+    start_new_calls(added, now);
+  is_caught_up_ |= !page.has_more;
+}
+
+// -- reports --------------------------------------------------------------------------------------
+
+void call_queue::measure_saturation(time_point now) {
+  const auto due = may_start() && !schedule_.has_free_slot() ? schedule_.next_due() : never;
+  saturation_.update(
+      due == never ? never
+                   : std::max<time_point>(due + saturation_meter::wait_min, next_paced_start()),
+      now);
+}
+
+service_delay call_queue::delay(time_point now) const {
+  if (!is_running_)
+    return {};
+  // With a limit, a refused claim can also mean that another owner has the rate lease.
+  if (now < pacer_.paused_until()
+      || (settings_.calls_per_second == 0 && now < permit_.next_claim()))
+    return {.is_paused = true};
+  const auto wait = now - std::min(schedule_.next_due(), now);
+  return {saturation_.is_saturated(now) && wait >= saturation_meter::wait_min ? wait : duration{}};
 }
 
 call_report call_queue::report() const {

@@ -1,11 +1,13 @@
 /// The open calls of one service or transaction, at the owner of their inbox. Rules:
 /// docs/internals/protocol/call-queues.md.
 ///
-/// A call stays in the store until its response commits, so memory has no arguments, and losing
-/// this object loses nothing. Invariants:
+/// A call stays in the store until its response commits, so losing this object loses nothing.
+/// Invariants:
 /// * An attempt begins only after one query has marked its call, and found it still open. The
 ///   exception is a new call to a service that is not withdrawable: the page that finds it can
-///   start it. No call that this owner has adopted is new, so poison gets its marks.
+///   start it, or cache it. No call that this owner has adopted is new, so poison gets its marks.
+/// * A cached call has had no attempt here. Since its read, no operator has intervened, and the
+///   shard has not been released.
 /// * The mark of an attempt stays only if a host crashes.
 /// * No attempt begins for a held, leased or withdrawn call, during a pause, without a permit, or
 ///   outside a running shard.
@@ -31,12 +33,14 @@
 #include "caf_gossip/entities/inbox/delivery_report.hpp"
 #include "caf_gossip/entities/inbox/inbox_evidence.hpp"
 #include "caf_gossip/entities/inbox/mark_queue.hpp"
+#include "caf_gossip/entities/services/call_cache.hpp"
 #include "caf_gossip/entities/services/call_finder.hpp"
 #include "caf_gossip/entities/services/call_pacer.hpp"
 #include "caf_gossip/entities/services/call_report.hpp"
 #include "caf_gossip/entities/services/call_schedule.hpp"
 #include "caf_gossip/entities/services/call_withdrawals.hpp"
 #include "caf_gossip/entities/services/response_writer.hpp"
+#include "caf_gossip/entities/services/saturation_meter.hpp"
 #include "caf_gossip/entities/services/start_permit.hpp"
 #include "caf_gossip/entities/services/stored_wait.hpp"
 
@@ -90,7 +94,8 @@ public:
 
   /// A response counts even after the timeout, because all attempts have the same key.
   void finish(const entity_action::start_call& call, attempt_outcome outcome, time_point now);
-  void expire(time_point now);
+  /// After each input: ends the attempts that have timed out, and starts cached calls.
+  void dispatch(time_point now);
 
   // -- the store ----------------------------------------------------------------------------------
 
@@ -112,6 +117,7 @@ public:
   /// Attempts run, or responses wait for their commit.
   [[nodiscard]] bool is_busy() const { return schedule_.taken_slots() + writer_.size() > 0; }
   [[nodiscard]] call_report report() const;
+  [[nodiscard]] service_delay delay(time_point now) const;
   /// Omits the positions without an open call here.
   void add_plans(std::span<const std::int64_t> positions, std::vector<planned_attempt>& plans,
                  time_point now) const;
@@ -131,8 +137,14 @@ private:
   [[nodiscard]] bool admit(const call_attempt& attempt, time_point now);
   /// `page` is null after a failure.
   void start(const call_attempt& attempt, inbox_page* page, time_point now);
-  /// For a call that the present page has added. Does nothing if the call needs a mark, or a wait.
-  void start_unmarked(inbox_message& call, time_point now);
+  /// The call whose attempt may begin now, if that needs no mark.
+  [[nodiscard]] std::optional<inbox_id> next_call(time_point now) const;
+  /// Each of these calls starts, is cached, or waits for its mark.
+  void start_new_calls(std::span<inbox_message* const> calls, time_point now);
+  void start_cached_calls(time_point now);
+  /// For the `next_call`.
+  void start_unmarked(inbox_message call, time_point now);
+  void measure_saturation(time_point now);
   void begin(const call_attempt& attempt, inbox_message call, time_point now);
   /// For a response in doubt.
   void verify(inbox_id row, bool is_open);
@@ -156,6 +168,8 @@ private:
   call_schedule schedule_{settings_};
   call_pacer pacer_{settings_.calls_per_second};
   start_permit permit_{context_.config, context_.random};
+  call_cache cache_;
+  saturation_meter saturation_;
   response_writer writer_;
   /// Stays empty unless the queue belongs to a service.
   call_withdrawals withdrawals_{finder_, schedule_, writer_, context_.config.shards,
@@ -170,10 +184,11 @@ private:
   bool has_details_ = false;
   /// The search has reached the end of the queue, or `calls_max`.
   bool knows_leases_ = false;
-  /// The last page of the search has reached the end of the queue, and no operator has intervened
-  /// since. So an unknown call in the next page is new, and no operator has removed it.
+  /// A page of the search has reached the end of the queue, and no operator has intervened since.
+  /// So an unknown call in a later page is new, and no operator has removed it.
   bool is_caught_up_ = false;
   time_point leases_checked_at_{};
+  time_point queried_at_{};
   // The reads in flight, in this order.
   std::vector<call_attempt> starting_;
   std::vector<inbox_id> verifying_;

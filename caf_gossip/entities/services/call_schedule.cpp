@@ -140,8 +140,7 @@ bool call_schedule::is_current(const call_attempt& attempt) const {
 // -- slots ----------------------------------------------------------------------------------------
 
 time_point call_schedule::next_start() const {
-  if (slots_.size() + leased_.size() >= settings_.concurrency || lanes_[isolated].slots > 0
-      || (is_clearing_ && slots_.size() > overdue_))
+  if (!has_free_slot() || lanes_[isolated].slots > 0 || (is_clearing_ && slots_.size() > overdue_))
     return never;
   return next_due();
 }
@@ -184,12 +183,13 @@ std::optional<call_attempt> call_schedule::reserve(time_point now) {
   return attempt;
 }
 
-bool call_schedule::is_next(inbox_id id, time_point now) const {
+std::optional<inbox_id> call_schedule::next_call(time_point now) const {
   if (now < next_start())
-    return false;
+    return std::nullopt;
   const auto source = choose_lane(now);
-  return (source != isolated || slots_.size() <= overdue_)
-         && lanes_[source].waiting.begin()->second == id;
+  if (source == isolated && slots_.size() > overdue_)
+    return std::nullopt;
+  return lanes_[source].waiting.begin()->second;
 }
 
 void call_schedule::begin(const call_attempt& attempt, time_point now) {

@@ -74,8 +74,8 @@ public:
 
   /// Gives a slot to the next call that is due. Call `begin` or `release`.
   [[nodiscard]] std::optional<call_attempt> reserve(time_point now);
-  /// Whether `reserve` would return this call.
-  [[nodiscard]] bool is_next(inbox_id id, time_point now) const;
+  /// The call that `reserve` would return.
+  [[nodiscard]] std::optional<inbox_id> next_call(time_point now) const;
   void begin(const call_attempt& attempt, time_point now);
   /// Frees the slot, if the attempt still has it. The stage of its call does not change.
   void release(const call_attempt& attempt);
@@ -97,6 +97,9 @@ public:
   [[nodiscard]] const std::map<inbox_id, queued_call>& calls() const { return calls_; }
   [[nodiscard]] const std::set<inbox_id>& leased() const { return leased_; }
   [[nodiscard]] std::size_t taken_slots() const { return slots_.size(); }
+  [[nodiscard]] bool has_free_slot() const {
+    return slots_.size() + leased_.size() < settings_.concurrency;
+  }
   [[nodiscard]] std::size_t overdue_slots() const { return overdue_; }
   /// The calls that have had an attempt without a response.
   [[nodiscard]] std::size_t failing() const { return failing_; }

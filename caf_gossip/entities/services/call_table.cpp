@@ -57,6 +57,11 @@ std::vector<call_report> call_table::reports() const {
   return result;
 }
 
+service_delay call_table::delay(time_point now) const {
+  return context_.config.service && !queues_.empty() ? queues_.begin()->second.delay(now)
+                                                     : service_delay{};
+}
+
 std::vector<planned_attempt> call_table::plans(std::span<const std::int64_t> positions,
                                                time_point now) const {
   std::vector<planned_attempt> result;
@@ -114,7 +119,7 @@ time_point call_table::next_deadline() const {
 
 void call_table::dispatch(time_point now) {
   for (auto& [key, calls] : queues_)
-    calls.expire(now);
+    calls.dispatch(now);
   for (auto* source : {&loads_, &commits_})
     if (now >= due(*source)) {
       source->is_busy = true;

@@ -48,7 +48,7 @@ public:
   void fill(effect_query& query, time_point now);
   void finish(expected<effect_rows>& rows, time_point now);
 
-  /// After each input: ends the attempts that have timed out, and offers the other two lanes.
+  /// After each input: dispatches each queue, and offers the other two lanes.
   void dispatch(time_point now);
   [[nodiscard]] store_request take_request(store_lane lane, time_point now);
   void on_reply(const store_reply& reply, time_point now);
@@ -62,6 +62,8 @@ public:
   /// A pause counts as a mark.
   [[nodiscard]] bool has_unwritten_marks() const;
   [[nodiscard]] std::vector<call_report> reports() const;
+  /// Is empty for a type without a service.
+  [[nodiscard]] service_delay delay(time_point now) const;
   [[nodiscard]] std::vector<planned_attempt> plans(std::span<const std::int64_t> positions,
                                                    time_point now) const;
 

@@ -123,12 +123,47 @@ struct queue_host {
       shortest = std::min(shortest, times[index] - times[index - count]);
     return shortest;
   }
+  /// A new owner gets `count` new calls that hang, and two of them take the slots. Returns the
+  /// position of the third call.
+  std::int64_t fill_slots(int count, std::size_t context_bytes = 0) {
+    clear();
+    pass(1s);
+    marks = 0;
+    const auto third = add("hang", count) - count + 3;
+    for (auto& [place, call] : stored)
+      call.context.assign(context_bytes, ' ');
+    pass(100ms);
+    BOOST_REQUIRE(hanging.size() == 2U);
+    return third;
+  }
+  /// Ends the oldest attempt, and lets the queue react.
+  void free_slot() {
+    respond(hanging.at(0));
+    hanging.erase(hanging.begin());
+    pass(20ms);
+  }
+  /// Keeps `open` calls open, and lets each attempt take `latency`. Returns for how long the queue
+  /// has reported a wait for a slot.
+  duration serve(std::size_t open, duration latency, duration span) {
+    duration reported{};
+    for (const auto end = now + span; now < end; pass(10ms)) {
+      if (stored.size() < open)
+        add("hang", static_cast<int>(open - stored.size()));
+      while (!hanging.empty() && starts[hanging[0].request->id.position].back() + latency <= now) {
+        respond(hanging[0]);
+        hanging.erase(hanging.begin());
+      }
+      reported += table->delay(now).slot_wait > 0s ? 10ms : 0ms;
+    }
+    return reported;
+  }
   void respond(const entity_action::start_call& call) {
     queue().finish(call, {outcome::response, call.request->payload}, now);
   }
 
   void pass(duration span) {
     for (const auto end = now + span; now < end;) {
+      table->dispatch(now);
       if (now >= table->query_due())
         look_up();
       table->dispatch(now);
@@ -854,7 +889,7 @@ BOOST_AUTO_TEST_CASE(withdrawals_beyond_the_limit_wait_for_the_next_generation) 
 
 // -- first attempts without a mark ----------------------------------------------------------------
 
-BOOST_AUTO_TEST_CASE(only_new_calls_with_a_free_slot_start_from_the_page_that_finds_them) {
+BOOST_AUTO_TEST_CASE(new_calls_with_a_free_slot_start_from_the_page_that_finds_them) {
   add("ok"); // It is adopted.
   pass(1s);
   BOOST_TEST((responses.size() == 1U && marks == 1 && durable_marks == 0));
@@ -1001,6 +1036,206 @@ BOOST_AUTO_TEST_CASE(an_attempt_of_another_owner_is_never_denied) {
         run_as(stale, [&] { queue().finish(hanging.at(0), {outcome::failure, "down"}, now); });
       BOOST_TEST((refusals == refusal_counts{{errc::outcome_unknown, 1}} && stored.empty()), fault);
     }
+}
+
+// -- cached calls ---------------------------------------------------------------------------------
+
+BOOST_AUTO_TEST_CASE(a_free_slot_starts_a_waiting_call_without_a_query) {
+  const auto third = fill_slots(20);
+  on_query = [](auto&) { BOOST_ERROR("a query has run"); };
+  for (auto call = third; call <= position; ++call) {
+    free_slot();
+    BOOST_TEST((hanging.size() == 2U && hanging.back().request->id.position == call));
+    BOOST_TEST(hanging.back().request->attempts == 1U);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_burst_of_several_pages_needs_no_mark) {
+  config.service->concurrency = 16;
+  restart();
+  pass(1s);
+  add("ok", 600);
+  pass(1s);
+  BOOST_TEST((responses.size() == 600U && marks == 0));
+}
+
+BOOST_AUTO_TEST_CASE(adopted_calls_and_withdrawable_calls_are_not_cached) {
+  add("ok", 5);
+  pass(100ms);
+  BOOST_TEST((responses.size() == 5U && marks == 5));
+  add_request("ok", 5);
+  pass(100ms);
+  BOOST_TEST((responses.size() == 10U && durable_marks == 5));
+}
+
+BOOST_AUTO_TEST_CASE(a_cached_call_is_read_again_once_its_row_may_have_changed) {
+  const auto starts_removed_call = [&](const std::function<void()>& input) {
+    const auto call = fill_slots(4);
+    stored.erase(call);
+    input();
+    free_slot();
+    pass(3s);
+    return starts.contains(call);
+  };
+  BOOST_TEST(starts_removed_call([] {}));
+  BOOST_TEST(!starts_removed_call([&] { (void)queue().hold(std::array{position - 1}, now, now); }));
+  BOOST_TEST(!starts_removed_call([&] {
+    queue().reread();
+    on_query = [](auto& rows) { rows->inboxes.back().has_more = true; }; // The pass goes on.
+    look_up();
+    on_query = nullptr;
+  }));
+  BOOST_TEST(!starts_removed_call([&] { now += detail::call_cache::age_max - 100ms; }));
+  BOOST_TEST(!starts_removed_call([&] {
+    queue().note(now);
+    on_query = [](auto& rows) { rows = fail(errc::timeout, "down"); };
+    look_up();
+    on_query = nullptr;
+  }));
+}
+
+BOOST_AUTO_TEST_CASE(the_age_of_a_cached_call_counts_from_before_its_read) {
+  fill_slots(3);
+  free_slot();
+  const auto call = add("hang");
+  on_query = [&](auto&) { now += detail::call_cache::age_max; };
+  look_up();
+  on_query = nullptr;
+  stored.erase(call);
+  free_slot();
+  pass(1s);
+  BOOST_TEST(!starts.contains(call));
+}
+
+BOOST_AUTO_TEST_CASE(the_commit_of_a_second_owner_ends_the_cache_and_reveals_its_pause) {
+  for (const bool has_paused : {false, true}) {
+    clear();
+    add("ok");
+    pass(2s); // The permit of the adoption ends.
+    const auto last = add("hang", 4);
+    pass(20ms);
+    ++tag;
+    if (has_paused)
+      leases[detail::pause_lease_of(config.type)] = {detail::pause_holder, now + 1h};
+    free_slot();
+    add("hang");
+    if (!has_paused)
+      stored.erase(last);
+    free_slot();
+    pass(100ms);
+    BOOST_TEST((!starts.contains(last) && starts.contains(position) != has_paused));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_cached_call_that_gets_a_mark_is_never_started_from_the_cache) {
+  pass(1s);
+  add_request("ok"); // Its query marks the next call too.
+  const auto call = add("hang");
+  pass(50ms);
+  queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 100ms}, now);
+  pass(500ms);
+  BOOST_TEST((hanging.size() == 2U && stored[call].attempts == 2U));
+}
+
+BOOST_AUTO_TEST_CASE(no_cached_call_starts_while_the_queue_may_not_run_it) {
+  const auto starts_after = [&](const std::function<void()>& input) {
+    const auto call = fill_slots(4);
+    input();
+    free_slot();
+    pass(500ms);
+    return starts.contains(call);
+  };
+  BOOST_TEST(starts_after([] {}));
+  BOOST_TEST(!starts_after([&] { table->drain(shard, now); }));
+  BOOST_TEST(!starts_after([&] { table->release(shard); }));
+  BOOST_TEST(!starts_after([&] { table->set_paused(true); }));
+  BOOST_TEST(!starts_after([&] { (void)queue().hold(std::array{position - 1}, now + 1h, now); }));
+  BOOST_TEST(!starts_after([&] {
+    queue().finish(hanging.at(1), {outcome::throttled, "HTTP 429", 600ms}, now);
+  }));
+}
+
+BOOST_AUTO_TEST_CASE(a_withdrawal_stops_a_cached_call) { // A purge withdraws any call.
+  fill_slots(3);
+  const auto call = add(detail::encode_request({6, "", "ok"}));
+  pass(20ms);
+  stored[add(detail::encode_withdrawal(6))].sender.key = std::to_string(call);
+  pass(20ms);
+  free_slot();
+  free_slot();
+  pass(1s);
+  BOOST_TEST((!starts.contains(call) && refusals == refusal_counts{{errc::outcome_unknown, 1}}));
+}
+
+BOOST_AUTO_TEST_CASE(cached_calls_and_marked_calls_share_the_rate_limit) {
+  config.service = {.concurrency = 8, .calls_per_second = 10};
+  clear();
+  pass(1s);
+  for (int round = 0; round < 4; ++round) {
+    add_request("ok");
+    add("ok");
+  }
+  on_query = [&](auto&) { table->dispatch(now); };
+  pass(2s);
+  BOOST_TEST((responses.size() == 8U && marks == durable_marks));
+  BOOST_TEST((shortest_span(1) >= 50ms && shortest_span(2) >= 150ms));
+}
+
+BOOST_AUTO_TEST_CASE(calls_beyond_the_bytes_of_the_cache_get_their_marks) {
+  constexpr auto bytes_max = detail::call_cache::bytes_max;
+  for (const auto& [bytes, cached] : {std::pair{bytes_max / 4, 3}, {bytes_max, 0}}) {
+    fill_slots(7, bytes);
+    for (int round = 0; round < 5; ++round)
+      free_slot();
+    BOOST_TEST((starts.size() == 7U && marks == 5 - cached), marks);
+    marks = 0;
+    stored[add("hang")].context.assign(bytes_max / 2, ' '); // The cache has its bytes back.
+    pass(20ms);
+    free_slot();
+    BOOST_TEST((starts.size() == 8U && marks == 0));
+  }
+}
+
+// -- why calls wait -------------------------------------------------------------------------------
+
+BOOST_AUTO_TEST_CASE(a_lasting_wait_for_slots_is_reported_until_it_ends) {
+  for (const double limit : {0.0, 1000.0}) {
+    config.service = {.concurrency = 8, .calls_per_second = limit};
+    clear();
+    BOOST_TEST((serve(256, 50ms, 9s) == 0s && serve(256, 50ms, 4s) > 0s));
+    BOOST_TEST((serve(256, 50ms, 20s) == 20s));
+    const auto delay = table->delay(now);
+    BOOST_TEST((delay.slot_wait > 1s && delay.slot_wait < 2s && !delay.is_paused));
+    serve(4, 50ms, 3s);
+    BOOST_TEST((serve(4, 50ms, 10s) == 0s));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(bursts_and_short_waits_are_not_reported) {
+  config.service->concurrency = 8;
+  restart();
+  for (int burst = 0; burst < 5; ++burst)
+    BOOST_TEST((serve(256, 50ms, 6s) + serve(1, 50ms, 10s) == 0s));
+  BOOST_TEST((serve(12, 50ms, 30s) == 0s));
+}
+
+BOOST_AUTO_TEST_CASE(the_rate_limit_and_a_pause_are_no_wait_for_slots) {
+  config.service = {.concurrency = 8, .calls_per_second = 20};
+  for (const duration latency : {50ms, 400ms}) { // The second keeps nearly all slots busy.
+    clear();
+    BOOST_TEST((serve(256, latency, 1min) == 0s && !table->delay(now).is_paused));
+  }
+  config.service = {.concurrency = 8};
+  clear();
+  BOOST_TEST((serve(256, 50ms, 20s) > 0s));
+  const auto rejected = hanging.at(0);
+  hanging.erase(hanging.begin());
+  queue().finish(rejected, {outcome::throttled, "HTTP 429", 1min}, now);
+  BOOST_TEST((serve(256, 50ms, 30s) == 0s && table->delay(now).is_paused));
+  stored.erase(rejected.request->id.position);
+  restart(); // Only the lease has the pause.
+  BOOST_TEST((serve(256, 50ms, 20s) == 0s && table->delay(now).is_paused));
+  BOOST_TEST((serve(256, 50ms, 18s) == 0s && !table->delay(now).is_paused));
 }
 
 // -- the pace of several owners -------------------------------------------------------------------

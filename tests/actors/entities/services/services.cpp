@@ -17,6 +17,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/admin/entity_findings.hpp"
 #include "actors/entities/node/open_request.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/test_kit.hpp"
@@ -122,6 +123,17 @@ int balance(test_cluster& nodes) {
 
 std::vector<listed_message> open_calls(test_cluster& nodes, const char* type = "service:card") {
   return nodes.node().list_messages({.type = type, .selects_waiting = true}).value().messages;
+}
+
+/// One line for each finding.
+std::string doctor(test_cluster& nodes) {
+  doctor_window<std::vector<entity_census>> window;
+  std::vector<finding> findings;
+  diagnose_entities(nodes.system(), window, false, findings);
+  std::string text;
+  for (const auto& found : findings)
+    text += found.what + " -> " + found.advice + '\n';
+  return text;
 }
 
 node_id service_host(test_cluster& nodes) {
@@ -529,6 +541,74 @@ BOOST_AUTO_TEST_CASE(an_operator_refuses_only_calls_that_do_not_run) {
   BOOST_TEST(nodes.node().discard_messages(query).value().refused_requests == 1U);
   nodes.advance(2min);
   BOOST_TEST((log_of(nodes, 1) == "1;2;cancelled;" && provider.started == 2));
+}
+
+BOOST_AUTO_TEST_CASE(a_cached_call_starts_unmarked_unless_an_operator_refuses_it) {
+  for (const bool is_refused : {false, true}) {
+    slow_provider provider;
+    options.concurrency = 1;
+    add_service = [&](cluster& node) { provider.add(node, options); };
+    test_cluster nodes{setup(), {.hosts = 2}};
+    order(nodes, 1, 1);
+    while (provider.started == 0)
+      nodes.advance(10ms);
+    nodes.advance(9500ms);
+    order(nodes, 1, 2);
+    nodes.advance(100ms);
+    message_query query{.type = "service:card", .selects_waiting = true, .reason = "cancelled"};
+    const auto second = open_calls(nodes).at(1);
+    query.id = second.id;
+    query.position = second.position;
+    if (is_refused)
+      BOOST_TEST(nodes.node().discard_messages(query).value().refused_requests == 1U);
+    BOOST_TEST(provider.finished == 0);
+    nodes.advance(1s);
+    BOOST_TEST(provider.started == (is_refused ? 1 : 2));
+    if (!is_refused)
+      BOOST_TEST(open_calls(nodes).at(0).attempts == 0U);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(doctor_reports_calls_that_keep_waiting_for_a_slot) {
+  slow_provider provider;
+  add_service = [&](cluster& node) { provider.add(node, options); };
+  test_cluster nodes{setup(), {.hosts = 2}};
+  order(nodes, 1, 0.5, 32);
+  nodes.advance(9s);
+  BOOST_TEST(doctor(nodes) == "");
+  nodes.advance(15s);
+  const auto text = doctor(nodes);
+  check_contains(text, "calls to service 'card' keep waiting for a free slot, for 16 s or more");
+  check_contains(text, "-> raise the service's `concurrency`");
+  nodes.advance(25s);
+  BOOST_TEST(doctor(nodes) == "");
+}
+
+BOOST_AUTO_TEST_CASE(doctor_does_not_blame_the_slots_for_the_rate_limit) {
+  options.calls_per_second = 1;
+  test_cluster nodes{setup(), {.hosts = 2}};
+  order(nodes, 1, 0.5, 60);
+  nodes.advance(30s);
+  const auto text = doctor(nodes);
+  check_contains(text, "calls to service 'card' have waited for 15 s or more");
+  check_contains(text, "`calls_per_second`");
+  BOOST_TEST(text.find("concurrency") == std::string::npos, text);
+}
+
+BOOST_AUTO_TEST_CASE(doctor_reports_a_pause_until_an_operator_ends_it) {
+  charge = [](int) { return retry_after{1h, "HTTP 429"}; };
+  test_cluster nodes{setup(), {.hosts = 2}};
+  order(nodes, 1, 0.5, 60);
+  nodes.advance(30s);
+  const auto text = doctor(nodes);
+  check_contains(text, "calls to service 'card' are paused by the provider's `retry_after`");
+  check_contains(text, "its last error: HTTP 429");
+  check_contains(text, "-> wait, or end the pause with `gossipctl calls retry card --all`");
+  BOOST_TEST(std::ranges::count(text, '\n') == 1, text);
+  charge = [](int cents) { return cents; };
+  BOOST_REQUIRE(nodes.node().retry_messages({.type = "service:card", .selects_waiting = true}));
+  nodes.advance(15s);
+  BOOST_TEST(doctor(nodes) == "");
 }
 
 BOOST_AUTO_TEST_CASE(a_call_waits_for_a_release_that_takes_its_values) {
