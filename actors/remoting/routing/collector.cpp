@@ -102,9 +102,10 @@ public:
     if (!directory_->index().has_room_for_waiter())
       return refuse(*request, errc::limit_reached, "too many requests are waiting for actors");
     auto actors = *directory_->index().find(name_);
-    std::erase_if(actors,
-                  [this](const auto& actor) { return !selector_.selects(actor->member.id); });
-    std::ranges::stable_sort(actors, {}, [](const auto& actor) { return actor->member.id; });
+    auto selects = selector_.memoized();
+    std::erase_if(actors, [&selects](const auto& actor) { return !selects(actor->member.id); });
+    std::ranges::stable_sort(actors, {},
+                             [](const auto& actor) -> const node_id& { return actor->member.id; });
     const auto content = compat::copy_content(*request);
     auto& sys = home_system();
     caf::actor_config cfg;

@@ -146,7 +146,7 @@ private:
     /// Nothing until the membership has reported its member.
     std::optional<bool> is_preferred{};
     bool has_name = true;
-    /// Its member has the router's labels.
+    /// Its member has the router's labels, as of `labels_revision_` or later.
     bool is_selected = true;
     std::size_t jobs = 0;
     /// The number of the last request to it; 0 = none.
@@ -184,11 +184,7 @@ private:
   void go_on() {
     const auto now = clock().now();
     give_up_overdue(now);
-    for (const auto& candidate : workers_) {
-      if (!candidate->is_preferred.has_value())
-        candidate->is_preferred = preference_.prefers(candidate->member);
-      candidate->is_selected = selector_.selects(candidate->member);
-    }
+    classify_workers();
     for (auto next = waiting_.begin(); next != waiting_.end();) {
       const auto one = next++;
       if (const auto chosen = idlest(one->second, now))
@@ -316,6 +312,18 @@ private:
 
   // -- workers ------------------------------------------------------------------------------------
 
+  void classify_workers() {
+    if (const auto revision = selector_.revision();
+        std::exchange(labels_revision_, revision) != revision) {
+      auto selects = selector_.memoized();
+      for (const auto& candidate : workers_)
+        candidate->is_selected = selects(candidate->member);
+    }
+    for (const auto& candidate : workers_)
+      if (!candidate->is_preferred.has_value())
+        candidate->is_preferred = preference_.prefers(candidate->member);
+  }
+
   /// Is there a worker that the job has not missed?
   [[nodiscard]] bool has_others(const job& what) const {
     return std::any_of(workers_.begin(), workers_.end(), [&](const auto& one) {
@@ -354,7 +362,8 @@ private:
     const auto known = std::find_if(workers_.begin(), workers_.end(),
                                     [&](const auto& one) { return one->who == who; });
     if (known == workers_.end())
-      workers_.push_back(std::make_shared<worker>(worker{who, member}));
+      workers_.push_back(std::make_shared<worker>(
+          worker{.who = who, .member = member, .is_selected = selector_.selects(member)}));
     else
       (*known)->has_name = true;
     go_on();
@@ -398,6 +407,7 @@ private:
   std::map<std::uint64_t, job> waiting_;
   /// By the numbers of their requests.
   std::map<std::uint64_t, job> running_;
+  std::uint64_t labels_revision_ = 0;
   std::uint64_t last_place_ = 0;
   std::uint64_t last_request_ = 0;
   /// When a worker has last lost the name.

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -25,6 +26,17 @@ public:
   [[nodiscard]] bool is_enabled() const { return !labels_.empty(); }
   [[nodiscard]] bool selects(const node_id& member) const {
     return !is_enabled() || view_->has_labels(member, labels_);
+  }
+  /// Returns `selects` for one pass over many actors. It parses the labels of each member once.
+  [[nodiscard]] auto memoized() const {
+    return [this, known = std::map<node_id, bool>{}](const node_id& member) mutable {
+      if (!is_enabled())
+        return true;
+      const auto [entry, is_new] = known.try_emplace(member);
+      if (is_new)
+        entry->second = selects(member);
+      return entry->second;
+    };
   }
   /// Equal revisions mean equal results of `selects`.
   [[nodiscard]] std::uint64_t revision() const {

@@ -12,8 +12,9 @@ zone_filter::listing_ptr zone_filter::apply(const listing_ptr& all) {
     auto admitted = std::make_shared<actor_listing>();
     auto preferred = std::make_shared<actor_listing>();
     bool are_all_known = true;
+    auto selects = selector_.memoized();
     for (const auto& actor : *all) {
-      if (!actor->accepts(interface_) || !selector_.selects(actor->member.id))
+      if (!actor->accepts(interface_) || !selects(actor->member.id))
         continue;
       admitted->emplace_back(listed_actor_ptr{}, actor.get());
       if (!preference_.is_enabled())
