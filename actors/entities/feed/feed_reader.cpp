@@ -41,6 +41,7 @@ void feed_reader::add(event_watch watch) {
       });
     });
   }
+  compat::demonitor(*this, watch.watcher->address()); // All watches of an actor share a monitor.
   compat::monitor(*this, watch.watcher);
   watches_.emplace(++last_added_, std::move(watch));
 }

@@ -7,6 +7,7 @@
 
 #include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
+#include <caf/attachable.hpp>
 
 #include "actors/cluster/threads/ending.hpp"
 #include "caf_gossip/base/config/config.hpp"
@@ -28,6 +29,26 @@ std::string text_of(const actor_interface& what) {
     result.append(result.empty() ? "" : ", ").append(one);
   return result;
 }
+
+/// Ends the watches of an actor when it terminates.
+class watch_cleanup final : public caf::attachable {
+public:
+  watch_cleanup(const std::shared_ptr<name_index>& index, caf::actor_addr watcher)
+      : index_(index), identity_(index.get()), watcher_(std::move(watcher)) {}
+
+  void actor_exited(const caf::error&, detail::execution_unit*) override {
+    if (const auto index = index_.lock())
+      index->unwatch(watcher_);
+  }
+  bool matches(const token& wanted) override {
+    return wanted.subtype == token::subscription && wanted.ptr == identity_;
+  }
+
+private:
+  const std::weak_ptr<name_index> index_;
+  const void* const identity_;
+  const caf::actor_addr watcher_;
+};
 
 } // namespace
 
@@ -178,10 +199,10 @@ expected<void> actor_directory::watch(const std::string& name,
     index_->unwatch(address);
     return open;
   }
-  watcher->get()->attach_functor([weak = std::weak_ptr{index_}, address] {
-    if (const auto index = weak.lock())
-      index->unwatch(address);
-  });
+  // An actor keeps one cleanup, however often it watches.
+  watcher->get()->detach(
+      caf::attachable::token{caf::attachable::token::subscription, index_.get()});
+  watcher->get()->attach(caf::attachable_ptr{new watch_cleanup{index_, address}});
   return {};
 }
 
