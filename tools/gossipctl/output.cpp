@@ -23,6 +23,9 @@ using nlohmann::json;
 
 namespace {
 
+/// A wider cell shifts only its own row. Otherwise one large value would pad all rows.
+constexpr std::size_t aligned_width_max = 80;
+
 /// Returns the text in the colour of a member's status.
 std::string painted(const std::string& text) {
   static const bool has_colours =
@@ -74,12 +77,14 @@ std::string table(const json& rows, const std::vector<std::string>& columns) {
       const auto text = text_of(row.value(column, json("")));
       cells.push_back(has_types ? detail::type_text(text) : text);
     }
+    std::vector<std::size_t> widths;
     std::size_t width = 0;
     for (const auto& cell : cells)
-      width = std::max(width, width_of(cell));
+      if (widths.emplace_back(width_of(cell)) <= aligned_width_max)
+        width = std::max(width, widths.back());
     for (std::size_t i = 0; i < cells.size(); ++i)
       lines[i] += (i > 0 && column == "status" ? painted(cells[i]) : cells[i])
-                  + std::string(width + 2 - width_of(cells[i]), ' ');
+                  + std::string(std::max(width, widths[i]) - widths[i] + 2, ' ');
   }
   std::string result;
   for (const auto& line : lines)
