@@ -989,6 +989,10 @@ void membership_coordinator::disseminate(time_point now) {
   publish_progress();
 }
 
+void membership_coordinator::request_confirmations() {
+  parts_->dissemination.request_confirmations();
+}
+
 void membership_coordinator::tick(time_point now) {
   if (!proceed(now))
     return;

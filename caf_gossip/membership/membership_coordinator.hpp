@@ -165,6 +165,9 @@ public:
   /// Runs one gossip round. Called once per gossip interval.
   void disseminate(time_point now);
 
+  /// A caller waits for the phase `confirmed`, so the next rounds ask the remaining peers.
+  void request_confirmations();
+
   /// Runs everything that is due. Early and repeated calls do no harm.
   void tick(time_point now);
 

@@ -18,6 +18,7 @@ void dissemination::clear() {
   confirmed_at_.clear();
   confirmed_ = 0;
   was_confirmed_ = false;
+  wants_confirmations_ = false;
 }
 
 // -- updates ------------------------------------------------------------------------------------
@@ -69,7 +70,12 @@ shared_records dissemination::take_updates(const node_id& target) {
 }
 
 std::optional<node_id> dissemination::round() {
-  const auto targets = sample_behind(schedule_.begin_round(peer_count(), node_.now));
+  std::size_t count = schedule_.begin_round(peer_count(), node_.now);
+  // While the roster keeps changing, the next update would void the confirmations.
+  const bool is_stable = std::exchange(counter_at_last_round_, counter_) == counter_;
+  if (wants_confirmations_ && is_stable)
+    count = std::max(count, confirmations_per_round);
+  const auto targets = sample_behind(count);
   for (const auto& target : targets)
     node_.send(target, ping{.updates = take_updates(target.id)}, channel::datagram,
                node_.new_correlation());
@@ -123,6 +129,7 @@ void dissemination::publish_progress(bool is_reconciling) {
   if (is_confirmed && !was_confirmed_)
     node_.emit(confirmed{{}, node_.members.table().version()});
   was_confirmed_ = is_confirmed;
+  wants_confirmations_ = wants_confirmations_ && confirmed_ < peer_count();
 }
 
 gossip_phase dissemination::phase(bool is_reconciling) const {

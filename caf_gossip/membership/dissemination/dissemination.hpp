@@ -26,6 +26,10 @@ inline constexpr std::size_t updates_bytes_max = 1100;
   return cfg.datagram_bytes_max - envelope_bytes;
 }
 
+/// Peers that one round pings after `request_confirmations`. Their responses fit into the default
+/// receive buffer of a socket.
+inline constexpr std::size_t confirmations_per_round = 64;
+
 class dissemination final : public protocol {
 public:
   explicit dissemination(node_context& node) : node_(node), schedule_(node.cfg) {}
@@ -41,6 +45,10 @@ public:
 
   /// A peer reported the roster hash of this node.
   void confirm(const node_id& peer);
+
+  /// Speeds up the rounds until all peers have confirmed. If every node did that unasked, each
+  /// change would cost a message for each pair of members.
+  void request_confirmations() { wants_confirmations_ = true; }
 
   /// Everybody else has this node's roster already, except for its own record.
   void announce_only_self();
@@ -105,6 +113,8 @@ private:
   std::vector<std::uint32_t> confirmed_at_;
   std::size_t confirmed_ = 0;
   bool was_confirmed_ = false;
+  bool wants_confirmations_ = false;
+  std::uint32_t counter_at_last_round_ = 0;
 };
 
 } // namespace caf_gossip
