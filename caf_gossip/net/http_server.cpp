@@ -140,6 +140,7 @@ struct http_service {
   const http_limits& limits;
   const http_server::condition& is_urgent;
   const http_server::condition& is_slow;
+  const http_server::condition& is_scrape;
   std::atomic<std::uint64_t>& refused;
   /// Null = no TLS.
   std::shared_ptr<const https_certificate> certificate{};
@@ -149,6 +150,13 @@ struct http_service {
   /// Requests that wait here hold connections, so it ends first.
   asio::thread_pool answers{1};
   asio::thread_pool slow_answers{is_slow ? http_server::slow_threads : 0};
+  asio::thread_pool scrapes{is_scrape ? 1U : 0U};
+
+  asio::thread_pool& pool_for(const http_request& request) {
+    if (is_scrape && is_scrape(request))
+      return scrapes;
+    return is_slow && is_slow(request) ? slow_answers : answers;
+  }
 };
 
 /// Request, response, and the next request.
@@ -296,8 +304,7 @@ private:
   void answer(http_request what, bool goes_on) {
     if (service_.is_urgent && service_.is_urgent(what))
       return send(answer_to(what), goes_on);
-    auto& pool =
-        service_.is_slow && service_.is_slow(what) ? service_.slow_answers : service_.answers;
+    auto& pool = service_.pool_for(what);
     asio::post(pool, [self = shared_from_this(), what = std::move(what), goes_on]() mutable {
       auto result = self->answer_to(what);
       // The session may only end where its connection is served.
@@ -429,7 +436,8 @@ private:
 class http_server::implementation {
 public:
   explicit implementation(http_server& owner)
-      : service_{owner.answer_, owner.limits_, owner.is_urgent_, owner.is_slow_, owner.refused_} {}
+      : service_{owner.answer_,  owner.limits_,    owner.is_urgent_,
+                 owner.is_slow_, owner.is_scrape_, owner.refused_} {}
 
   ~implementation() {
     // While it listens, no other process takes the name.
@@ -438,6 +446,7 @@ public:
     // The request that is being answered may be the one that ends this program.
     service_.answers.stop();
     service_.slow_answers.stop();
+    service_.scrapes.stop();
     const auto running = asio::make_work_guard(service_.connections);
     asio::post(service_.connections, [this] {
       for (auto& one : listeners_)
@@ -445,6 +454,7 @@ public:
     });
     service_.answers.join();
     service_.slow_answers.join();
+    service_.scrapes.join();
     asio::post(service_.connections, [this] { service_.connections.stop(); });
     if (thread_.joinable())
       thread_.join();
@@ -553,11 +563,12 @@ private:
 };
 
 http_server::http_server(handler answer, const http_limits& limits, condition is_urgent,
-                         condition is_slow)
+                         condition is_slow, condition is_scrape)
     : answer_(std::move(answer)),
       limits_(limits),
       is_urgent_(std::move(is_urgent)),
-      is_slow_(std::move(is_slow)) {}
+      is_slow_(std::move(is_slow)),
+      is_scrape_(std::move(is_scrape)) {}
 
 http_server::~http_server() = default;
 

@@ -84,9 +84,10 @@ public:
 
   /// Requests that are urgent do not wait for others: the first thread calls `answer` for them,
   /// perhaps while the other one does. Slow requests delay only each other: `slow_threads` further
-  /// threads call `answer` for them, concurrently.
+  /// threads call `answer` for them, concurrently. Scrapes have one further thread, so they too
+  /// delay only each other.
   explicit http_server(handler answer, const http_limits& limits = {}, condition is_urgent = {},
-                       condition is_slow = {});
+                       condition is_slow = {}, condition is_scrape = {});
   /// Sends the answer that is being made, as far as its socket takes it at once. Then closes all
   /// connections.
   ~http_server();
@@ -110,6 +111,7 @@ private:
   const http_limits limits_;
   const condition is_urgent_;
   const condition is_slow_;
+  const condition is_scrape_;
   std::atomic<std::uint64_t> refused_{0};
   std::unique_ptr<implementation> implementation_;
 };

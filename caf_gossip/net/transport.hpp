@@ -281,6 +281,9 @@ public:
   virtual void await_end() = 0;
 };
 
+/// How often this process could not open or accept a socket, because no file descriptor was free.
+[[nodiscard]] std::uint64_t descriptor_shortages();
+
 /// Gets the outcome of `transport::send_confirmed`. It must not block, throw or call the transport.
 using send_callback = std::function<void(const expected<void>&)>;
 

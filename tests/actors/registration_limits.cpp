@@ -64,6 +64,18 @@ BOOST_AUTO_TEST_CASE(cover_the_name_of_a_singleton) {
   BOOST_TEST(mentions(error_text(facade(0).singleton(std::string(242, 's'), make)), "241 bytes"));
 }
 
+BOOST_AUTO_TEST_CASE(are_logged_if_an_entity_type_cannot_watch_its_hosts) {
+  auto events = nodes[0]->record();
+  facade(0).subscribe(events.handle(), start_with::live);
+  for (int name = 0; facade(0).watch(std::to_string(name), events.handle());)
+    ++name;
+  BOOST_REQUIRE(facade(0).entities<std::string>("user", make_echo).has_value());
+  world.advance(1s);
+  const auto warnings = events.told<gossip_input_refused>();
+  BOOST_REQUIRE(!warnings.empty());
+  BOOST_TEST(mentions(warnings.front().reason, "4096 name watchers"));
+}
+
 BOOST_AUTO_TEST_CASE(cover_uncommitted_subscriptions) {
   const auto users = host().value();
   world.advance(1s);

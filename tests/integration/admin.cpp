@@ -2,11 +2,13 @@
 #include "actors/cluster/admin/admin_endpoint.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <future>
 #include <iterator>
+#include <list>
 #include <regex>
 #include <set>
 #include <utility>
@@ -16,11 +18,13 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
+#include <caf/scoped_actor.hpp>
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/admin/event_log.hpp"
 #include "actors/cluster/admin/lines/readable_value.hpp"
 #include "actors/cluster/admin/page.hpp"
+#include "actors/cluster/admin/state_listing.hpp"
 #include "actors/cluster/module/module.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
@@ -33,6 +37,7 @@
 #include "tests/support/net/frames.hpp"
 #include "tests/support/net/http_talk.hpp"
 #include "tests/support/net/key_file.hpp"
+#include "tests/support/net/no_descriptors.hpp"
 #include "tests/support/net/raw_socket.hpp"
 #include "tests/support/timing.hpp"
 
@@ -80,6 +85,25 @@ struct administered_node {
                 + body);
   }
 
+  /// Returns the number of entries on each page.
+  std::vector<std::size_t> page_sizes(const std::string& path) {
+    const auto prefix = path + "?after=";
+    std::vector<std::size_t> sizes;
+    std::set<std::string> seen;
+    for (json cursor = ""; !cursor.is_null();) {
+      const auto page = json::parse(ask("GET", prefix + cursor.get<std::string>()).body);
+      for (const auto& entry : page.at("entries"))
+        BOOST_REQUIRE(seen.insert(entry.dump()).second);
+      sizes.push_back(page.at("entries").size());
+      cursor = page.at("next");
+    }
+    return sizes;
+  }
+
+  bool says(const std::string& path, const std::string& text) {
+    return ask("GET", path).body.find(text) != std::string::npos;
+  }
+
   configuration cfg;
   caf::actor_system sys{cfg};
   cluster node = cluster::of(sys);
@@ -120,7 +144,7 @@ BOOST_AUTO_TEST_CASE(shows_members_state_settings_and_metrics) {
         "\n# TYPE caf_gossip_state_entries gauge\n", "\ncaf_gossip_network_frames_sent_total ",
         "\ncaf_gossip_actors_messages_failed_total 0\n", "\ncaf_gossip_actors_clients 0\n",
         "\ncaf_gossip_actors_uncounted_total 0\n", "\ncaf_gossip_state_undecodable_total 0\n",
-        "\ncaf_gossip_admin_refused_total 0\n"})
+        "\ncaf_gossip_network_descriptor_shortages_total ", "\ncaf_gossip_admin_refused_total 0\n"})
     BOOST_TEST(metrics.find(line) != std::string::npos, line << metrics);
 }
 
@@ -208,6 +232,97 @@ BOOST_AUTO_TEST_CASE(reads_and_writes_the_state_of_the_node) {
   BOOST_TEST(json::parse(n.ask("GET", "/v1/state").body).size() == 1U);
   BOOST_TEST(n.ask("DELETE", "/v1/state/load%2Fcpu").status == 204);
   BOOST_TEST(n.ask("GET", "/v1/state/load%2Fcpu").status == 404);
+}
+
+BOOST_AUTO_TEST_CASE(lists_many_entries_in_pages) {
+  using sizes = std::vector<std::size_t>;
+  administered_node n;
+  for (int i = 0; i < 1500; ++i)
+    BOOST_REQUIRE(n.node.set_map_state("map", "&=" + std::to_string(i), {1}).has_value());
+  BOOST_REQUIRE(n.node.set_state("other", {1}).has_value());
+  BOOST_TEST(n.page_sizes("/v1/state") == (sizes{1024, 477}));
+  BOOST_TEST(n.page_sizes("/v1/state/map") == (sizes{1024, 476}));
+  BOOST_TEST(n.page_sizes("/v1/actors") == sizes{0});
+  BOOST_TEST(json::parse(n.ask("GET", "/v1/state").body).size() == 1501U);
+  for (const auto* cursor : {"61", "6-61", "xx-61", "61-%00"})
+    BOOST_TEST(n.says(std::string{"/v1/state?after="} + cursor, "invalid after"), cursor);
+  BOOST_TEST(n.ask("GET", "/v1/actors?after=x").status == 400);
+  // A page of tombstones does not hide the entries behind it.
+  for (int i = 0; i < 1500; ++i)
+    if (i != 999)
+      BOOST_REQUIRE(n.node.remove_map_state("map", "&=" + std::to_string(i)).has_value());
+  BOOST_TEST(n.page_sizes("/v1/state/map") == sizes{1});
+  BOOST_TEST(n.ask("GET", "/v1/state/missing?after=").status == 404);
+}
+
+BOOST_AUTO_TEST_CASE(lists_a_large_state_only_in_pages) {
+  administered_node n{"", [](caf::actor_system_config& cfg) {
+                        caf_gossip::load(cfg);
+                        caf::put(cfg.content, "gossip.state-member-bytes-max", 100'000'000);
+                      }};
+  const byte_buffer value(60'000, 0xff);
+  for (std::size_t i = 0; i <= state_listing::bytes_max / value.size(); ++i)
+    BOOST_REQUIRE(n.node.set_map_state("map", std::to_string(i), value).has_value());
+  for (const std::string path : {"/v1/state", "/v1/state/map"}) {
+    const auto refusal = n.ask("GET", path);
+    BOOST_TEST((refusal.status == 413 && refusal.body.find("?after=") != std::string::npos));
+    const auto page = n.ask("GET", path + "?after=").body;
+    BOOST_TEST(json::parse(page).at("entries").size() == entry_page::bytes_max / value.size() + 1);
+    BOOST_TEST(page.size() < 5 * entry_page::bytes_max);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(serves_metrics_while_other_routes_take_all_their_threads) {
+  administered_node n;
+  std::atomic<std::size_t> begun = 0;
+  std::promise<void> release;
+  const auto wait = [&, released = release.get_future().share()](const admin_request&) {
+    ++begun;
+    const bool is_released = released.wait_for(patience) == std::future_status::ready;
+    return net::http_response{200, "text/plain", is_released ? "released" : "late"};
+  };
+  // No request is in progress, so the routes may change.
+  for (const auto& route : n.routes())
+    if (route.path == "/v1/state" || route.path == "/v1/ping/")
+      const_cast<admin_route&>(route).run = wait;
+  const std::string rest = " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+  std::list<connection> clients;
+  clients.emplace_back(n.port()).send("GET /v1/state" + rest);
+  while (clients.size() <= net::http_server::slow_threads)
+    clients.emplace_back(n.port()).send("GET /v1/ping/n1" + rest);
+  BOOST_TEST(eventually([&] { return begun == clients.size(); }));
+  BOOST_TEST(n.says("/metrics", "\ncaf_gossip_joined 1\n"));
+  release.set_value();
+  for (auto& client : clients)
+    BOOST_TEST(client.read_all().ends_with("released"));
+}
+
+BOOST_AUTO_TEST_CASE(reports_refused_subscriptions) {
+  administered_node n;
+  const caf::scoped_actor subscriber{n.sys};
+  for (std::size_t i = 0; i < subscription_quota::batches_max + 3; ++i)
+    BOOST_TEST(n.node.subscribe_state(subscriber, std::to_string(i), in_batches).has_value()
+               == (i < subscription_quota::batches_max));
+  BOOST_TEST(n.says("/metrics", "\ncaf_gossip_state_subscriptions_refused_total 3\n"));
+  BOOST_TEST(n.says("/v1/doctor", "3 state subscriptions were refused"));
+  BOOST_TEST(!n.says("/v1/doctor", "subscriptions"));
+}
+
+BOOST_AUTO_TEST_CASE(reports_a_lack_of_descriptors) {
+  administered_node n;
+  BOOST_TEST(!n.says("/v1/doctor", "descriptor"));
+  const auto before = net::descriptor_shortages();
+  raw_socket peer{SOCK_STREAM};
+  const auto port = n.node.snapshot()->self.address.port;
+  {
+    const no_descriptors lack;
+    BOOST_REQUIRE(peer.try_connect(port));
+    BOOST_TEST(eventually([&] { return net::descriptor_shortages() > before; }));
+  }
+  BOOST_TEST(n.says("/v1/doctor", "found no free file descriptor"));
+  BOOST_TEST(!n.says("/metrics", "\ncaf_gossip_network_descriptor_shortages_total 0\n"));
+  BOOST_TEST(
+      eventually([&] { return n.says("/v1/events?follow=false", "no file descriptor is free"); }));
 }
 
 BOOST_AUTO_TEST_CASE(explains_what_is_wrong) {

@@ -286,6 +286,24 @@ BOOST_AUTO_TEST_CASE(prints_json_and_times_for_their_readers) {
   BOOST_TEST(has(member, " UTC\n"), member);
 }
 
+BOOST_AUTO_TEST_CASE(lists_all_pages_of_the_state_and_pads_no_row_to_a_large_value) {
+  const service a{"a"};
+  BOOST_REQUIRE(awaits_members(a, 1));
+  const std::string large(60'000, 'x');
+  for (int i = 0; i < 20; ++i) // more than a page
+    BOOST_REQUIRE(control(a, "state set large" + std::to_string(i) + " " + large).first == 0);
+  BOOST_REQUIRE(control(a, "state set small 7").first == 0);
+  const auto listed = control(a, "state list").second;
+  BOOST_TEST((has(listed, "large0 ") && has(listed, "large9 ") && has(listed, large + "  ")));
+  BOOST_TEST(has(listed, "small "));
+  BOOST_TEST(!has(listed, std::string(83, ' ')));
+  const auto entries = nlohmann::json::parse(control(a, "--json state list").second);
+  BOOST_TEST(entries.back().at("key") == "small");
+  BOOST_TEST(control(a, "state get large3").second.size() < large.size() + 100);
+  BOOST_TEST(control(a, "state get missing").first == 1);
+  BOOST_TEST(control(a, "actors").first == 0);
+}
+
 BOOST_AUTO_TEST_CASE(follows_events_until_the_node_ends) {
   service a{"a"};
   node_process follower{CAF_GOSSIP_CONTROL_PROGRAM, {"-a", a.url, "--json", "events", "--follow"}};

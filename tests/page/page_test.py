@@ -441,8 +441,8 @@ class PageTest(unittest.TestCase):
             responses["/v1/top?type=user&limit=5"] = () => ({types: []});
             responses["/v1/messages/user?limit=5"] = () => ({messages: []});
             responses["/v1/state/caf.hosts"] = () => [];
-            responses["/v1/actors"] = () => [["caf.entities/user", "a"], ["caf.singleton/clock", "a"], ["caf.topic/news", "b"],
-              ["worker", "b"], ["worker", "b"], ["worker", "a"]].map(([name, member]) => ({name, member}));
+            responses["/v1/actors?after="] = () => ({next: null, entries: [["caf.entities/user", "a"], ["caf.singleton/clock", "a"], ["caf.topic/news", "b"],
+              ["worker", "b"], ["worker", "b"], ["worker", "a"]].map(([name, member]) => ({name, member}))});
             responses["/v1/traffic"] = () => [{peer: "b", connection: "relayed", messages_sent: Math.round(performance.now()), messages_received: 5,
               messages_failed: 2, requests_failed: 1, messages_refused: 0, connections_lost: 0}];""")
         self.go("type", type="user")
@@ -456,7 +456,9 @@ class PageTest(unittest.TestCase):
         self.go("network")
         [peer] = self.wait_for_rows("#peers tr", lambda rows: rows and 950 < float(rows[0][2].replace(",", "")) < 1050)
         self.assertEqual(["b", "relayed", "0", "2 undelivered messages, 1 unanswered request"], peer[:2] + peer[3:])
-        self.browser.execute_script("responses['/v1/actors'] = () => Array.from({length: 501}, (_, i) => ({name: `n${i}`, member: 'a'}))")
+        self.browser.execute_script("""
+            responses["/v1/actors?after="] = () => ({next: "2", entries: Array.from({length: 500}, (_, i) => ({name: `n${i}`, member: "a"}))});
+            responses["/v1/actors?after=2"] = () => ({next: null, entries: [{name: "last", member: "a"}]});""")
         self.go("cluster")
         self.wait_for_text("#actors-note", "first 500 of 501")
         self.assertEqual(500, len(self.rows("#actors tr")))
@@ -663,6 +665,17 @@ class PageTest(unittest.TestCase):
         node.ask("/v1/state/another", "PUT", b"1")
         self.wait("the new value is shown", "document.querySelectorAll('#state tr').length === 3")
         self.assertEqual("selected", self.browser.execute_script("return getSelection().toString()"))
+
+    def test_loads_the_first_pages_of_a_large_state(self):
+        node = self.start("a")
+        for number in range(20):  # more than a page
+            node.ask(f"/v1/state/large{number}", "PUT", b"x" * 60_000)
+        self.browser.get(node.url + "#shared-state")
+        self.wait("both pages are shown", "document.querySelectorAll('#state tr').length === 20")
+        self.browser.execute_script(CANNED_RESPONSES + """
+            let count = 0;
+            responses["/v1/state?after="] = responses["/v1/state?after=more"] = () => ({next: "more", entries: [{member: "a", key: `k${count++}`, text: ""}]});""")
+        self.wait_for_text("#found", "Only the first 16 entries are loaded")
 
     def test_shows_nothing_of_another_member_when_a_request_fails(self):
         a = self.start("a")

@@ -136,6 +136,25 @@ std::string node::ask(const std::string& method, const std::string& path,
   return std::move(answer.body);
 }
 
+nlohmann::json node::get_entries(const std::string& path, bool may_be_missing) const {
+  constexpr unsigned not_found = 404;
+  const auto prefix = path + "?after=";
+  auto entries = nlohmann::json::array();
+  for (nlohmann::json cursor = ""; !cursor.is_null();) {
+    const auto response = connect().ask("GET", prefix + encode_url(cursor.get<std::string>()));
+    if (may_be_missing && response.status == not_found)
+      break;
+    require(response);
+    auto page = nlohmann::json::parse(response.body);
+    if (page.is_array()) // A node of 0.7.0 has no pages.
+      return page;
+    for (auto& entry : page.at("entries"))
+      entries.push_back(std::move(entry));
+    cursor = page.at("next");
+  }
+  return entries;
+}
+
 void node::require(const reply& answer) const {
   if (answer.status < 300)
     return;

@@ -87,6 +87,10 @@ struct node : connection_options {
   [[nodiscard]] nlohmann::json get(const std::string& path) const {
     return nlohmann::json::parse(ask("GET", path));
   }
+  /// Returns the entries of all pages of a route of the shared state. With `may_be_missing`, the
+  /// status 404 means no entries.
+  [[nodiscard]] nlohmann::json get_entries(const std::string& path,
+                                           bool may_be_missing = false) const;
 };
 
 } // namespace caf_gossip::tools

@@ -117,12 +117,7 @@ void show_events(const node& at, bool goes_on) {
 
 void watch_state(const node& at, const std::string& key) {
   for (json last; std::cout.good(); std::this_thread::sleep_for(200ms)) {
-    const auto answer = at.connect().ask("GET", "/v1/state/" + encode_url(key));
-    auto now = json::array();
-    if (constexpr unsigned nobody_has_it = 404; answer.status != nobody_has_it) {
-      at.require(answer);
-      now = json::parse(answer.body);
-    }
+    auto now = at.get_entries("/v1/state/" + encode_url(key), true);
     if (now == last)
       continue;
     std::cout << (at.as_json ? now.dump() + "\n"
@@ -173,7 +168,7 @@ std::string missing_until(const node& at, const goal& what) {
   try {
     for (const auto& one : at.get("/v1/members"))
       up += one["status"] == "up" ? 1 : 0;
-    self = at.get("/v1/node");
+    self = at.get(what.is_converged && up >= what.members ? "/v1/node?confirm=true" : "/v1/node");
   } catch (const no_answer& not_yet) { // it may have been started just now
     return not_yet.what();
   }

@@ -27,9 +27,9 @@
 #include "actors/cluster/admin/metrics_text.hpp"
 #include "actors/cluster/admin/page.hpp"
 #include "actors/cluster/admin/route_support.hpp"
+#include "actors/cluster/admin/state_listing.hpp"
 #include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/messages/type_ids.hpp"
-#include "actors/cluster/state/state_copy.hpp"
 #include "actors/cluster/threads/worker_canary.hpp"
 #include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/authority.hpp"
@@ -38,6 +38,7 @@
 #include "caf_gossip/member_access.hpp"
 #include "caf_gossip/net/connect_time.hpp"
 #include "caf_gossip/net/text_file.hpp"
+#include "caf_gossip/net/transport.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/views.hpp"
 #include "seam/admin/program_metrics.hpp"
@@ -67,6 +68,9 @@ struct admin_context : admin_sources {
   const std::shared_ptr<std::atomic<std::uint64_t>> token_exposures =
       std::make_shared<std::atomic<std::uint64_t>>(0);
   doctor_window<std::uint64_t> exposure_window = {};
+  /// The count is that of the process, which may have run other nodes before.
+  const std::uint64_t earlier_shortages = net::descriptor_shortages();
+  doctor_window<limit_counters> limit_window = {};
   std::vector<admin_route> routes = {};
 };
 
@@ -173,7 +177,9 @@ http_response member(admin_context& at, const admin_request& what) {
   return json_answer(result);
 }
 
-http_response node(admin_context& at, const admin_request&) {
+http_response node(admin_context& at, const admin_request& request) {
+  if (query_value(request.request.target, "confirm") == "true")
+    at.view->request_confirmations();
   const auto now = at.node.snapshot();
   const auto why_not = readiness_problem(at);
   return json_answer({{"id", now->self.id},
@@ -203,6 +209,10 @@ http_response doctor(admin_context& at, const admin_request& request) {
     findings.push_back(std::move(*shortage));
   for (auto& refusal : at.state->read(refusal_findings))
     findings.push_back(std::move(refusal));
+  const limit_counters limits{at.subscriptions->refused(),
+                              net::descriptor_shortages() - at.earlier_shortages};
+  for (auto& limit : limit_findings(limits, at.limit_window.baseline_for(limits, is_poll)))
+    findings.push_back(std::move(limit));
   if (const std::uint64_t exposures = *at.token_exposures;
       exposures > at.exposure_window.baseline_for(exposures, is_poll))
     findings.push_back({"a client has sent the admin token over the network without TLS",
@@ -222,7 +232,7 @@ http_response doctor(admin_context& at, const admin_request& request) {
 }
 
 http_response ping(admin_context& at, const admin_request& what) {
-  constexpr std::chrono::milliseconds limit{300}; // others wait meanwhile
+  constexpr std::chrono::milliseconds limit{300};
   const auto now = at.node.snapshot();
   for (const auto& member : now->members)
     if (member.rec.id == what.name) {
@@ -239,13 +249,17 @@ http_response ping(admin_context& at, const admin_request& what) {
 
 // -- state ----------------------------------------------------------------------------------------
 
-http_response state(admin_context& at, const admin_request&) {
-  return json_answer(entries(at, copy_entries(*at.state, {.key = "", .is_prefix = true})));
-}
-
-http_response get_state(admin_context& at, const admin_request& what) {
-  const auto all = entries(at, copy_entries(*at.state, {what.name}));
-  return all.empty() ? problem(404, "no member has the key '" + what.name + "'") : json_answer(all);
+/// Without a name it lists all keys.
+http_response get_state(admin_context& at, const admin_request& request) {
+  const auto& key = request.name;
+  const auto listing =
+      read_listing(*at.state, {.key = key, .is_prefix = key.empty()}, request.request);
+  if (!listing)
+    return error_response(listing.error());
+  auto rows = entries(at, listing->entries);
+  if (rows.empty() && !key.empty() && listing->after.value_or("").empty())
+    return problem(404, "no member has the key '" + key + "'");
+  return listing_response(*listing, std::move(rows));
 }
 
 http_response set_state(admin_context& at, const admin_request& what) {
@@ -448,8 +462,8 @@ http_response description(admin_context& at, const admin_request&) {
 }
 
 http_response metrics(admin_context& at, const admin_request&) {
-  const process_counters more{at.counter->uncounted(), at.server->refused(),
-                              at.canary->are_workers_stuck()};
+  const process_counters more{at.counter->uncounted(), at.subscriptions->refused(),
+                              at.server->refused(), at.canary->are_workers_stuck()};
   return {200, "text/plain; version=0.0.4",
           metrics_text(at.node, more, at.extensions) + at.durations->text()
               + compat::program_metrics_text(at.system)};
@@ -478,8 +492,9 @@ std::vector<admin_route> cluster_routes(admin_context& at) {
       {"GET", "/v1/members/", "id", with(answers::member), "show a member and its history"},
       {"GET", "/v1/node", "", with(answers::node), "show this node"},
       {"GET", "/v1/doctor", "", with(answers::doctor), "diagnose problems and suggest fixes"},
-      {"GET", "/v1/ping/", "id", with(answers::ping), "measure the connection time to a member"},
-      {"GET", "/v1/state", "", with(answers::state), "list the shared state of all members"},
+      {"GET", "/v1/ping/", "id", with(answers::ping), "measure the connection time to a member",
+       route_kind::slow_read},
+      {"GET", "/v1/state", "", with(answers::get_state), "list the shared state of all members"},
       {"GET", "/v1/state/", "key", with(answers::get_state), "get a key from all members"},
       {"PUT", "/v1/state/", "key", with(answers::set_state), "set a key on this node"},
       {"DELETE", "/v1/state/", "key", with(answers::remove_state), "remove a key from this node"},
@@ -505,7 +520,8 @@ std::vector<admin_route> cluster_routes(admin_context& at) {
       {"PUT", "/v1/config/", "setting", with(answers::change_setting),
        "change a setting at run time"},
       {"GET", "/v1/openapi.json", "", with(answers::description), "get this OpenAPI description"},
-      {"GET", "/metrics", "", with(answers::metrics), "get the Prometheus metrics"},
+      {"GET", "/metrics", "", with(answers::metrics), "get the Prometheus metrics",
+       route_kind::metrics},
       {"GET", "/health/live", "", with(answers::live), "liveness probe", route_kind::health_check},
       {"GET", "/health/ready", "", with(answers::ready),
        "readiness probe, with the reason if not ready", route_kind::health_check},
@@ -655,7 +671,8 @@ open_admin_endpoint(caf::actor_system& sys, const config& cfg, const admin_sourc
   const auto is = [&](route_kind kind) { return std::bind_front(has_kind, std::cref(*at), kind); };
   auto server = std::make_unique<net::http_server>(
       [at](const net::http_request& what) { return answer_if_allowed(*at, what); },
-      net::http_limits{}, is(route_kind::health_check), is(route_kind::slow_read));
+      net::http_limits{}, is(route_kind::health_check), is(route_kind::slow_read),
+      is(route_kind::metrics));
   at->server = server.get();
   auto bound = server->start(cfg.admin_address, certificate);
   if (!bound)

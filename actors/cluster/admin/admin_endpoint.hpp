@@ -8,6 +8,7 @@
 #include <caf/actor.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include "actors/cluster/events/subscription_quota.hpp"
 #include "actors/cluster/extension/extension.hpp"
 #include "actors/cluster/membership/shared_view.hpp"
 #include "actors/cluster/state/actor_counter.hpp"
@@ -38,6 +39,7 @@ struct admin_endpoint {
 struct admin_sources {
   std::shared_ptr<shared_gossiper> state;
   std::shared_ptr<actor_counter> counter;
+  std::shared_ptr<const subscription_quota> subscriptions;
   std::shared_ptr<const shared_view> view;
   std::shared_ptr<const supervisor> supervision;
   /// They must outlive the server.

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
+#include <functional>
 #include <map>
 #include <numeric>
 #include <utility>
@@ -108,13 +109,15 @@ std::uint64_t unreadable(const net::transport_stats& counted) {
                          std::uint64_t{0});
 }
 
+void check_increase(findings& to, std::uint64_t count, std::uint64_t old, const std::string& what,
+                    const std::string& advice) {
+  if (count > old)
+    to.push_back({std::to_string(count - old) + " " + what + " since the last check", advice});
+}
+
 void check_network(const net::transport_stats& now, const net::transport_stats& before,
                    findings& to) {
-  const auto check = [&](std::uint64_t count, std::uint64_t old, const std::string& what,
-                         const std::string& advice) {
-    if (count > old)
-      to.push_back({std::to_string(count - old) + " " + what + " since the last check", advice});
-  };
+  const auto check = std::bind_front(check_increase, std::ref(to));
   check(now.wrong_key, before.wrong_key, "messages used an unknown key",
         "a node has outdated keys, or an unauthenticated peer is connecting; see "
         "docs/operate/security.md");
@@ -228,6 +231,17 @@ std::vector<finding> refusal_findings(const gossiper& core) {
     result.push_back({"this node's shared state exceeds the limits of " + printable(peers.front())
                           + and_more(peers.size()),
                       "run `gossipctl doctor` on that member to see the setting, or publish less"});
+  return result;
+}
+
+std::vector<finding> limit_findings(const limit_counters& now, const limit_counters& before) {
+  findings result;
+  check_increase(result, now.subscriptions_refused, before.subscriptions_refused,
+                 "state subscriptions were refused at their limit",
+                 "subscribe to a prefix instead of many keys, or end unused subscriptions");
+  check_increase(result, now.descriptor_shortages, before.descriptor_shortages,
+                 "attempts to open a connection found no free file descriptor",
+                 "raise the limit of open files (ulimit -n, LimitNOFILE=), or look for a leak");
   return result;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -37,6 +38,15 @@ class gossiper;
 
 /// Reports the entries that this node has refused, and the peers that refuse its own.
 [[nodiscard]] std::vector<finding> refusal_findings(const gossiper& core);
+
+/// Counts the calls that have failed at a limit.
+struct limit_counters {
+  std::uint64_t subscriptions_refused = 0;
+  std::uint64_t descriptor_shortages = 0;
+};
+
+[[nodiscard]] std::vector<finding> limit_findings(const limit_counters& now,
+                                                  const limit_counters& before);
 
 /// Reports the members that respond to probes only over TCP.
 [[nodiscard]] std::optional<finding> datagram_finding(const std::vector<node_id>& members);

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "actors/cluster/admin/metric_writer.hpp"
+#include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
 
@@ -64,6 +65,8 @@ std::string metrics_text(const member_access& node, const process_counters& more
     metric_writer{result, "network", cluster_gauges}.write_fields(*network);
   metric_writer{result, "actors"}.write("uncounted", more.actors_uncounted);
   metric_writer{result, "state"}.write("undecodable", node.undecodable());
+  metric_writer{result, "state"}.write("subscriptions_refused", more.subscriptions_refused);
+  metric_writer{result, "network"}.write("descriptor_shortages", net::descriptor_shortages());
   metric_writer{result, "admin"}.write("refused", more.admin_refused);
   for (const auto& layer : extensions)
     layer->write_metrics(result);

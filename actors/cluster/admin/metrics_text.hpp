@@ -19,6 +19,7 @@ namespace caf_gossip {
 /// What is counted beside the node.
 struct process_counters {
   std::uint64_t actors_uncounted = 0;
+  std::uint64_t subscriptions_refused = 0;
   std::uint64_t admin_refused = 0;
   bool are_workers_stuck = false;
 };

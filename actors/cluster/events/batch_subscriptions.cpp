@@ -7,26 +7,18 @@
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
 
-#include "actors/cluster/events/state_subscriptions.hpp"
 #include "actors/cluster/messages/type_ids.hpp"
 #include "seam/messages.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
 
-expected<void> batch_subscriptions::add(const caf::strong_actor_ptr& subscriber,
-                                        const std::string& key, bool is_prefix) {
-  if (auto valid = check_subscribed_key(key, is_prefix); !valid)
-    return valid;
-  if (std::ranges::any_of(all_, [&](const subscription& known) {
+void batch_subscriptions::add(const caf::strong_actor_ptr& subscriber, const std::string& key,
+                              bool is_prefix) {
+  if (std::ranges::none_of(all_, [&](const subscription& known) {
         return known.subscriber == subscriber && known.feed.is_for(key, is_prefix);
       }))
-    return {};
-  if (all_.size() >= subscriptions_max)
-    return fail(errc::limit_reached, "the limit of " + std::to_string(subscriptions_max)
-                                         + " subscriptions to batches is reached");
-  all_.push_back({subscriber, {key, is_prefix}});
-  return {};
+    all_.push_back({subscriber, {key, is_prefix}});
 }
 
 void batch_subscriptions::remove(const caf::actor_addr& subscriber) {

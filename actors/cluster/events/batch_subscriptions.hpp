@@ -19,15 +19,11 @@ namespace caf_gossip {
 
 class batch_subscriptions {
 public:
-  /// Each subscription may hold `batch_feed::default_held_bytes_max`.
-  static constexpr std::size_t subscriptions_max = 256;
   /// Of one subscription, in its subscriber's mailbox.
   static constexpr std::size_t unread_batches_max = 8;
 
-  /// An identical subscription changes nothing. Errors: limit_reached, and those of
-  /// `check_subscribed_key`.
-  expected<void> add(const caf::strong_actor_ptr& subscriber, const std::string& key,
-                     bool is_prefix);
+  /// An identical subscription changes nothing. The caller holds a slot of `subscription_quota`.
+  void add(const caf::strong_actor_ptr& subscriber, const std::string& key, bool is_prefix);
   /// Removes all subscriptions of an actor.
   void remove(const caf::actor_addr& subscriber);
   void remove(const caf::actor_addr& subscriber, const std::string& key, bool is_prefix);

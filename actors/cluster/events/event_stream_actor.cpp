@@ -42,10 +42,12 @@ bool is_kept(const cluster_event& event) {
 
 event_stream_actor::event_stream_actor(caf::actor_config& cfg, compat::event_group events,
                                        std::shared_ptr<shared_gossiper> state,
-                                       std::shared_ptr<actor_thread> thread)
+                                       std::shared_ptr<actor_thread> thread,
+                                       std::shared_ptr<subscription_quota> quota)
     : apart(cfg, std::move(thread)),
       events_(std::move(events)),
       state_(std::move(state)),
+      quota_(std::move(quota)),
       clock_(wall_clock(clock().now())) {
   // A subscriber that is gone needs no events; its place in the group would keep it in memory.
   compat::set_down_handler(*this, [this](caf::scheduled_actor*, caf::down_msg& msg) {
@@ -82,14 +84,17 @@ event_stream_actor::behavior_type event_stream_actor::make_behavior() {
           remove_events(caf::actor_cast<caf::actor_addr>(what.subscriber));
       },
       [this](const replay_events& what) { return replay(what.after, what.subscriber); },
-      [this](const subscribe_state& what) { return add(what, nullptr); },
-      [this](const subscribe_batches& request) { return add(request); },
+      [this](const subscribe_state& what) { return admit(what, false); },
+      [this](const subscribe_batches& request) {
+        return admit({request.subscriber, request.key, request.is_prefix, start_with::live}, true);
+      },
       [this](const unsubscribe_state& what) {
         if (what.subscriber)
           remove_state(caf::actor_cast<caf::actor_addr>(what.subscriber));
       },
       [this](const unsubscribe_key& request) {
         const auto address = caf::actor_cast<caf::actor_addr>(request.subscriber);
+        quota_->release({address, request.key, request.is_prefix});
         state_subscriptions_.remove(address, request.key, request.is_prefix);
         batch_subscriptions_.remove(address, request.key, request.is_prefix);
         release(address);
@@ -99,9 +104,15 @@ event_stream_actor::behavior_type event_stream_actor::make_behavior() {
                                          [](auto& one) { return one.second.which.bits != 0; });
         return event_stats{sequence_, kept_.size(), static_cast<std::uint64_t>(count),
                            state_subscriptions_.size() + batch_subscriptions_.size(),
-                           subscriptions_refused_};
+                           invalid_subscriptions_ + quota_->refused()};
       },
-      [this](const subscribe_decoded_state& what) { (void)add(what.what, what.decode); },
+      [this](const reserved_subscription& reserved) {
+        quota_->on_reserved(reserved.ticket);
+        if (reserved.is_batched)
+          add_batches(reserved.request);
+        else
+          add_state(reserved.request, reserved.decode);
+      },
       [this](const dismiss_subscribers& what) { dismiss_all(what.except); },
       [this](const loop_tick&) { poll_backlogs(); },
       [this](const outcome_ready&) { send_batches(); },
@@ -248,21 +259,25 @@ void event_stream_actor::release(const caf::actor_addr& who) {
 
 // -- state ----------------------------------------------------------------------------------------
 
-caf::result<void> event_stream_actor::add(const subscribe_state& what, update_decoder decode) {
-  if (!what.subscriber)
+caf::result<void> event_stream_actor::admit(const subscribe_state& request, bool is_batched) {
+  if (!request.subscriber)
     return {};
-  if (auto added = add_state(what, decode); !added) {
-    ++subscriptions_refused_;
-    return to_caf(added.error());
+  if (auto valid = check_subscription(request.key, request.is_prefix, request.first); !valid) {
+    ++invalid_subscriptions_;
+    return to_caf(valid.error());
   }
+  if (auto acquired = quota_->acquire(
+          {request.subscriber->address(), request.key, request.is_prefix, nullptr, is_batched});
+      !acquired)
+    return to_caf(acquired.error());
+  if (is_batched)
+    add_batches(request);
+  else
+    add_state(request, nullptr);
   return {};
 }
 
-expected<void> event_stream_actor::add_state(const subscribe_state& what, update_decoder decode) {
-  if (what.first == start_with::replay)
-    return fail(
-        errc::invalid_argument,
-        "state updates cannot be replayed; expected start_with::live or start_with::snapshot");
+void event_stream_actor::add_state(const subscribe_state& what, update_decoder decode) {
   const auto who = caf::actor_cast<caf::actor_addr>(what.subscriber);
   std::uint64_t since = 0;
   std::vector<gossip_update> stored;
@@ -278,34 +293,24 @@ expected<void> event_stream_actor::add_state(const subscribe_state& what, update
     // This node's own writes are not told later either.
     std::erase_if(stored, [&](const auto& update) { return update.member_id == self_id; });
   }
-  const auto added = state_subscriptions_.add(who, what.key, what.is_prefix, since, decode);
-  if (!added)
-    return tl::unexpected<error>{added.error()};
+  const bool is_new = state_subscriptions_.add(who, what.key, what.is_prefix, since, decode);
   auto& receiver = hold(what.subscriber);
   receiver.follows_state = true;
-  if (*added)
+  if (is_new)
     for (auto& update : stored) {
       update.stamp = last_stamp();
       deliver(receiver, update, decode);
     }
   subscribed(receiver);
-  return {};
 }
 
-caf::result<void> event_stream_actor::add(const subscribe_batches& request) {
-  if (!request.subscriber)
-    return {};
-  if (auto added = batch_subscriptions_.add(request.subscriber, request.key, request.is_prefix);
-      !added) {
-    ++subscriptions_refused_;
-    return to_caf(added.error());
-  }
+void event_stream_actor::add_batches(const subscribe_state& request) {
+  batch_subscriptions_.add(request.subscriber, request.key, request.is_prefix);
   auto& receiver = hold(request.subscriber);
   receiver.follows_state = true;
   *is_recording_ = true;
   send_batches();
   subscribed(receiver);
-  return {};
 }
 
 void event_stream_actor::send_batches() {
@@ -389,6 +394,7 @@ void event_stream_actor::pass_on(const shutdown& what) const {
 }
 
 void event_stream_actor::remove_state(const caf::actor_addr& who) {
+  quota_->release({who});
   state_subscriptions_.remove(who);
   batch_subscriptions_.remove(who);
   release(who);

@@ -21,6 +21,7 @@
 #include "actors/cluster/events/batch_subscriptions.hpp"
 #include "actors/cluster/events/member_subscriptions.hpp"
 #include "actors/cluster/events/state_subscriptions.hpp"
+#include "actors/cluster/events/subscription_quota.hpp"
 #include "actors/cluster/events/update_backlog.hpp"
 #include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/state/shared_gossiper.hpp"
@@ -34,7 +35,7 @@ inline constexpr std::size_t events_kept_max = 256;
 
 /// The handle of users, and what the actors of this library publish.
 using event_stream_actor_handle = event_stream_handle::extend<
-    compat::signature<publish_events>, compat::signature<subscribe_decoded_state>,
+    compat::signature<publish_events>, compat::signature<reserved_subscription>,
     compat::signature<directory_call>, compat::signature<dismiss_subscribers>,
     compat::signature<unsubscribe_key>, compat::signature<loop_tick>,
     compat::signature<outcome_ready>>;
@@ -42,9 +43,11 @@ using event_stream_actor_handle = event_stream_handle::extend<
 class event_stream_actor : public apart<event_stream_actor_handle::base> {
 public:
   /// `state` is read for snapshots of state; without it they are empty.
-  event_stream_actor(caf::actor_config& cfg, compat::event_group events,
-                     std::shared_ptr<shared_gossiper> state = nullptr,
-                     std::shared_ptr<actor_thread> thread = nullptr);
+  event_stream_actor(
+      caf::actor_config& cfg, compat::event_group events,
+      std::shared_ptr<shared_gossiper> state = nullptr,
+      std::shared_ptr<actor_thread> thread = nullptr,
+      std::shared_ptr<subscription_quota> quota = std::make_shared<subscription_quota>());
 
   void on_exit() override;
 
@@ -58,9 +61,10 @@ private:
                        const event_selection& which = {}) const;
   void snapshot(const caf::strong_actor_ptr& to) const;
   std::uint64_t add(const subscribe_events& what);
-  caf::result<void> add(const subscribe_state& what, update_decoder decode);
-  expected<void> add_state(const subscribe_state& what, update_decoder decode);
-  caf::result<void> add(const subscribe_batches& request);
+  /// Checks and adds a subscription that a user has sent as a message.
+  caf::result<void> admit(const subscribe_state& request, bool is_batched);
+  void add_state(const subscribe_state& what, update_decoder decode);
+  void add_batches(const subscribe_state& request);
   void send_batches();
   void pass_on(const gossip_update& what);
   void pass_on(const shutdown& what) const;
@@ -109,6 +113,7 @@ private:
 
   compat::event_group events_;
   std::shared_ptr<shared_gossiper> state_;
+  std::shared_ptr<subscription_quota> quota_;
   unix_clock clock_;
   std::deque<kept_event> kept_;
   topology_updated last_topology_;
@@ -122,7 +127,7 @@ private:
   /// Sends `outcome_ready` when the store has changed while it records.
   std::shared_ptr<wake_up> store_changed_;
   member_subscriptions member_subscriptions_;
-  std::uint64_t subscriptions_refused_ = 0;
+  std::uint64_t invalid_subscriptions_ = 0;
   bool is_dismissed_ = false;
   /// A `loop_tick` is scheduled.
   bool is_polling_ = false;

@@ -7,25 +7,23 @@
 
 namespace caf_gossip {
 
-expected<void> check_subscribed_key(const std::string& key, bool is_prefix) {
+expected<void> check_subscription(const std::string& key, bool is_prefix, start_with first) {
+  if (first == start_with::replay)
+    return fail(
+        errc::invalid_argument,
+        "state updates cannot be replayed; expected start_with::live or start_with::snapshot");
   if ((is_prefix && key.empty()) || is_reserved_key(key) || key == actors_key)
     return {};
   return check_key(key);
 }
 
-expected<bool> state_subscriptions::add(const caf::actor_addr& who, const std::string& key,
-                                        bool is_prefix, std::uint64_t since,
-                                        update_decoder decode) {
-  if (auto valid = check_subscribed_key(key, is_prefix); !valid)
-    return tl::unexpected<error>{valid.error()};
+bool state_subscriptions::add(const caf::actor_addr& who, const std::string& key, bool is_prefix,
+                              std::uint64_t since, update_decoder decode) {
   auto& others = is_prefix ? by_prefix_ : by_key_;
   const auto [first, last] = others.equal_range(key);
   const receiver whom{who, decode};
   if (std::any_of(first, last, [&](const auto& known) { return known.second.whom == whom; }))
     return false;
-  if (size() >= subscriptions_max)
-    return fail(errc::limit_reached, "the limit of " + std::to_string(subscriptions_max)
-                                         + " state subscriptions is reached");
   others.emplace(key, subscription{whom, since});
   return true;
 }

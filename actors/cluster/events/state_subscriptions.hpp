@@ -10,24 +10,23 @@
 #include <caf/actor_addr.hpp>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/start_with.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
 
-/// Errors: invalid_argument for a key that no member can have. An empty prefix means all keys.
-[[nodiscard]] expected<void> check_subscribed_key(const std::string& key, bool is_prefix);
+/// Errors: invalid_argument for a replay or a key that no member can have. An empty prefix means
+/// all keys.
+[[nodiscard]] expected<void> check_subscription(const std::string& key, bool is_prefix,
+                                                start_with first);
 
 class state_subscriptions {
 public:
-  /// All subscribers together.
-  static constexpr std::size_t subscriptions_max = 4096;
-
   /// Changes above the revision `since` concern this subscriber. Returns false when there is an
-  /// identical subscription already. Errors: limit_reached, and those of `check_subscribed_key`;
-  /// nothing has changed then.
-  expected<bool> add(const caf::actor_addr& who, const std::string& key, bool is_prefix,
-                     std::uint64_t since, update_decoder decode = nullptr);
+  /// identical subscription already. The caller holds a slot of `subscription_quota`.
+  bool add(const caf::actor_addr& who, const std::string& key, bool is_prefix, std::uint64_t since,
+           update_decoder decode = nullptr);
   /// Removes all of a subscriber. Returns whether there were any.
   bool remove(const caf::actor_addr& who);
   void remove(const caf::actor_addr& subscriber, const std::string& key, bool is_prefix);

@@ -21,6 +21,8 @@ enum class route_kind : std::uint8_t {
   serial,
   /// Waits for other hosts or a store. Runs concurrently with all other routes.
   slow_read,
+  /// Has a thread of its own, so that no other route delays a scrape.
+  metrics,
   /// Tells whether this process lives, or whether it should get work. Everybody may know that, but
   /// not why. Never waits, and runs concurrently with all other routes.
   health_check,

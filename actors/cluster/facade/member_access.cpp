@@ -155,12 +155,17 @@ expected<void> member_access::await_converged(detail::any_duration limit) const 
   if (auto loaded = require_module(); !loaded)
     return loaded;
   const auto deadline = deadline_after(limit);
-  const auto both = [this] {
-    const auto state = state_holders();
-    return is_confirmed(*snapshot()) && state.holders == state.peers;
+  const auto& view = *owner()->view();
+  const auto check_view = [&view](const membership_snapshot& now) {
+    if (!is_confirmed(now))
+      view.request_confirmations();
+    return is_confirmed(now);
   };
-  if (owner()->view()->wait(is_confirmed, limit)
-      && shared()->wait_until(both, time_until(deadline)))
+  const auto both = [&] {
+    const auto state = state_holders();
+    return check_view(*snapshot()) && state.holders == state.peers;
+  };
+  if (view.wait(check_view, limit) && shared()->wait_until(both, time_until(deadline)))
     return {};
   return tl::unexpected<error>{why_not_converged(limit)};
 }

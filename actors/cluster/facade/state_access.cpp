@@ -208,48 +208,61 @@ expected<caf_gossip::actor_statistics> state_access::actor_statistics() const {
   });
 }
 
+namespace {
+
+expected<void> reserve_and_subscribe(cluster_module& owner, reserved_subscription message) {
+  const auto& request = message.request;
+  if (auto valid = check_subscription(request.key, request.is_prefix, request.first);
+      !valid || !request.subscriber)
+    return valid;
+  return owner.subscriptions()->reserve({request.subscriber->address(), request.key,
+                                         request.is_prefix, message.decode, message.is_batched},
+                                        [&](std::uint64_t ticket) {
+                                          message.ticket = ticket;
+                                          compat::tell(owner.event_stream(), std::move(message));
+                                        });
+}
+
+template <class Message>
+void cancel_and_unsubscribe(cluster_module* owner, const Message& message) {
+  if (owner == nullptr || !message.subscriber)
+    return;
+  subscription_quota::selection ended{message.subscriber->address()};
+  if constexpr (std::is_same_v<Message, unsubscribe_key>)
+    ended = {ended.subscriber, message.key, message.is_prefix};
+  owner->subscriptions()->cancel(ended, [&] { compat::tell(owner->event_stream(), message); });
+}
+
+} // namespace
+
 expected<void> state_access::subscribe_to(const any_actor& who, std::string key, bool is_prefix,
                                           start_with first, update_decoder decoder) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
-  if (first == start_with::replay)
-    return fail(
-        errc::invalid_argument,
-        "state updates cannot be replayed; expected start_with::live or start_with::snapshot");
-  caf_gossip::subscribe_state what{who.get(), std::move(key), is_prefix, first};
-  if (decoder == nullptr)
-    compat::tell(module_->event_stream(), std::move(what));
-  else
-    compat::tell(module_->event_stream(), subscribe_decoded_state{std::move(what), decoder});
-  return {};
+  return reserve_and_subscribe(*module_, {{who.get(), std::move(key), is_prefix, first}, decoder});
 }
 
 expected<void> state_access::subscribe_to_batches(const any_actor& subscriber, std::string key,
                                                   bool is_prefix) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
-  if (auto valid = check_subscribed_key(key, is_prefix); !valid)
-    return valid;
-  compat::tell(module_->event_stream(),
-               subscribe_batches{subscriber.get(), std::move(key), is_prefix});
-  return {};
+  return reserve_and_subscribe(
+      *module_, {.request = {subscriber.get(), std::move(key), is_prefix, start_with::live},
+                 .is_batched = true});
 }
 
 void state_access::unsubscribe_state(const any_actor& who) const {
-  if (module_ != nullptr)
-    compat::tell(module_->event_stream(), caf_gossip::unsubscribe_state{who.get()});
+  cancel_and_unsubscribe(module_, caf_gossip::unsubscribe_state{who.get()});
 }
 
 void state_access::unsubscribe_key(const any_actor& subscriber, std::string key) const {
-  if (module_ != nullptr)
-    compat::tell(module_->event_stream(),
-                 caf_gossip::unsubscribe_key{subscriber.get(), std::move(key), false});
+  cancel_and_unsubscribe(module_,
+                         caf_gossip::unsubscribe_key{subscriber.get(), std::move(key), false});
 }
 
 void state_access::unsubscribe_prefix(const any_actor& subscriber, std::string prefix) const {
-  if (module_ != nullptr)
-    compat::tell(module_->event_stream(),
-                 caf_gossip::unsubscribe_key{subscriber.get(), std::move(prefix), true});
+  cancel_and_unsubscribe(module_,
+                         caf_gossip::unsubscribe_key{subscriber.get(), std::move(prefix), true});
 }
 
 // -- the keys of the library ----------------------------------------------------------------------

@@ -8,6 +8,7 @@
 #include "actors/cluster/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/membership/node/member_registry.hpp"
+#include "caf_gossip/net/transport.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -18,7 +19,8 @@ membership_coordinator_actor::membership_coordinator_actor(caf::actor_config& cf
       context_(std::move(context)),
       clock_(context_.state->clock()),
       core_(context_.state->node().membership()),
-      driver_(context_.state->node(), *context_.network) {
+      driver_(context_.state->node(), *context_.network),
+      reported_shortages_(net::descriptor_shortages()) {
   if (context_.voters)
     core_.persist_voters(context_.voters->last);
   if (context_.has_actors)
@@ -40,6 +42,9 @@ caf::result<void> membership_coordinator_actor::drive(Input&& input) {
   const auto now = clock().now();
   expected<void> answer;
   core_.set_host_clock(wall_clock(now));
+  if (context_.view->take_confirmation_request())
+    core_.request_confirmations();
+  report_descriptor_shortage(now);
   (void)driver_.step(now, [&](membership_coordinator& core) { answer = input(core, now); });
   wake_at(context_.state->node().next_deadline(planes::membership), core_tick{});
   if (!answer)
@@ -49,6 +54,20 @@ caf::result<void> membership_coordinator_actor::drive(Input&& input) {
 
 void membership_coordinator_actor::drive() {
   (void)drive([](membership_coordinator&, time_point) { return expected<void>{}; });
+}
+
+/// Without descriptors the admin endpoint is unreachable, so only the log can name the cause.
+void membership_coordinator_actor::report_descriptor_shortage(time_point now) {
+  const auto shortages = net::descriptor_shortages();
+  if (shortages == reported_shortages_ || !shortage_reports_.allow(now))
+    return;
+  reported_shortages_ = shortages;
+  gossip_input_refused event{
+      {},
+      {},
+      "connections",
+      "no file descriptor is free; raise the limit of open files (ulimit -n, LimitNOFILE=)"};
+  compat::send(this, context_.events, publish_events{{std::move(event)}});
 }
 
 void membership_coordinator_actor::drive_after(void (membership_coordinator::*input)(time_point)) {

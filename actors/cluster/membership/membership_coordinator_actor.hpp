@@ -2,6 +2,7 @@
 /// publishes events, and arms one timer.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -18,6 +19,7 @@
 #include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/cluster/threads/actor_thread.hpp"
+#include "caf_gossip/base/rate_limit.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/net/driver.hpp"
@@ -71,6 +73,7 @@ private:
   caf::result<void> drive(Input&& input);
   void drive();
   void drive_after(void (membership_coordinator::*input)(time_point));
+  void report_descriptor_shortage(time_point now);
   void carry_out(node_outcome what);
   void save_voters(detail::saved_voters voters);
   void write_unsaved_voters();
@@ -86,6 +89,9 @@ private:
   unix_clock clock_;
   membership_coordinator& core_;
   net::driver driver_;
+  std::uint64_t reported_shortages_;
+  /// A listener retries twenty times a second.
+  rate_limit shortage_reports_{1, std::chrono::minutes{1}};
   std::vector<caf::typed_response_promise<leave_finished>> leavers_;
   /// One write is in flight at a time, and only the newest voters wait for it.
   std::optional<detail::saved_voters> unsaved_voters_;

@@ -15,11 +15,12 @@ void shared_view::update(membership_snapshot now, const std::vector<member_view>
       return;
     for (const auto& member : changed)
       members_.apply(member);
-    labels_revision_ += changed.size();
     if (now.mode == node_mode::stopped)
       members_.clear();
-    if (!changed.empty() || now.mode == node_mode::stopped)
+    if (!changed.empty() || now.mode == node_mode::stopped) {
+      ++labels_revision_;
       owners_.reset();
+    }
     summary_ = std::move(now);
     snapshot_.reset();
   }

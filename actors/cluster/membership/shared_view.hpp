@@ -54,6 +54,9 @@ public:
   /// about. A topology that contradicts itself becomes a `topology_apply_failed`.
   void learn(membership_event& what);
 
+  /// Returns whether `request_confirmations` was called since the last call.
+  [[nodiscard]] bool take_confirmation_request() { return wants_confirmations_.exchange(false); }
+
   // -- for everybody ----------------------------------------------------------------------------
 
   /// Returns the snapshot without its members.
@@ -91,6 +94,10 @@ public:
   /// Returns the applied topology.
   [[nodiscard]] topology applied() const;
 
+  /// As in `membership_coordinator`, from its next step on. Takes no lock, so a caller can repeat
+  /// it whenever it finds the phase unconfirmed, also within `wait`.
+  void request_confirmations() const { wants_confirmations_ = true; }
+
   /// Waits until a topology is applied, or the node is no longer joined.
   void wait_for_topology(std::chrono::milliseconds limit) const;
 
@@ -105,6 +112,7 @@ private:
   membership_snapshot summary_;
   detail::member_roster members_{lost_members::remembered_max};
   std::atomic<std::uint64_t> labels_revision_ = 0;
+  mutable std::atomic<bool> wants_confirmations_ = false;
   std::vector<node_id> stream_only_members_;
   /// Null after a change, until somebody reads it.
   mutable snapshot_ptr snapshot_;

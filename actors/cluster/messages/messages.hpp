@@ -135,10 +135,13 @@ struct publish_events {
   std::vector<member_view> members{};
 };
 
-/// Local only: the subscriber gets what `decode` makes of the updates.
-struct subscribe_decoded_state {
-  subscribe_state what;
+/// Local only: a subscription that the facade has checked, and reserved in `subscription_quota`.
+struct reserved_subscription {
+  subscribe_state request;
+  /// If set, the subscriber gets what it makes of the updates.
   update_decoder decode = nullptr;
+  bool is_batched = false;
+  std::uint64_t ticket = 0;
 };
 
 /// The program ends: every subscriber gets a `shutdown`, unless it has had one since it subscribed,

@@ -228,7 +228,8 @@ void cluster_module::start() {
   if (!is_deterministic(system_))
     for (auto* thread : {&node_thread_, &events_thread_, &service_thread_})
       *thread = std::make_shared<actor_thread>(system_);
-  stream_ = system_.spawn<event_stream_actor, caf::hidden>(events_, state_, events_thread_);
+  stream_ = system_.spawn<event_stream_actor, caf::hidden>(events_, state_, events_thread_,
+                                                           subscriptions_);
   if (!settings_) {
     report(settings_.error());
     return;
@@ -332,7 +333,8 @@ void cluster_module::supervise_core_actors() {
 
 void cluster_module::open_admin(const config& cfg) {
   admin_ = open_admin_endpoint(
-      system_, cfg, {state_, counter_, view_, supervisor_, extensions_, has_full_library_},
+      system_, cfg,
+      {state_, counter_, subscriptions_, view_, supervisor_, extensions_, has_full_library_},
       admin_certificate_, service_thread_);
   if (!admin_ && cfg.log_file.empty())
     std::cerr << "caf_gossip: running without the admin endpoint: " << admin_.error().text << '\n';

@@ -110,6 +110,9 @@ public:
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<shared_gossiper>& state() const { return state_; }
   [[nodiscard]] const std::shared_ptr<actor_counter>& counter() const { return counter_; }
+  [[nodiscard]] const std::shared_ptr<subscription_quota>& subscriptions() const {
+    return subscriptions_;
+  }
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<consensus_registry>& consensus() const { return consensus_; }
   /// Its address is empty if the settings want none. Errors: why it could not be opened.
@@ -193,6 +196,7 @@ private:
   std::shared_ptr<net::node_keys> keys_;
   std::shared_ptr<shared_view> view_;
   std::shared_ptr<actor_counter> counter_;
+  const std::shared_ptr<subscription_quota> subscriptions_ = std::make_shared<subscription_quota>();
   std::shared_ptr<shared_gossiper> state_;
   std::shared_ptr<consensus_registry> consensus_;
   compat::event_group events_;

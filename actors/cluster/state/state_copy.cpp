@@ -21,17 +21,25 @@ expected<Copy> if_still_running(const shared_gossiper& state, Copy copy) {
 
 } // namespace
 
-void visit_entries(const shared_gossiper& state, const entry_query& query,
-                   const std::function<void(gossip_update&)>& visit) {
-  for (entry_name after;; std::this_thread::sleep_for(pause_between_pages)) {
+std::optional<entry_name>
+visit_pages(const shared_gossiper& state, const entry_query& query, entry_name after,
+            const std::function<bool(std::vector<gossip_update>&)>& visit) {
+  for (;; std::this_thread::sleep_for(pause_between_pages)) {
     auto page =
         state.read([&](const gossiper& core) { return core.store().read_page(query, after); });
-    for (auto& entry : page.entries)
-      visit(entry);
-    if (!page.end)
-      return;
+    if (!visit(page.entries) || !page.end)
+      return std::move(page.end);
     after = std::move(*page.end);
   }
+}
+
+void visit_entries(const shared_gossiper& state, const entry_query& query,
+                   const std::function<void(gossip_update&)>& visit) {
+  visit_pages(state, query, {}, [&](std::vector<gossip_update>& entries) {
+    for (auto& entry : entries)
+      visit(entry);
+    return true;
+  });
 }
 
 std::vector<gossip_update> copy_entries(const shared_gossiper& state, const entry_query& query) {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +14,12 @@
 #include "actors/cluster/state/shared_gossiper.hpp"
 
 namespace caf_gossip {
+
+/// Calls `visit` outside the lock with each page behind `after`, until it returns false. Returns
+/// where the next page begins; nothing after the last page.
+std::optional<entry_name>
+visit_pages(const shared_gossiper& state, const entry_query& query, entry_name after,
+            const std::function<bool(std::vector<gossip_update>&)>& visit);
 
 /// Calls `visit` outside the lock, by owner and key.
 void visit_entries(const shared_gossiper& state, const entry_query& query,

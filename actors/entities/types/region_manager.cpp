@@ -72,9 +72,11 @@ void region_manager::on_exit() {
 
 caf::behavior region_manager::make_behavior() {
   node_.subscribe<member_status_changed, startup, shutdown, state_received>(this);
-  (void)node_.subscribe_state(this, std::string{detail::share_key}, start_with::snapshot);
-  (void)node_.watch(gate_name, this);
-  (void)node_.watch(region_name(region_->name()), this);
+  for (const auto& subscribed :
+       {node_.subscribe_state(this, std::string{detail::share_key}, start_with::snapshot),
+        node_.watch(gate_name, this), node_.watch(region_name(region_->name()), this)})
+    if (!subscribed && subscribed.error().code == errc::limit_reached)
+      region_->reports().warn("cannot follow the other hosts: " + subscribed.error().text);
   if (auto& projection = region_->storage().json())
     projection->schedule_backfill(this);
   inspection_->start();

@@ -194,9 +194,8 @@ public:
   /// Sends an actor the gossip_updates of one key of the other members, entries of a map included,
   /// and a `shutdown` when this node stops. A second subscription to the same key changes nothing,
   /// and an update that concerns several subscriptions of one actor comes once. It ends with the
-  /// actor or by `unsubscribe_state`. Errors: invalid_argument, for start_with::replay. What the
-  /// event stream refuses is counted there; who wants to know sends it the message
-  /// `subscribe_state`.
+  /// actor or by `unsubscribe_state`. Errors: invalid_argument, for start_with::replay or a key
+  /// that no member can have; limit_reached, beyond 4 096 subscriptions of this node.
   [[nodiscard]] expected<void> subscribe_state(const any_actor& who, const std::string& key,
                                                start_with first = start_with::live) const {
     return subscribe_to(who, key, false, first, nullptr);
@@ -222,7 +221,8 @@ public:
 
   /// Sends `entries_changed`: a snapshot, and then the changes of all members, this node included.
   /// A subscriber that falls too far behind gets a new snapshot. Each subscription has batches of
-  /// its own. Errors: invalid_argument, for a key that no member can have.
+  /// its own. Errors: invalid_argument, for a key that no member can have; limit_reached, beyond
+  /// 256 such subscriptions of this node.
   [[nodiscard]] expected<void> subscribe_state(const any_actor& subscriber, const std::string& key,
                                                in_batches_t) const {
     return subscribe_to_batches(subscriber, key, false);

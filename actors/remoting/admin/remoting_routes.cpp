@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/admin/route_support.hpp"
-#include "actors/cluster/state/state_copy.hpp"
+#include "actors/cluster/admin/state_listing.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "actors/remoting/links/remoting.hpp"
@@ -54,9 +54,12 @@ json traffic_json(const remoting& wire) {
 }
 
 /// Nodes that reach no actors of others know them, too.
-net::http_response list_actors(const shared_gossiper& state, const admin_request&) {
+net::http_response list_actors(const shared_gossiper& state, const admin_request& request) {
+  const auto listing = read_listing(state, {actors_key}, request.request);
+  if (!listing)
+    return route_support::error_response(listing.error());
   json result = json::array();
-  for (const auto& entry : copy_entries(state, {actors_key})) {
+  for (const auto& entry : listing->entries) {
     const auto actor = from_bytes<published_actor>(entry.value);
     if (actor && !actor->has_ended && actor->name != gate_name)
       result.push_back({{"name", actor->name},
@@ -66,7 +69,7 @@ net::http_response list_actors(const shared_gossiper& state, const admin_request
   }
   std::stable_sort(result.begin(), result.end(),
                    [](const json& lhs, const json& rhs) { return lhs["name"] < rhs["name"]; });
-  return route_support::json_answer(result);
+  return listing_response(*listing, std::move(result));
 }
 
 } // namespace

@@ -51,7 +51,9 @@ std::vector<caf::telemetry::label_view> labels_in(std::string_view text) {
 caf::behavior export_each_second(caf::event_based_actor* self, cluster_module* module) {
   const auto target = std::make_shared<metrics_export>(self->system().metrics());
   const auto update = [module, target, node = member_access::of(self->system())] {
-    target->update(metrics_text(node, {module->counter()->uncounted()}, module->extensions()));
+    target->update(
+        metrics_text(node, {module->counter()->uncounted(), module->subscriptions()->refused()},
+                     module->extensions()));
   };
   update();
   return compat::with_idle_handler(self, std::chrono::seconds{1}, update);

@@ -4,7 +4,6 @@
 #include <bit>
 #include <cmath>
 #include <cstdint>
-#include <iterator>
 #include <optional>
 
 #include <boost/algorithm/hex.hpp>
@@ -22,9 +21,15 @@ namespace {
 
 constexpr std::uint8_t first_printable = 0x20;
 
+void append_hex(std::string& text, const std::uint8_t* first, const std::uint8_t* last) {
+  const auto start = text.size();
+  text.resize(start + 2 * static_cast<std::size_t>(last - first));
+  boost::algorithm::hex_lower(first, last, &text[start]);
+}
+
 std::string hex(const byte_buffer& value) {
   std::string result = "0x";
-  boost::algorithm::hex_lower(value, std::back_inserter(result));
+  append_hex(result, value.data(), value.data() + value.size());
   return result;
 }
 
@@ -58,20 +63,16 @@ std::string with_texts(const byte_buffer& value) {
   constexpr std::ptrdiff_t text_bytes_min = 3;
   const auto is_printable = [](auto c) { return c >= first_printable && c < 0x7f; };
   std::string result;
-  bool is_in_bytes = false;
-  for (auto at = value.begin(); at != value.end();) {
-    const auto end = std::find_if_not(at, value.end(), is_printable);
-    const bool has_text = end - at >= text_bytes_min;
-    if (has_text || !is_in_bytes)
-      result.append(result.empty() ? "" : " ").append(has_text ? "" : "0x");
-    is_in_bytes = !has_text;
-    if (has_text) {
-      result.append("\"").append(at, end).append("\"");
-      at = end;
-    } else {
-      boost::algorithm::hex_lower(at, at + 1, std::back_inserter(result));
-      ++at;
-    }
+  const auto* const end = value.data() + value.size();
+  for (const auto* at = value.data(); at != end;) {
+    const auto* const text =
+        std::search_n(at, end, text_bytes_min, true,
+                      [&](auto byte, bool wanted) { return is_printable(byte) == wanted; });
+    if (text != at)
+      append_hex(result.append(result.empty() ? "0x" : " 0x"), at, text);
+    at = std::find_if_not(text, end, is_printable);
+    if (text != at)
+      result.append(result.empty() ? "\"" : " \"").append(text, at).append("\"");
   }
   return result;
 }
@@ -98,15 +99,16 @@ json value_to_json(const byte_buffer& value, int depth) {
 }
 
 std::string readable_bytes(const byte_buffer& value) {
-  if (const auto shown = value_to_json(value); shown.is_object())
-    return to_text(shown);
+  if (decode_map(value))
+    return to_text(value_to_json(value));
   if (is_text(value))
     return {value.begin(), value.end()};
   // CAF writes a text behind its length.
   if (value.size() > 1 && value.front() == value.size() - 1
       && is_text({value.begin() + 1, value.end()}))
     return {value.begin() + 1, value.end()};
-  return as_number(value).value_or(with_texts(value));
+  const auto number = as_number(value);
+  return number ? *number : with_texts(value);
 }
 
 } // namespace caf_gossip::lines

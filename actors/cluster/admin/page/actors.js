@@ -1,7 +1,7 @@
 // The cluster-wide actor registry: published actors, singletons and topics.
 
 import { at, cell, compare_names, draw_rows, folded, group_by, make, name_of, set_text } from "./elements.js";
-import { get_json } from "./requests.js";
+import { get_pages } from "./requests.js";
 
 // The library publishes its own actors under these prefixes (actors/remoting/directory/published_actor.hpp).
 const singleton_prefix = "caf.singleton/";
@@ -34,7 +34,7 @@ function rows_of(entries) {
 }
 
 export async function refresh_actors() {
-  const rows = rows_of(await get_json("/v1/actors"));
+  const rows = rows_of((await get_pages("/v1/actors")).entries);
   const note = draw_rows(at("actors"), rows, ({ kind, name }) => `${kind} ${name}`, ({ name, kind, running, standby, is_bad }) => [
     cell(name_of(name)), cell(kind), make("td", { class: is_bad ? "bad" : "" }, folded(running || "not running")), cell(folded(standby))]);
   set_text(at("actors-note"), rows.length === 0 ? "None published." : note);

@@ -51,6 +51,18 @@ export async function send(path, { headers, signal, ...options } = {}) {
 
 export const get_json = async (path, signal) => (await send(path, { signal })).json();
 
+// Returns the entries of a route of the shared state, and whether further pages follow.
+export async function get_pages(path, pages_max = Infinity) {
+  const entries = [];
+  let next = "";
+  for (let count = 0; next !== null && count < pages_max; count++) {
+    const page = await get_json(`${path}?after=${encodeURIComponent(next)}`);
+    entries.push(...page.entries);
+    next = page.next;
+  }
+  return { entries, has_more: next !== null };
+}
+
 // For states, messages and events, whose integers must stay exact. A store without an inbox or a feed is no fault, so with
 // `is_optional` the result is then `{ unsupported: reason }`.
 export async function get_contents(path, signal, is_optional = true) {

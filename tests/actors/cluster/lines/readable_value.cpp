@@ -50,6 +50,14 @@ BOOST_AUTO_TEST_CASE(shows_bytes_that_are_no_text_as_digits) {
   BOOST_TEST(digits("a\n") == "0x610a");
 }
 
+BOOST_AUTO_TEST_CASE(shows_three_printable_bytes_as_a_text_and_fewer_as_digits) {
+  const auto readable = [](const std::string& value) {
+    return lines::readable_bytes({value.begin(), value.end()});
+  };
+  BOOST_TEST(readable("ab\nxyz\n\nuv") == "0x61620a \"xyz\" 0x0a0a7576");
+  BOOST_TEST(readable("name\nother") == "\"name\" 0x0a \"other\"");
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -128,6 +128,19 @@ BOOST_AUTO_TEST_CASE(gives_each_waiter_its_own_timeout) {
   BOOST_TEST((patient.arrived() && patient.code() == errc::timeout));
 }
 
+BOOST_AUTO_TEST_CASE(asks_the_peers_to_confirm_the_member_list_only_for_a_waiter) {
+  started_nodes many{24, {{"fan-out", caf::config_value{1}}}};
+  const auto is_confirmed = [&](std::size_t index) {
+    return many.facade(index).snapshot()->phase == gossip_phase::confirmed;
+  };
+  many.add();
+  BOOST_REQUIRE(many.world.advance_until([&] { return many.know_each_other(); }));
+  const auto waiting = many[1].ask<void>(many.facade(1).node_actor(), await_converged{1h});
+  many.world.advance(4 * config{}.gossip_interval);
+  BOOST_TEST((is_confirmed(1) && !is_confirmed(2)));
+  BOOST_TEST(many.world.advance_until([&] { return waiting.arrived(); }));
+}
+
 BOOST_AUTO_TEST_CASE(responds_when_all_peers_have_the_state) {
   cut_off(2);
   BOOST_REQUIRE(sut.set_state("key", bytes_of("value")));

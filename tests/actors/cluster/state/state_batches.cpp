@@ -8,6 +8,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/cluster/events/batch_subscriptions.hpp"
+#include "actors/cluster/events/subscription_quota.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "tests/actors/started_nodes.hpp"
 
@@ -296,10 +297,13 @@ BOOST_FIXTURE_TEST_CASE(refuse_bad_keys_and_too_many_subscriptions, with_batch_s
     return nodes[1]->ask<void>(facade(1).event_stream(), message).code();
   };
   BOOST_TEST(request("two\nlines") == errc::invalid_argument);
-  for (std::size_t key = 0; key < batch_subscriptions::subscriptions_max; ++key)
+  for (std::size_t key = 0; key < subscription_quota::batches_max; ++key)
     BOOST_REQUIRE(request(std::to_string(key)) == errc::none);
   BOOST_TEST(request("one more") == errc::limit_reached);
-  BOOST_TEST(nodes[1]->stats().subscriptions_refused == 2U);
+  BOOST_TEST(facade(1).subscribe_prefix(reader, "k", in_batches).error().code
+             == errc::limit_reached);
+  BOOST_TEST(nodes[1]->stats().subscriptions_refused == 3U);
+  BOOST_TEST(facade(1).subscribe_prefix(reader, "k").has_value());
 }
 
 BOOST_AUTO_TEST_CASE(have_a_typed_view_without_outdated_values) {

@@ -5,6 +5,7 @@
 
 #include <caf/scoped_actor.hpp>
 
+#include "actors/cluster/events/subscription_quota.hpp"
 #include "actors/cluster/events/update_backlog.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "seam/sending.hpp"
@@ -204,6 +205,8 @@ BOOST_FIXTURE_TEST_CASE(refuse_what_they_cannot_bring, with_subscriber) {
   BOOST_TEST(nodes[1]->stats().state_subscriptions == 0U);
   BOOST_TEST(facade(1).subscribe_state(watcher(), "key", start_with::replay).error().code
              == errc::invalid_argument);
+  BOOST_TEST(facade(1).subscribe_state(watcher(), "two\nlines").error().code
+             == errc::invalid_argument);
   BOOST_TEST(subscribe("", true).code() == errc::none);
   BOOST_TEST(subscribe("heartbeat").code() == errc::none);
 }
@@ -255,21 +258,49 @@ BOOST_FIXTURE_TEST_CASE(tell_of_the_end_of_the_node, with_subscriber) {
   BOOST_TEST(subscriber.told<shutdown>().size() == 2U);
 }
 
-BOOST_FIXTURE_TEST_CASE(are_bounded, with_subscriber) {
-  caf_gossip::state_subscriptions table;
-  const auto who = caf::actor_cast<caf::actor_addr>(subscriber.handle());
-  for (std::size_t i = 0; i < caf_gossip::state_subscriptions::subscriptions_max; ++i)
-    BOOST_REQUIRE(table.add(who, "key" + std::to_string(i), i % 2 == 0, 0).value());
-  const auto refused = table.add(who, "one more", false, 0);
+// The event stream runs only in `settle`, so the facade cannot have asked it.
+BOOST_FIXTURE_TEST_CASE(are_refused_at_once_beyond_their_limit, with_subscriber) {
+  const auto node = facade(1);
+  const auto other = nodes[1]->record();
+  const auto second = caf::actor_cast<caf::actor>(other.handle());
+  for (std::size_t i = 0; i < subscription_quota::updates_max; ++i)
+    BOOST_REQUIRE(node.subscribe_state(watcher(), "key" + std::to_string(i)).has_value());
+  const auto refused = node.subscribe_state(second, "key1");
   BOOST_REQUIRE(!refused.has_value());
   BOOST_TEST(refused.error().code == errc::limit_reached);
   BOOST_TEST(refused.error().text.find("4096") != std::string::npos);
-  BOOST_TEST(!table.add(who, "key1", false, 0).value()); // it is there already
+  BOOST_TEST(!node.subscribe_prefix(watcher(), "key1").has_value());
+  BOOST_TEST(!node.subscribe_state<std::string>(watcher(), "key1").has_value());
+  BOOST_TEST(node.subscribe_state(watcher(), "key1").has_value()); // it is there already
+  node.unsubscribe_key(watcher(), "key1");
+  BOOST_TEST(node.subscribe_state(watcher(), "key1").has_value());
+  world.settle();
+  BOOST_TEST(subscribe("one more").code() == errc::limit_reached);
+  BOOST_TEST(nodes[1]->stats().state_subscriptions == subscription_quota::updates_max);
+  BOOST_TEST(nodes[1]->stats().subscriptions_refused == 4U);
+  BOOST_TEST(
+      nodes[1]
+          ->ask<void>(node.event_stream(), unsubscribe_key{subscriber.handle(), "key2", false})
+          .code()
+      == errc::none);
+  BOOST_TEST(node.subscribe_state(second, "key1").has_value());
+  BOOST_TEST(!node.subscribe_state(second, "key2").has_value());
+  subscriber.end();
+  world.settle();
+  BOOST_TEST(node.subscribe_state(second, "key2").has_value());
+}
+
+BOOST_FIXTURE_TEST_CASE(have_a_table_without_duplicates, with_subscriber) {
+  caf_gossip::state_subscriptions table;
+  const auto who = caf::actor_cast<caf::actor_addr>(subscriber.handle());
+  BOOST_TEST(table.add(who, "key", true, 0));
+  BOOST_TEST(table.add(who, "key1", false, 0));
+  BOOST_TEST(!table.add(who, "key1", false, 0));
   BOOST_TEST(table.concerned(update_of("key1", 1)).size() == 1U);
   BOOST_TEST(table.remove(who));
   BOOST_TEST(!table.remove(who));
   BOOST_TEST(table.size() == 0U);
-  BOOST_TEST(table.add(who, "one more", false, 5).value());
+  BOOST_TEST(table.add(who, "one more", false, 5));
   BOOST_TEST(table.concerned(update_of("one more", 5)).empty());
   BOOST_TEST(table.concerned(update_of("one more", 6)).size() == 1U);
 }
