@@ -4,6 +4,7 @@
 #include <iostream>
 #include <string>
 #include <utility>
+#include <variant>
 
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
@@ -11,6 +12,7 @@
 #include <caf/exit_reason.hpp>
 
 #include "actors/cluster/messages/notify.hpp"
+#include "actors/cluster/state/entry_verifier.hpp"
 #include "actors/cluster/state/state_copy.hpp"
 #include "actors/cluster/threads/ending.hpp"
 #include "caf_gossip/net/driver.hpp"
@@ -163,9 +165,16 @@ void gossiper_actor::receive() {
   if (!is_behind)
     for (auto& item : context_.network->poll(net::inbox::state))
       arrived_.push_back(std::move(item));
-  for (const auto end = clock().now() + turn; !arrived_.empty() && clock().now() <= end;
-       arrived_.pop_front())
+  auto* const verifier = context_.verifier.get();
+  for (const auto end = clock().now() + turn; !arrived_.empty() && clock().now() <= end;) {
+    const auto* frame = std::get_if<wire::frame>(&arrived_.front());
+    if (verifier != nullptr && frame != nullptr && verifier->verify_next(*frame, *context_.state))
+      continue;
     feed(arrived_.front());
+    arrived_.pop_front();
+    if (verifier != nullptr)
+      verifier->end_frame();
+  }
   if (is_behind || !arrived_.empty())
     compat::send(this, this, frames_arrived{});
 }

@@ -39,6 +39,8 @@
 
 namespace caf_gossip {
 
+class entry_verifier;
+
 /// The handle of users, and what the actors of this library send.
 using gossiper_actor_handle =
     gossiper_handle::extend<compat::signature<autostart_gossip>, compat::signature<loop_tick>,
@@ -64,6 +66,8 @@ struct gossiper_context {
   std::shared_ptr<supervisor> supervision = std::make_shared<supervisor>();
   /// Gets `prepare_leave` after `directory`, whose drain may still write. May be nobody.
   caf::actor tables = nullptr;
+  /// The signatures of `state`, if this node verifies any.
+  std::shared_ptr<entry_verifier> verifier = nullptr;
 };
 
 class gossiper_actor : public apart<gossiper_actor_handle::base> {

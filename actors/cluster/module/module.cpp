@@ -23,6 +23,7 @@
 #include "actors/cluster/module/node_actor.hpp"
 #include "actors/cluster/module/options.hpp"
 #include "actors/cluster/module/settings_audit.hpp"
+#include "actors/cluster/state/entry_verifier.hpp"
 #include "actors/cluster/tables/table_extension.hpp"
 #include "actors/cluster/threads/ending.hpp"
 #include "actors/cluster/threads/spawn_blocking.hpp"
@@ -221,9 +222,13 @@ void cluster_module::start() {
   // The test scheduler runs nothing by itself, and its time is virtual.
   watchdog_ = std::make_shared<exit_watchdog>(settings_ && !is_deterministic(system_) ? *settings_
                                                                                       : config{});
+  std::shared_ptr<node_signatures> signatures = keys_;
+  if (keys_ && keys_->is_required())
+    signatures = verifier_ = std::make_shared<entry_verifier>(keys_);
   if (settings_)
     state_ = std::make_shared<shared_gossiper>(
-        *settings_, detail::timing_seed(system_), [this] { return system_.clock().now(); }, keys_);
+        *settings_, detail::timing_seed(system_), [this] { return system_.clock().now(); },
+        signatures);
   // In tests CAF's clock lets time pass, and everything runs on one thread.
   if (!is_deterministic(system_))
     for (auto* thread : {&node_thread_, &events_thread_, &service_thread_})
@@ -275,7 +280,7 @@ void cluster_module::spawn_actors(const config& cfg) {
   gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
       gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
                        incarnations(last.incarnation), last.members, state_, counter_, delegate_,
-                       node_thread_, supervisor_, std::move(table_actor)});
+                       node_thread_, supervisor_, std::move(table_actor), verifier_});
   supervise_core_actors();
   if (saved_)
     add(spawn_blocking(system_, state_saver, saved_, view_, stream_, keys_));

@@ -194,6 +194,8 @@ private:
   bool has_generated_id_ = false;
   /// Nothing when the members do not sign.
   std::shared_ptr<net::node_keys> keys_;
+  /// Nothing unless this node verifies signatures.
+  std::shared_ptr<entry_verifier> verifier_;
   std::shared_ptr<shared_view> view_;
   std::shared_ptr<actor_counter> counter_;
   const std::shared_ptr<subscription_quota> subscriptions_ = std::make_shared<subscription_quota>();

@@ -7,6 +7,7 @@
 
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/highest_version.hpp"
+#include "caf_gossip/state/store/entry_statement.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
 
 namespace caf_gossip {
@@ -976,23 +977,9 @@ void state_store::add_heartbeats(delta_builder& to, const delta_limits& limits,
 
 // -- signatures -----------------------------------------------------------------------------------
 
-namespace {
-
-statement statement_of(const node_id& owner, std::uint64_t incarnation, std::string_view key,
-                       const gossip_key_value& what) {
-  statement result{"entry"};
-  result.add(owner).add(incarnation).add(key).add(what.sequence_number);
-  result.add(std::uint64_t{what.removed});
-  return result.add(std::string{what.value.begin(), what.value.end()});
-}
-
-} // namespace
-
-/// Decides which entries have to be signed: nullptr = this one has not. Heartbeats come every
-/// second from every member, and each replaces the one before. A signature would cost more than all
-/// the rest, and protect no more than a count of actors.
+/// Returns null for an entry that needs no signature.
 const node_signatures* state_store::signatures_for(std::string_view key) const {
-  return key == heartbeat_key ? nullptr : signatures_.get();
+  return needs_signature(key) ? signatures_.get() : nullptr;
 }
 
 void state_store::sign_own(std::string_view key, gossip_key_value& what) const {

@@ -10,6 +10,8 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/cluster/state/entry_verifier.hpp"
+#include "caf_gossip/state/store/entry_statement.hpp"
 #include "seam/sending.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 
@@ -92,10 +94,14 @@ struct lonely_gossiper {
   std::vector<caf::actor> actors;
   gossiper_actor_handle sut;
 
-  explicit lonely_gossiper(config tuned = {}) : cfg(std::move(tuned)) {
+  explicit lonely_gossiper(config tuned = {},
+                           const std::shared_ptr<entry_verifier>& verifier = nullptr)
+      : cfg(std::move(tuned)) {
     cfg.node_id = "alone";
-    state = std::make_shared<shared_gossiper>(cfg, 1, [this] { return node.sys().clock().now(); });
+    state = std::make_shared<shared_gossiper>(
+        cfg, 1, [this] { return node.sys().clock().now(); }, verifier);
     gossiper_context context;
+    context.verifier = verifier;
     context.cfg = cfg;
     context.network = network;
     context.transport = play<transport_handle>(transport());
@@ -289,7 +295,9 @@ struct easily_defeated : with_membership {
 
 /// A running gossiper with two peers, which has told them of its first heartbeat.
 struct with_two_peers : lonely_gossiper {
-  explicit with_two_peers(config tuned = {}) : lonely_gossiper(std::move(tuned)) {
+  explicit with_two_peers(config tuned = {},
+                          const std::shared_ptr<entry_verifier>& verifier = nullptr)
+      : lonely_gossiper(std::move(tuned), verifier) {
     (void)start();
     state->with([](gossiper& core, time_point now) { core.formed_cluster(true, now); });
     set_members({state->read([](const auto& core) { return core.self(); }), peer(1), peer(2)});
@@ -321,6 +329,64 @@ struct with_two_peers : lonely_gossiper {
     for (std::size_t i = 0; i < network->asked.size(); ++i)
       reply(i, {});
     network->asked.clear();
+  }
+};
+
+/// A signature is the hash of its statement.
+struct observed_signatures final : node_signatures {
+  std::function<void()> on_verify;
+
+  [[nodiscard]] std::string sign(const statement& claim) const override {
+    return std::to_string(claim.finish());
+  }
+  [[nodiscard]] bool verify(const node_id&, const statement& claim,
+                            std::string_view signature) const override {
+    on_verify();
+    return signature == sign(claim);
+  }
+  [[nodiscard]] std::string introduce(const statement& claim) const override { return sign(claim); }
+  [[nodiscard]] bool is_introduced(const node_id&, const statement&,
+                                   std::string_view) const override {
+    return true;
+  }
+  bool remember(const node_id&, std::string_view) override { return true; }
+  [[nodiscard]] std::uint64_t secret_number(std::uint64_t index) const override { return index; }
+  void forget_unless(const std::function<bool(const node_id&)>&) override {}
+};
+
+/// Each verification takes a millisecond.
+struct with_signatures : with_two_peers {
+  std::shared_ptr<observed_signatures> keys;
+  std::size_t verifications = 0;
+  /// Those during which the store had an entry of the test, so that they ran within a merge.
+  std::size_t verifications_in_merge = 0;
+
+  explicit with_signatures(
+      const std::shared_ptr<observed_signatures>& own = std::make_shared<observed_signatures>())
+      : with_two_peers({}, std::make_shared<entry_verifier>(own)), keys(own) {
+    keys->on_verify = [this] {
+      ++verifications;
+      verifications_in_merge += has("k1") ? 1U : 0U;
+      node.scheduler().clock().current_time += 1ms;
+    };
+  }
+
+  /// Takes no lock.
+  [[nodiscard]] bool has(std::string_view key) const {
+    return state->node().state().store().find(peer(1).id, key) != nullptr;
+  }
+
+  /// The keys "k1" to "kCOUNT" of the first peer.
+  [[nodiscard]] gossip_request signed_request(std::uint64_t count) const {
+    const auto owner = peer(1);
+    gossip_request result{owner.id, {{{owner.id, {owner.incarnation, {}}}}}};
+    for (std::uint64_t number = 1; number <= count; ++number) {
+      const auto key = "k" + std::to_string(number);
+      auto& entry = result.state.members[owner.id].entries[key] = {bytes("value"), number};
+      entry.signature =
+          entry_signature{keys->sign(statement_of(owner.id, owner.incarnation, key, entry))};
+    }
+    return result;
   }
 };
 
@@ -744,6 +810,55 @@ BOOST_FIXTURE_TEST_CASE(leaves_frames_in_the_inbox_while_it_is_behind, with_two_
   world.settle();
   BOOST_TEST(network->sent.size() == 20U);
   network->after_answer = nullptr;
+}
+
+BOOST_FIXTURE_TEST_CASE(verifies_each_new_entry_once_and_before_the_merge, with_signatures) {
+  arrive(frame_of(peer(1), state_payload{signed_request(100)}, 1));
+  BOOST_TEST(told<gossip_update>().size() == 100U);
+  BOOST_TEST(verifications == 100U);
+  BOOST_TEST(verifications_in_merge == 0U);
+  arrive(frame_of(peer(1), state_payload{signed_request(103)}, 2));
+  BOOST_TEST(verifications == 103U);
+}
+
+BOOST_FIXTURE_TEST_CASE(verifies_a_response_before_the_merge, with_signatures) {
+  reply(0, {.state = signed_request(100).state});
+  BOOST_TEST(told<gossip_update>().size() == 100U);
+  BOOST_TEST(verifications == 100U);
+  BOOST_TEST(verifications_in_merge == 0U);
+}
+
+BOOST_FIXTURE_TEST_CASE(handles_messages_between_the_signatures_of_a_frame, with_signatures) {
+  std::size_t verifications_before_write = 0;
+  keys->on_verify = [&, verify = keys->on_verify] {
+    verify();
+    if (state->node().state().store().find("alone", "own") == nullptr)
+      ++verifications_before_write;
+  };
+  network->bring(frame_of(peer(1), state_payload{signed_request(100)}, 1));
+  compat::tell(sut, set_state{"own", bytes("value")});
+  world.settle();
+  BOOST_TEST(verifications_before_write == 6U); // one turn
+  BOOST_TEST(has("k100"));
+}
+
+BOOST_FIXTURE_TEST_CASE(refuses_forged_entries_among_valid_entries, with_signatures) {
+  auto request = signed_request(9);
+  auto& entries = request.state.members[peer(1).id].entries;
+  entries["k3"].value = bytes("forged");
+  entries["k5"].signature = entries["k9"].signature;
+  arrive(frame_of(peer(1), state_payload{request}, 1));
+  BOOST_TEST(told<gossip_update>().size() == 7U);
+  BOOST_TEST((!has("k3") && !has("k5")));
+  BOOST_TEST(verifications <= 10U);
+}
+
+BOOST_FIXTURE_TEST_CASE(verifies_nothing_for_a_sender_that_is_no_member, with_signatures) {
+  auto unproven = frame_of(peer(1), state_payload{signed_request(9)}, 1);
+  unproven.head.is_proven = false;
+  arrive(std::move(unproven));
+  arrive(frame_of(peer(3), state_payload{signed_request(9)}, 2));
+  BOOST_TEST(verifications == 0U);
 }
 
 BOOST_FIXTURE_TEST_CASE(passes_updates_on_at_once, with_two_peers, *description("S2.4.2")) {
