@@ -529,6 +529,10 @@ private:
     if (sessions_.size() >= service_.limits.connections_max && !make_room())
       return;
     end_when_host_is_lost(socket.native_handle());
+    // TLS writes a response record by record, and the last record would wait for the client's
+    // delayed acknowledgment. A Unix socket has no such option.
+    error_code ignored;
+    socket.set_option(asio::ip::tcp::no_delay{true}, ignored);
     const auto peer = identify_peer(socket, owners_);
     const auto session = std::make_shared<http_session>(std::move(socket), peer, service_);
     sessions_.push_back(session);

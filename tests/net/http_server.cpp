@@ -64,16 +64,20 @@ bool is_closed(connection& to) {
   return to.read_all().empty();
 }
 
+/// Counts the sockets of this process whose TCP option has this value.
+std::ptrdiff_t sockets_with(int option, int expected_value) {
+  const std::filesystem::directory_iterator all{"/proc/self/fd"};
+  return std::count_if(begin(all), end(all), [&](const auto& one) {
+    int value = 0;
+    socklen_t size = sizeof value;
+    const int file = std::stoi(one.path().filename().string());
+    return ::getsockopt(file, IPPROTO_TCP, option, &value, &size) == 0 && value == expected_value;
+  });
+}
+
 /// Sockets of this process that ask whether the other host is still there.
 std::ptrdiff_t watching_sockets() {
-  const std::filesystem::directory_iterator all{"/proc/self/fd"};
-  return std::count_if(begin(all), end(all), [](const auto& one) {
-    int idle = 0;
-    socklen_t size = sizeof idle;
-    const int file = std::stoi(one.path().filename().string());
-    return ::getsockopt(file, IPPROTO_TCP, TCP_KEEPIDLE, &idle, &size) == 0
-           && idle == net::silence_until_asked;
-  });
+  return sockets_with(TCP_KEEPIDLE, net::silence_until_asked);
 }
 
 } // namespace
@@ -212,6 +216,15 @@ BOOST_AUTO_TEST_CASE(notices_when_the_host_of_a_client_is_lost) {
   BOOST_TEST(watching_sockets() == 0);
   const connection client{to.port};
   BOOST_TEST(eventually([] { return watching_sockets() == 1; }));
+}
+
+BOOST_AUTO_TEST_CASE(holds_no_segment_back_for_an_acknowledgment) {
+  const running_server to{repeat};
+  connection client{to.port};
+  client.send(get + "\r\n");
+  BOOST_TEST(client.read_until("\r\n\r\n").starts_with("HTTP/1.1 200 OK"));
+  client.socket.set_option(boost::asio::ip::tcp::no_delay{false});
+  BOOST_TEST(sockets_with(TCP_NODELAY, 1) == 1);
 }
 
 BOOST_AUTO_TEST_CASE(outlives_what_goes_wrong_in_an_answer) {
