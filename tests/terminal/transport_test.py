@@ -3,6 +3,8 @@
 
 usage: transport_test.py GOSSIPCTL [TEST...]
 """
+import itertools
+import json
 import os
 import pathlib
 import socket
@@ -39,8 +41,12 @@ class Transport(unittest.TestCase):
     def accept(self):
         """Returns the lines of the request's header."""
         self.connection = self.enterContext(self.server.accept()[0])
+        self.connection.settimeout(backstop(60))
+        return self.read_header()
+
+    def read_header(self):
         with self.connection.makefile() as lines:
-            return [line.strip() for line in iter(lines.readline, "\n")]
+            return [line.strip() for line in itertools.takewhile("\n".__ne__, lines)]
 
     def check_failure(self, text):
         self.assertIn(text, self.process.communicate(timeout=backstop(60))[1])
@@ -74,6 +80,30 @@ class Transport(unittest.TestCase):
             self.assertIn(f'"at":{number}', self.process.stdout.readline())
         self.connection.close()
         self.assertIn("the node has stopped", self.process.communicate(timeout=backstop(60))[1])
+
+    def respond_with_page(self, cursor):
+        body = json.dumps({"rows": [], "entities": [], "messages": [], "next": cursor})
+        self.connection.sendall(f"HTTP/1.1 200 OK\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+
+    def test_the_pages_of_a_listing_share_a_connection(self):
+        for command in "data", "entities", "messages":
+            with self.subTest(command):
+                self.start("--json", command, "list", "name")
+                self.accept()
+                for cursor in "1", "2":
+                    self.respond_with_page(cursor)
+                    self.assertIn(f"after={cursor}", " ".join(self.read_header()))
+                self.respond_with_page(None)
+                self.assertEqual(self.process.wait(timeout=backstop(60)), 0)
+
+    def test_a_listing_reconnects_between_its_pages(self):
+        self.start("data", "list", "name")
+        self.accept()
+        self.respond_with_page("1")
+        self.connection.close()
+        self.assertIn("after=1", self.accept()[0])
+        self.respond_with_page(None)
+        self.assertEqual(self.process.wait(timeout=backstop(60)), 0)
 
     def test_a_closed_connection_is_named(self):
         self.start("members")

@@ -56,11 +56,17 @@ client::client(const connection_options& connection, std::string token)
       throw std::runtime_error{"the CA file " + usable.error().text};
 }
 
+void client::keep_connection() {
+  kept_ = std::make_shared<detail::http_client>(origin_, patience_, options_);
+}
+
 reply client::send(detail::http_call call) const {
   if (!token_.empty())
     call.fields.emplace_back("Authorization", "Bearer " + token_);
   call.response_bytes_max = std::uint64_t{1} << 30U;
-  auto response = detail::http_client{origin_, patience_, options_}.send(call);
+  auto response = kept_ && call.method == "GET"
+                      ? kept_->send(call)
+                      : detail::http_client{origin_, patience_, options_}.send(call);
   if (response)
     return {response->status, std::move(response->body)};
   using cause = detail::http_failure::cause;
@@ -112,7 +118,15 @@ std::vector<std::string> addresses_of(const std::string& where) {
 
 // -- node -----------------------------------------------------------------------------------------
 
+node node::with_kept_connection() const {
+  auto result = *this;
+  result.kept_client.emplace(connect()).keep_connection();
+  return result;
+}
+
 client node::connect() const {
+  if (kept_client)
+    return *kept_client;
   if (token_file.empty())
     return {*this, {}};
   const auto unusable = [this](const std::string& reason) {

@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -56,6 +58,10 @@ public:
   [[nodiscard]] reply follow(const std::string& path,
                              const std::function<bool(const std::string&)>& on_lines) const;
 
+  /// From now on, the GET requests of this client and its copies share a connection, which saves
+  /// the TLS handshakes. Other methods do not, because such a request can arrive twice.
+  void keep_connection();
+
 private:
   [[nodiscard]] reply send(detail::http_call call) const;
 
@@ -65,6 +71,7 @@ private:
   detail::http_origin origin_;
   detail::http_options options_;
   std::string token_;
+  std::shared_ptr<detail::http_client> kept_;
 };
 
 /// Returns the addresses that "HOST:PORT" stands for, in the same form; nothing if it is unknown
@@ -77,8 +84,12 @@ using caf_gossip::detail::encode_url;
 struct node : connection_options {
   std::string token_file;
   bool as_json = false;
+  /// If set, `connect` returns it.
+  std::optional<client> kept_client{};
 
   [[nodiscard]] client connect() const;
+  /// Returns a copy for the pages of a listing; see `client::keep_connection`.
+  [[nodiscard]] node with_kept_connection() const;
   /// Returns the answer. Throws std::runtime_error with what a refusal says.
   std::string ask(const std::string& method, const std::string& path,
                   const std::string& body = {}) const;

@@ -117,7 +117,7 @@ void list_rows(const node& at, const table_arguments& arguments) {
   const auto path =
       table_path(arguments)
       + (arguments.key.empty() ? "?" : "?prefix=" + encoded_row_key(arguments.key) + "&");
-  const auto connection = at.connect();
+  const auto connection = at.with_kept_connection().connect();
   auto page = parse_response(at, connection.ask("GET", path + "after="));
   std::string text = at.as_json ? "[" : "";
   for (const char* separator = "\n  ";;) {

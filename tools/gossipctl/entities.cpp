@@ -161,10 +161,11 @@ void list_entities(const node& at, const entity_arguments& arguments) {
   json collected = json::array();
   auto cursor = arguments.after;
   std::size_t count = 0;
+  const auto source = at.with_kept_connection();
   do {
     json page;
     try {
-      page = fetch_page(at, arguments.type, cursor,
+      page = fetch_page(source, arguments.type, cursor,
                         arguments.limit == 0 ? page_size
                                              : std::min(page_size, arguments.limit - count));
     } catch (const std::runtime_error& failure) {

@@ -30,7 +30,7 @@ class message_pager {
 public:
   message_pager(const node& at, const char* method, const char* route,
                 const message_arguments& arguments)
-      : at_(at),
+      : at_(at.with_kept_connection()),
         method_(method),
         path_(route + encode_url(arguments.type)),
         parameters_(arguments.parameters) {}
@@ -49,7 +49,7 @@ public:
   [[nodiscard]] const std::string& cursor() const { return parameters_.at("after"); }
 
 private:
-  const node& at_;
+  node at_;
   const char* method_;
   std::string path_;
   std::map<std::string, std::string> parameters_;
