@@ -10,6 +10,7 @@
 #include <caf/attachable.hpp>
 
 #include "actors/cluster/threads/ending.hpp"
+#include "actors/remoting/directory/member_memo.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
@@ -163,7 +164,15 @@ expected<caf::strong_actor_ptr> actor_directory::find(std::string_view name,
                                                       const actor_interface& wanted) const {
   if (auto enabled = require_enabled(); !enabled)
     return tl::unexpected<error>{enabled.error()};
-  const auto listing = own_zone_.sorted(index_->find(name));
+  const auto listing = index_->find(name);
+  if (own_zone_.is_enabled()) {
+    member_memo is_preferred{
+        [this](const node_id& id) { return own_zone_.prefers(id).value_or(false); }};
+    for (const auto& listed : *listing)
+      if (is_preferred.holds_for(listed->member.id)
+          && check_interface(name, listed->interface, wanted))
+        return listed->handle();
+  }
   expected<void> fits = fail(errc::actor_not_found, "no actor is published as " + in_quotes(name)
                                                         + (knows_cluster() ? "" : unjoined_hint));
   for (const auto& listed : *listing)

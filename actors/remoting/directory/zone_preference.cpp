@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/remoting/directory/member_memo.hpp"
+
 namespace caf_gossip {
 
 std::shared_ptr<const actor_listing>
@@ -9,8 +11,9 @@ zone_preference::sorted(std::shared_ptr<const actor_listing> listing) const {
   if (!is_enabled() || listing->size() < 2)
     return listing;
   auto result = std::make_shared<actor_listing>(*listing);
-  std::stable_partition(result->begin(), result->end(), [this](const listed_actor_ptr& actor) {
-    return prefers(actor->member.id).value_or(false);
+  member_memo is_preferred{[this](const node_id& id) { return prefers(id).value_or(false); }};
+  std::stable_partition(result->begin(), result->end(), [&](const listed_actor_ptr& actor) {
+    return is_preferred.holds_for(actor->member.id);
   });
   return result;
 }

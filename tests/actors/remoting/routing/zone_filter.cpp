@@ -6,6 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/remoting/directory/member_memo.hpp"
 #include "tests/actors/remoting/routing/job_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -48,6 +49,15 @@ BOOST_AUTO_TEST_CASE(find_returns_an_actor_of_this_node_then_of_its_zone) {
     order.push_back(actor->node());
   BOOST_TEST(
       (order == std::vector{system_of(east), system_of(also_east), system_of(west), system_of(0)}));
+}
+
+BOOST_AUTO_TEST_CASE(a_lookup_asks_for_the_zone_of_each_member_once) {
+  const std::vector<node_id> owners{"a", "a", "b", "a", "c", "b", "b"};
+  std::vector<node_id> asked;
+  member_memo sut{[&](const node_id& id) { return asked.emplace_back(id) == "b"; }};
+  for (const auto& owner : owners)
+    BOOST_TEST(sut.holds_for(owner) == (owner == "b"));
+  BOOST_TEST(asked == (std::vector<node_id>{"a", "b", "c"}));
 }
 
 BOOST_AUTO_TEST_CASE(a_router_leaves_its_zone_only_while_that_has_no_actor) {
