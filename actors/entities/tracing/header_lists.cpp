@@ -1,6 +1,7 @@
 #include "actors/entities/tracing/header_lists.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include <nlohmann/json.hpp>
 
@@ -11,9 +12,39 @@ namespace caf_gossip::detail {
 
 namespace {
 
-bool is_visible_ascii_except(std::string_view text, std::string_view excluded) {
-  return text.find_first_of(excluded) == std::string_view::npos
-         && std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; });
+/// A lookup table, because each hop of a traced request checks each byte of the headers.
+class visible_ascii_except {
+public:
+  explicit constexpr visible_ascii_except(std::string_view excluded) {
+    for (char c = ' '; c <= '~'; ++c)
+      is_allowed_[static_cast<unsigned char>(c)] = excluded.find(c) == std::string_view::npos;
+  }
+
+  [[nodiscard]] bool covers(std::string_view text) const {
+    return std::ranges::all_of(
+        text, [this](char c) { return is_allowed_[static_cast<unsigned char>(c)]; });
+  }
+
+private:
+  std::array<bool, 256> is_allowed_{};
+};
+
+constexpr visible_ascii_except http_token_bytes{" \"(),/:;<=>?@[\\]{}"};
+constexpr visible_ascii_except tracestate_value_bytes{"="};
+constexpr visible_ascii_except baggage_value_bytes{" \"\\"};
+
+/// Removes the next entry from `list`, and skips empty entries.
+std::optional<list_entry> take_entry(std::string_view& list, char separator) {
+  while (!list.empty()) {
+    const auto end = list.find(separator);
+    const auto text = trimmed(list.substr(0, end));
+    list.remove_prefix(end == std::string_view::npos ? list.size() : end + 1);
+    if (const auto equals = text.find('='); equals != std::string_view::npos)
+      return list_entry{text, trimmed(text.substr(0, equals)), trimmed(text.substr(equals + 1))};
+    if (!text.empty())
+      return list_entry{text, text, std::nullopt};
+  }
+  return std::nullopt;
 }
 
 bool is_tracestate_entry(const list_entry& entry) {
@@ -24,42 +55,37 @@ bool is_tracestate_entry(const list_entry& entry) {
       || key.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-*/@") != key.npos)
     return false;
   const auto value = entry.text.substr(key.size() + 1);
-  return !value.empty() && value.size() <= part_bytes_max && is_visible_ascii_except(value, "=");
+  return !value.empty() && value.size() <= part_bytes_max && tracestate_value_bytes.covers(value);
 }
 
-/// Returns "key=value;property;property=value", or an empty string if the entry is invalid.
-std::string normal_baggage_entry(const list_entry& entry) {
+/// Appends "key=value;property;property=value". Returns false if the entry is invalid.
+bool append_baggage_entry(std::string& result, const list_entry& entry) {
   if (!entry.value || !is_http_token(entry.key))
-    return {};
-  std::string result;
-  for (const auto& part : split_entries(entry.text, ';')) {
-    if (!is_http_token(part.key) || !is_visible_ascii_except(part.value.value_or(""), " \"\\"))
-      return {};
-    result.append(result.empty() ? "" : ";").append(part.key);
-    if (part.value)
-      result.append("=").append(*part.value);
+    return false;
+  auto rest = entry.text;
+  for (bool is_first = true; const auto part = take_entry(rest, ';'); is_first = false) {
+    if (!is_http_token(part->key) || !baggage_value_bytes.covers(part->value.value_or("")))
+      return false;
+    if (!is_first)
+      result += ';';
+    result += part->key;
+    if (part->value)
+      (result += '=') += *part->value;
   }
-  return result;
+  return true;
 }
 
 } // namespace
 
-std::vector<list_entry> split_entries(std::string_view list, char separator) {
+std::vector<list_entry> split_entries(std::string_view list) {
   std::vector<list_entry> entries;
-  for (std::size_t begin = 0; begin < list.size();) {
-    const auto end = std::min(list.find(separator, begin), list.size());
-    const auto text = trimmed(list.substr(begin, end - begin));
-    begin = end + 1;
-    if (const auto equals = text.find('='); equals != std::string_view::npos)
-      entries.push_back({text, trimmed(text.substr(0, equals)), trimmed(text.substr(equals + 1))});
-    else if (!text.empty())
-      entries.push_back({text, text, std::nullopt});
-  }
+  while (const auto entry = take_entry(list, ','))
+    entries.push_back(*entry);
   return entries;
 }
 
 bool is_http_token(std::string_view text) {
-  return !text.empty() && is_visible_ascii_except(text, " \"(),/:;<=>?@[\\]{}");
+  return !text.empty() && http_token_bytes.covers(text);
 }
 
 valid_list parse_tracestate(std::string_view header) {
@@ -89,18 +115,23 @@ valid_list parse_tracestate(std::string_view header) {
 
 valid_list parse_baggage(std::string_view header) {
   valid_list result;
+  result.text.reserve(std::min(header.size(), baggage_bytes_max));
   std::size_t count = 0;
-  for (const auto& entry : split_entries(header)) {
-    const auto text = normal_baggage_entry(entry);
-    const std::string_view comma = count == 0 ? "" : ",";
-    if (text.empty() || count == baggage_entries_max
-        || result.text.size() + comma.size() + text.size() > baggage_bytes_max) {
-      result.has_dropped = true;
-    } else {
-      result.text.append(comma).append(text);
+  while (const auto entry = take_entry(header, ',')) {
+    const auto kept_bytes = result.text.size();
+    if (count > 0)
+      result.text += ',';
+    if (count < baggage_entries_max && append_baggage_entry(result.text, *entry)
+        && result.text.size() <= baggage_bytes_max) {
       ++count;
+    } else {
+      result.text.resize(kept_bytes);
+      result.has_dropped = true;
     }
   }
+  // A context keeps the text, and an oversized entry may have grown its buffer.
+  if (result.has_dropped)
+    result.text.shrink_to_fit();
   return result;
 }
 

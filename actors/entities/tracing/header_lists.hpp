@@ -24,7 +24,7 @@ struct list_entry {
 };
 
 /// Skips empty entries.
-[[nodiscard]] std::vector<list_entry> split_entries(std::string_view list, char separator = ',');
+[[nodiscard]] std::vector<list_entry> split_entries(std::string_view list);
 
 /// RFC 9110, 5.6.2.
 [[nodiscard]] bool is_http_token(std::string_view text);
