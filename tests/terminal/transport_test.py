@@ -82,13 +82,13 @@ class Transport(unittest.TestCase):
         self.assertIn("the node has stopped", self.process.communicate(timeout=backstop(60))[1])
 
     def respond_with_page(self, cursor):
-        body = json.dumps({"rows": [], "entities": [], "messages": [], "next": cursor})
+        body = json.dumps({"rows": [], "entities": [], "messages": [], "entries": [], "next": cursor})
         self.connection.sendall(f"HTTP/1.1 200 OK\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
 
     def test_the_pages_of_a_listing_share_a_connection(self):
-        for command in "data", "entities", "messages":
+        for command in "data list name", "entities list name", "messages list name", "state list":
             with self.subTest(command):
-                self.start("--json", command, "list", "name")
+                self.start("--json", *command.split())
                 self.accept()
                 for cursor in "1", "2":
                     self.respond_with_page(cursor)

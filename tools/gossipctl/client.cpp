@@ -153,9 +153,10 @@ std::string node::ask(const std::string& method, const std::string& path,
 nlohmann::json node::get_entries(const std::string& path, bool may_be_missing) const {
   constexpr unsigned not_found = 404;
   const auto prefix = path + "?after=";
+  const auto connection = with_kept_connection().connect();
   auto entries = nlohmann::json::array();
   for (nlohmann::json cursor = ""; !cursor.is_null();) {
-    const auto response = connect().ask("GET", prefix + encode_url(cursor.get<std::string>()));
+    const auto response = connection.ask("GET", prefix + encode_url(cursor.get<std::string>()));
     if (may_be_missing && response.status == not_found)
       break;
     require(response);
