@@ -535,6 +535,7 @@ expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
   merge_repeated_lists(cfg, {argv, argv + argc});
   if (const auto ignored = ignored_options(cfg); !ignored.empty())
     return refuse(ignored.front().reason);
+  compat::set_polling_defaults(cfg);
   return {};
 }
 

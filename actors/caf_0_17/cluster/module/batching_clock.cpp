@@ -17,6 +17,7 @@
 #include <caf/scheduler/coordinator.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/caf_0_17/cluster/module/quiet_work_stealing.hpp"
 #include "actors/cluster/time/request_timeouts.hpp"
 #include "actors/cluster/time/timer_loop.hpp"
 #include "seam/clock.hpp"
@@ -158,6 +159,11 @@ private:
   batching_clock batching_;
 };
 
+bool sets_polling(const caf::actor_system_config& cfg) {
+  const auto group = caf::get_if<caf::settings>(&cfg.content, "work-stealing");
+  return group && !group->empty();
+}
+
 class placeholder_module final : public caf::actor_system::module {
 public:
   void start() override {}
@@ -172,8 +178,10 @@ public:
 caf::actor_system::module* make_scheduler_with_batching_clock(caf::actor_system& sys) {
   if (get_or(sys.config(), "scheduler.enable-profiling", false))
     return new placeholder_module;
-  if (compat::has_policy(sys, "stealing"))
+  if (compat::has_policy(sys, "stealing") && sets_polling(sys.config()))
     return new scheduler_with_clock<caf::policy::work_stealing>(sys);
+  if (compat::has_policy(sys, "stealing"))
+    return new scheduler_with_clock<quiet_work_stealing>(sys);
   if (compat::has_policy(sys, "sharing"))
     return new scheduler_with_clock<caf::policy::work_sharing>(sys);
   return new placeholder_module;

@@ -153,6 +153,10 @@ inline void set_config_file(caf::actor_system_config& cfg, const std::string& pa
 [[nodiscard]] caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
                                          bool has_read_file);
 
+/// Makes the idle workers of CAF 1.x wake less often, unless a setting of `work-stealing` is given.
+/// With CAF 0.17 the module's scheduler does that.
+inline void set_polling_defaults(caf::actor_system_config&) {}
+
 [[nodiscard]] inline std::vector<std::string> remainder(const caf::actor_system_config& cfg) {
   return cfg.remainder;
 }

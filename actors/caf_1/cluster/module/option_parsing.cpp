@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <iterator>
@@ -168,6 +169,18 @@ caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
   std::istringstream nothing;
   return has_read_file ? cfg.parse(count, pointers.data(), nothing)
                        : cfg.parse(count, pointers.data());
+}
+
+/// CAF waits 500 times for 50 µs, which the kernel's timer slack doubles, and steals after every
+/// fifth wait. These values steal as often and for as long. A new job ends a wait at once.
+void set_polling_defaults(caf::actor_system_config& cfg) {
+  const auto* group = caf::get_if<caf::settings>(&cfg.content, "caf.work-stealing");
+  if (group != nullptr && !group->empty())
+    return;
+  cfg.set("caf.work-stealing.moderate-poll-attempts", 100);
+  cfg.set("caf.work-stealing.moderate-sleep-duration",
+          caf::timespan{std::chrono::microseconds{450}});
+  cfg.set("caf.work-stealing.moderate-steal-interval", 1);
 }
 
 parse_position position_of(const caf::error& failure) {

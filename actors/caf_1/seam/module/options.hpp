@@ -128,6 +128,7 @@ inline void set_config_file(caf::actor_system_config& cfg, const std::string& pa
 [[nodiscard]] std::string name_of_ini_setting(const std::string& name);
 [[nodiscard]] caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
                                          bool has_read_file);
+void set_polling_defaults(caf::actor_system_config& cfg);
 
 [[nodiscard]] inline std::vector<std::string> remainder(const caf::actor_system_config& cfg) {
   return {cfg.remainder().begin(), cfg.remainder().end()};

@@ -211,6 +211,22 @@ BOOST_AUTO_TEST_CASE(does_not_hide_a_wrong_value_in_the_environment) {
   check_both_refuse("gossip { port = 1 }", R"("http"; expected 0 to 65535)");
 }
 
+BOOST_AUTO_TEST_CASE(idle_workers_wake_less_often_unless_their_polling_is_configured) {
+  const auto poll_attempts = [](std::string argument) {
+    caf::actor_system_config cfg;
+    load_cluster(cfg);
+    std::string program = "program";
+    std::vector<char*> arguments{program.data(), argument.data()};
+    BOOST_REQUIRE(parse(cfg, 2, arguments.data()));
+    return caf::get_or(cfg, "caf.work-stealing.moderate-poll-attempts", -1);
+  };
+  BOOST_TEST(poll_attempts("--gossip.port=0") == 100);
+  BOOST_TEST(poll_attempts("--caf.work-stealing.moderate-poll-attempts=7") == 7);
+  BOOST_TEST(poll_attempts("--caf.work-stealing.moderate-sleep-duration=1ms") == -1);
+  write_conf("caf { work-stealing { relaxed-sleep-duration = 1s } }");
+  BOOST_TEST(poll_attempts("--gossip.port=0") == -1);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
