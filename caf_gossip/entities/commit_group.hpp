@@ -141,6 +141,9 @@ struct entity_change {
   /// Some of `consumed`. Condition: they have no mark, evidence or last error. Only the library's
   /// stores get it.
   std::set<inbox_id> unmarked{};
+  /// The store need not wait for the disk or a standby, if every later commit that waits makes this
+  /// one durable too. A store may ignore it.
+  bool is_asynchronous = false;
 
   /// How many receipts, messages and items the store has to write or delete.
   [[nodiscard]] std::size_t effect_count() const {

@@ -262,6 +262,59 @@ BOOST_AUTO_TEST_CASE(a_restore_or_a_lowered_sequence_ends_the_floors) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(a_short_inbox_gives_the_same_pages_as_the_general_statement) {
+  const std::vector<inbox_query> queries{{},
+                                         {.with_parked = true},
+                                         {.rows_max = 16},
+                                         {.limits = inbox_limits{2, 1000}},
+                                         {.limits = inbox_limits{100, 25}},
+                                         {.from_position = 3},
+                                         {.with_parked_payloads = true}};
+  for (const std::size_t count : {0U, 1U, 4U, 15U, 16U, 17U})
+    for (const std::size_t last_bytes : {0U, 16'384U, 16'385U}) {
+      server.sql("TRUNCATE caf_gossip_inbox RESTART IDENTITY");
+      std::vector<std::string> payloads(count, "ten bytes.");
+      if (count > 0)
+        payloads.back().resize(last_bytes);
+      probe.send("sender", "a", payloads);
+      server.sql("UPDATE caf_gossip_inbox SET mark = 3 WHERE position = 2");
+      for (auto query : queries) {
+        BOOST_TEST_INFO_SCOPE(count << " messages, the last of " << last_bytes << " bytes");
+        query.receiver = {"user", "a"};
+        const auto general = probe.transactional().read_inboxes(std::vector{query, query}, {});
+        BOOST_TEST(probe.inbox("empty").empty()); // The store now expects a short inbox.
+        const auto plain = probe.transactional().read_inboxes({&query, 1}, {});
+        BOOST_TEST((plain.value()[0].messages == general.value()[0].messages));
+        BOOST_TEST(plain.value()[0].has_more == general.value()[0].has_more);
+        BOOST_TEST(plain.value()[0].next_bytes == general.value()[0].next_bytes);
+      }
+    }
+}
+
+BOOST_AUTO_TEST_CASE(only_the_first_read_of_a_long_inbox_runs_both_statements) {
+  server.sql("CREATE SEQUENCE plain_reads; CREATE SEQUENCE general_reads; ALTER TABLE "
+             "caf_gossip_inbox ENABLE ROW LEVEL SECURITY; CREATE POLICY counted ON "
+             "caf_gossip_inbox USING ((SELECT nextval(CASE WHEN current_query() LIKE '%WINDOW%' "
+             "THEN 'general_reads' ELSE 'plain_reads' END::regclass) > 0)); GRANT ALL ON SEQUENCE "
+             "plain_reads, general_reads TO PUBLIC");
+  const auto reader = limited_role();
+  const inbox_query query{{"user", "a"}};
+  const auto read = [&] {
+    server.sql("ALTER SEQUENCE plain_reads RESTART; ALTER SEQUENCE general_reads RESTART");
+    BOOST_REQUIRE(reader.transactional().read_inboxes({&query, 1}, {}));
+    return server.sql("SELECT concat_ws(' and ', (SELECT 'plain' FROM plain_reads WHERE "
+                      "is_called), (SELECT 'general' FROM general_reads WHERE is_called))");
+  };
+  server.sql(insert_sql(1));
+  BOOST_TEST(read() == "plain");
+  server.sql(insert_sql(100));
+  BOOST_TEST(read() == "plain and general");
+  BOOST_TEST(read() == "general");
+  server.sql("DELETE FROM caf_gossip_inbox WHERE position > 1");
+  BOOST_TEST(read() == "general");
+  BOOST_TEST(read() == "plain");
+}
+
 BOOST_AUTO_TEST_CASE(a_failover_to_a_lagging_standby_ends_the_floors) {
   postgres_server standby{&server};
   standby.stop();

@@ -75,6 +75,16 @@ BOOST_AUTO_TEST_CASE(updates_leave_out_erasure_and_messages) {
   check_golden("commit_updates", postgres::commit_statement(std::vector{&group}, {}, {}));
 }
 
+BOOST_AUTO_TEST_CASE(plain_batches_match_their_golden_files) {
+  commit_group group{{"type", {"key", "state", 10, 11}, {{"id", {}}}}};
+  check_golden("plain_receipts", postgres::plain_batch_statement(std::vector{&group}, {}, {}));
+  group[0].consumed = {{1, 7}};
+  group[0].sent = {{{}, 0, "", "trace"}};
+  const std::vector<detail::json_row> json(1);
+  check_golden("plain_messages_json",
+               postgres::plain_batch_statement(std::vector{&group}, {}, json));
+}
+
 BOOST_AUTO_TEST_CASE(events_leave_out_other_effects) {
   const commit_group group{
       {.type = "type", .row = {"key", "state", 10, 11}, .sent = {detail::encode_event({})}}};
@@ -95,7 +105,9 @@ BOOST_AUTO_TEST_CASE(the_single_commits_of_a_saga_match_their_golden_files) {
   const entity_change next{.type = "type", .row = {"key", "state", 10, 11}, .consumed = {{1, 7}}};
   check("request", first);
   check("request_json", first, true);
-  check("response", {.type = "type", .row = {"key", "", 10, 11}, .consumed = {{1, 7}}});
+  check(
+      "response",
+      {.type = "type", .row = {"key", "", 10, 11}, .consumed = {{1, 7}}, .is_asynchronous = true});
   check("step", next);
   check("step_json", next, true);
   check("reply", {"type", next.row, {}, {{"id", "response"}}, next.consumed});
@@ -124,6 +136,7 @@ BOOST_AUTO_TEST_CASE(inbox_statements_match_their_golden_files) {
   for (const std::string suffix : {"", "_without_details"}) {
     const postgres::sql_features features{.details = suffix.empty()};
     check_golden("read_inboxes" + suffix, postgres::inboxes_statement({}, {}, {}, 0, features));
+    check_golden("read_short_inbox" + suffix, postgres::short_inbox_statement({}, 0, features));
     check_golden("count_inboxes" + suffix, postgres::counts_statement({}, {}, features));
     check_golden("mark_messages" + suffix, postgres::mark_statement({}, features));
   }

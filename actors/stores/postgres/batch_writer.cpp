@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <numeric>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -95,25 +96,37 @@ result<row_set> execute_general(pool& connections, std::span<const commit_group*
   return data_failure("a trigger or policy ignored the write");
 }
 
-/// The single commit can only report success. The general statement gives all other verdicts.
+std::optional<statement> plain_statement(pool& connections,
+                                         std::span<const commit_group* const> groups,
+                                         std::span<const detail::json_row> json) {
+  if (groups.size() == 1 && fits_single_commit(*groups.front()))
+    return single_commit_statement(groups.front()->front(), connections.limits(), json,
+                                   connections.has_inbox_details());
+  const auto fits = [](const commit_group* group) { return fits_plain_batch(*group); };
+  if (connections.hints().expects_conflict || !std::ranges::all_of(groups, fits))
+    return std::nullopt;
+  return plain_batch_statement(groups, connections.limits(), json, connections.has_inbox_details());
+}
+
+/// A plain statement can only report success. The general statement gives all other verdicts.
 result<row_set> execute_units(pool& connections, std::span<const commit_group* const> groups,
                               std::span<const detail::json_row> json,
                               deadline_clock::time_point& deadline) {
-  if (groups.size() > 1 || !fits_single_commit(*groups.front()))
-    return execute_general(connections, groups, json, deadline);
-  auto rows =
-      connections.execute(single_commit_statement(groups.front()->front(), connections.limits(),
-                                                  json, connections.has_inbox_details()),
-                          access::write, deadline);
-  if (rows ? is_flagged(*rows, 0) : rows.error().kind != failure_kind::data)
-    return rows;
-  // The position that it has drawn could hide from the next attempt that the sequence is behind.
-  if (!rows && may_be_sequence_behind(rows.error()))
-    if (auto repaired = repair_sequence(connections, groups, deadline); !repaired)
-      return repaired;
-  rows = execute_general(connections, groups, json, deadline);
-  // The single commit needs fewer privileges, and may have landed before its connection broke.
-  if (!rows && rows.error().kind == failure_kind::denied)
+  const auto plain = plain_statement(connections, groups, json);
+  if (plain) {
+    auto rows = connections.execute(*plain, access::write, deadline);
+    if (rows ? is_flagged(*rows, 0) : rows.error().kind != failure_kind::data)
+      return rows;
+    // The position that it has drawn could hide from the next attempt that the sequence is behind.
+    if (!rows && may_be_sequence_behind(rows.error()))
+      if (auto repaired = repair_sequence(connections, groups, deadline); !repaired)
+        return repaired;
+  }
+  auto rows = execute_general(connections, groups, json, deadline);
+  if (rows)
+    connections.hints().expects_conflict = rows->bytes(0, 0).find('0') != std::string_view::npos;
+  // A plain statement needs fewer privileges, and may have landed before its connection broke.
+  if (plain && !rows && rows.error().kind == failure_kind::denied)
     return connection_failure(rows.error().message);
   return rows;
 }

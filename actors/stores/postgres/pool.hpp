@@ -48,6 +48,13 @@ enum class access : std::uint8_t {
   lease,
 };
 
+/// What the last calls have found, which a plain statement cannot handle. While a hint is set,
+/// calls begin with the general statement, so that a steady load does not run both.
+struct statement_hints {
+  std::atomic<bool> expects_conflict = false;
+  std::atomic<bool> expects_long_inbox = false;
+};
+
 /// Thread-safe after `initialize`. `mutex_` is a leaf lock and is never held during I/O.
 ///
 /// Invariants:
@@ -90,6 +97,7 @@ public:
   [[nodiscard]] inbox_floors& floors() { return floors_; }
   [[nodiscard]] std::uint64_t deadline_evictions() const { return long_statements_.evictions(); }
   [[nodiscard]] expiry_floor& receipt_floor() { return receipt_floor_; }
+  [[nodiscard]] statement_hints& hints() { return hints_; }
   [[nodiscard]] hold_sweep& holds() { return holds_; }
   [[nodiscard]] schema_warnings& warnings() { return warnings_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
@@ -144,6 +152,7 @@ private:
   std::atomic<bool> has_inbox_details_ = false;
   inbox_floors floors_{limits_.first_lock};
   expiry_floor receipt_floor_;
+  statement_hints hints_;
   hold_sweep holds_;
   schema_warnings warnings_;
 

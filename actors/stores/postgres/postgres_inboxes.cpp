@@ -110,6 +110,45 @@ std::int64_t position_before(const inbox_query& query, const inbox_floors::view&
   return query.from_position ? *query.from_position - 1 : known.position_of(query.after);
 }
 
+/// Whether the rows of a single query are few and small, and reach the end of their inbox.
+bool is_short(const row_set& rows) {
+  if (const auto last = rows.size() - 1;
+      !rows.is_null(last, page_column::is_end) && rows.number(last, page_column::is_end) == 0)
+    return false;
+  for (std::size_t row = 0; row < rows.size(); ++row)
+    if (rows.number(row, page_column::bytes) > short_inbox_payload_bytes)
+      return false;
+  return rows.size() < short_inbox_rows;
+}
+
+/// Tries the plain statement first, if one inbox is read to its end.
+expected<floored_rows> read_pages(pool& connections, std::span<const inbox_query> queries,
+                                  inbox_limits limits) {
+  const auto& first = queries.front();
+  const bool may_be_short =
+      queries.size() == 1 && first.skipped_senders.empty() && first.rows_max >= short_inbox_rows;
+  auto& expects_long_inbox = connections.hints().expects_long_inbox;
+  bool is_plain = may_be_short && !expects_long_inbox;
+  const auto build = [&](const inbox_floors::view& known) {
+    range_lists ranges(queries.size());
+    std::ranges::transform(queries, ranges.begin(), [&](const inbox_query& query) {
+      return connections.floors().ranges(known, query.receiver, position_before(query, known));
+    });
+    const sql_features features{.details = connections.has_inbox_details()};
+    is_plain &= ranges.front().size() == 1;
+    return is_plain ? short_inbox_statement(first, ranges.front().front().after, features)
+                    : inboxes_statement(queries, limits, ranges, known.settled, features);
+  };
+  auto found = run_floored_read(connections, access::read, build);
+  if (!found || !may_be_short)
+    return found;
+  const bool is_long = !is_short(found->rows);
+  expects_long_inbox = is_long;
+  if (std::exchange(is_plain, false) && is_long)
+    return run_floored_read(connections, access::read, build);
+  return found;
+}
+
 inbox_message to_inbox_message(const floored_rows& found, std::size_t row) {
   const auto& rows = found.rows;
   const auto text = [&](int column) { return std::string{rows.bytes(row, column)}; };
@@ -133,10 +172,13 @@ inbox_page to_inbox_page(const floored_rows& found, std::size_t row, const inbox
   page_filler filler{query, limits, page};
   auto examined = after;
   bool is_end = rows.is_null(row, inbox_column::position);
+  const bool has_all_rows = rows.is_null(row, page_column::is_end);
   floors.add_gap(known, query.receiver, {after, found.integer(row, page_column::first) - 1});
   for (const auto end = found.end_of_query(row); row < end && !is_end; ++row) {
     const auto position = found.integer(row, inbox_column::position);
-    if (!rows.is_null(row, page_column::previous))
+    if (has_all_rows)
+      floors.add_gap(known, query.receiver, {examined, position - 1});
+    else if (!rows.is_null(row, page_column::previous))
       floors.add_gap(known, query.receiver,
                      {found.integer(row, page_column::previous), position - 1});
     examined = position - 1;
@@ -146,7 +188,7 @@ inbox_page to_inbox_page(const floored_rows& found, std::size_t row, const inbox
       page.messages.push_back(to_inbox_message(found, row));
     }
     examined = position;
-    is_end = rows.number(row, page_column::is_end) != 0;
+    is_end = has_all_rows ? row + 1 == end : rows.number(row, page_column::is_end) != 0;
   }
   page.has_more = !is_end;
   page.next = {std::min(examined, known.settled), known.history};
@@ -203,16 +245,8 @@ expected<std::vector<inbox_page>> postgres_store::read_inboxes(std::span<const i
                                                                inbox_limits limits) {
   if (queries.empty())
     return {};
-  const auto build = [&](const postgres::inbox_floors::view& known) {
-    postgres::range_lists ranges(queries.size());
-    std::ranges::transform(queries, ranges.begin(), [&](const inbox_query& query) {
-      return pool_->floors().ranges(known, query.receiver, postgres::position_before(query, known));
-    });
-    return inboxes_statement(queries, limits, ranges, known.settled,
-                             {.details = pool_->has_inbox_details()});
-  };
   return prepare_groups()
-      .and_then([&] { return postgres::run_floored_read(*pool_, postgres::access::read, build); })
+      .and_then([&] { return postgres::read_pages(*pool_, queries, limits); })
       .and_then([&](postgres::floored_rows&& found) {
         return postgres::confirm_messages(*pool_, std::move(found));
       })

@@ -172,8 +172,9 @@ void call_queue::finish(const entity_action::start_call& call, attempt_outcome o
     return;
   if (const auto& caller = call.request->sender; outcome.result == kind::response) {
     schedule_.finish(attempt.call);
-    writer_.add(attempt.call, {caller, shard_of(caller.key, context_.config.shards),
-                               std::move(outcome.content), call.request->context});
+    writer_.add(attempt.call, {.message = {caller, shard_of(caller.key, context_.config.shards),
+                                           std::move(outcome.content), call.request->context},
+                               .may_be_lost = is_service()});
   } else if (outcome.result == kind::committed) {
     complete(attempt.call, caller);
   } else if (outcome.result == kind::poison) {

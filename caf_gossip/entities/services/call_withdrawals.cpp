@@ -160,9 +160,9 @@ void call_withdrawals::add_refusal(const inbox_message& call, bool has_details) 
                  : error{errc::outcome_unknown,
                          "the call was withdrawn, but an attempt may have taken effect"};
   writer_.add(call.id,
-              {call.sender, shard_of(call.sender.key, shards_),
-               response_to(call.payload, encode_refusal(reason)), call.context},
-              is_untried);
+              {.message = {call.sender, shard_of(call.sender.key, shards_),
+                           response_to(call.payload, encode_refusal(reason)), call.context},
+               .needs_unmarked = is_untried});
 }
 
 } // namespace caf_gossip::detail

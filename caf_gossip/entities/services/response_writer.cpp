@@ -26,10 +26,12 @@ commit_group response_writer::take_group(const row_id& queue, std::size_t shards
   entity_change change{queue.type, {queue.key, {}, *tag_}};
   tag_ = change.row.tag = tag_after(*tag_, random_bits);
   change.row.shard = shard_of(queue.key, shards);
+  change.is_asynchronous = true;
   std::size_t bytes = 0;
   do {
     const auto& [call, response] = *committing_.insert(ready_.extract(ready_.begin())).position;
     change.consumed.insert(call);
+    change.is_asynchronous &= response.may_be_lost;
     if (response.needs_unmarked)
       change.unmarked.insert(call);
     if (!response.message.payload.empty())

@@ -25,15 +25,16 @@ public:
     outbox_message message;
     /// See `entity_change::unmarked`.
     bool needs_unmarked = false;
+    /// If the database loses the response, the call runs again with its key. The caller's commit
+    /// that consumes the response makes it durable.
+    bool may_be_lost = false;
   };
   using response_map = std::map<inbox_id, queued_response>;
 
   /// A group ends with the response that reaches it.
   static constexpr std::size_t group_bytes = std::size_t{8} << 20U;
 
-  void add(inbox_id call, outbox_message response, bool needs_unmarked = false) {
-    ready_.emplace(call, queued_response{std::move(response), needs_unmarked});
-  }
+  void add(inbox_id call, queued_response response) { ready_.emplace(call, std::move(response)); }
   /// A commit in flight still has its result.
   void clear();
 

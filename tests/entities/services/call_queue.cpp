@@ -266,6 +266,7 @@ struct queue_host {
                                [&](auto id) { return stored[id.position].evidence != 0; }))
       return write_status::conflict;
     tag = change.row.tag;
+    ++(change.is_asynchronous ? asynchronous_commits : synchronous_commits);
     for (const auto id : change.consumed)
       stored.erase(id.position);
     for (const auto& response : change.sent) {
@@ -294,6 +295,8 @@ struct queue_host {
   /// The holder and the expiry, by name.
   std::map<std::string, std::pair<std::string, time_point>> leases;
   int lease_calls = 0;
+  int asynchronous_commits = 0;
+  int synchronous_commits = 0;
   std::int64_t position = 0;
   std::int64_t settled = INT64_MAX;
   write_tag tag = no_row;
@@ -774,6 +777,20 @@ BOOST_AUTO_TEST_CASE(a_store_without_details_denies_no_attempt) {
   withdraw(add_request("ok"));
   pass(1s);
   BOOST_TEST((refusals == refusal_counts{{errc::outcome_unknown, 1}} && starts.empty()));
+}
+
+BOOST_AUTO_TEST_CASE(only_the_response_of_a_provider_commits_asynchronously) {
+  add_request("ok");
+  pass(1s);
+  BOOST_TEST((asynchronous_commits == 1 && synchronous_commits == 0));
+  withdraw(add_request("fail"));
+  pass(10s);
+  BOOST_TEST((stored.empty() && asynchronous_commits == 1 && synchronous_commits > 0));
+  config.service.reset(); // The queue of a transaction.
+  restart();
+  add_request("ok");
+  pass(1s);
+  BOOST_TEST((stored.empty() && asynchronous_commits == 1));
 }
 
 BOOST_AUTO_TEST_CASE(an_attempt_needs_its_mark_and_the_first_mark_is_durable) {

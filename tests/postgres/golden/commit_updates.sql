@@ -2,8 +2,8 @@ WITH changes AS MATERIALIZED (
   SELECT *, coalesce((SELECT s.tag FROM caf_gossip_states s
                       WHERE s.type = c.type AND s.key_hash = c.key_hash), 0) AS stored_tag
   FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[],
-              $8::bytea[], $11::bigint[], $12::bytea[] )
-    AS c(type, key, shard, tag, expected, wake_at, state, group_number, key_hash
+              $8::bytea[], $11::bytea[], $12::bigint[] )
+    AS c(type, key, shard, tag, expected, wake_at, state, key_hash, group_number
          )),
 effects AS MATERIALIZED (
   SELECT *

@@ -12,7 +12,8 @@ SELECT pg_is_in_recovery(), (SELECT hash FROM origin), (SELECT drawn FROM origin
     THEN (SELECT position FROM caf_gossip_inbox
           WHERE type = k.type AND key_hash = k.key_hash AND position > m.position
           ORDER BY position DESC LIMIT 1) END),
-  ordinal - 1, position, first, previous, is_last AND examined < rows_max, bytes, sender_tag,
+  ordinal - 1, position, first, previous, is_last AND examined < rows_max,
+  bytes, sender_tag,
   sender_type, sender_key, mark, sent_at, attempts, last_error, evidence,
   CASE WHEN bytes > 0 AND (total <= bytes_max OR taken = 1 AND flags & 2 > 0) THEN payload END,
   CASE WHEN bytes > 0 THEN context END,
@@ -28,8 +29,7 @@ LEFT JOIN LATERAL (
            lag(position) OVER w AS previous, lead(position) OVER w IS NULL AS is_last
     FROM (
   SELECT part.* FROM generate_series(k.ranges_before + 1, k.last_range) AS r, LATERAL (
-    SELECT position, sender_tag, sender_type, sender_key, mark, payload, xmin AS writer
-      , sent_at, attempts, last_error, evidence, context,
+    SELECT position, sender_tag, sender_type, sender_key, mark, payload, xmin AS writer, sent_at, attempts, last_error, evidence, context,
       CASE WHEN (ordinal - 1, sender_type, sender_key) IN (TABLE skipped) THEN NULL
            WHEN mark <> 3 OR flags & 4 > 0 THEN octet_length(payload)
            WHEN flags & 1 > 0 OR substr(payload, 1, 2) IN ('fe', 'fd') THEN 0 END AS bytes FROM caf_gossip_inbox

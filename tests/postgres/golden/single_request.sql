@@ -15,7 +15,7 @@ written AS (
 added AS (
   INSERT INTO caf_gossip_receipts (type, key_hash, id_hash, expires_at, value)
   SELECT $2, $11, $12, $13, $14 FROM written
-  RETURNING expires_at > floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint),
+  RETURNING expires_at > floor(date_part('epoch', clock_timestamp()) * 1000)::bigint),
 sent AS (
   INSERT INTO caf_gossip_inbox AS m (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
                                      payload)

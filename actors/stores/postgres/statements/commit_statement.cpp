@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,15 +33,14 @@ namespace {
 // 5. `sent` aborts if a message would go before one in the snapshot: the sequence has fallen
 // behind.
 //
-// Correlated subqueries force index lookups, whatever the statistics. The client computes the
-// hashes, because the server's `sha256` sets up an OpenSSL context for each call.
+// Correlated subqueries force index lookups, whatever the statistics.
 constexpr const char* commit_sql = R"(
 WITH changes AS MATERIALIZED (
   SELECT *, coalesce((SELECT s.tag FROM caf_gossip_states s
                       WHERE s.type = c.type AND s.key_hash = c.key_hash), 0) AS stored_tag
   FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[],
-              $8::bytea[], $11::bigint[], $12::bytea[] ${if_json:, {json_parameters}})
-    AS c(type, key, shard, tag, expected, wake_at, state, group_number, key_hash
+              $8::bytea[], $11::bytea[], $12::bigint[] ${if_json:, {json_parameters}})
+    AS c(type, key, shard, tag, expected, wake_at, state, key_hash, group_number
          ${if_json:, ${json_inputs}})),{effect_inputs}
 verdicts AS MATERIALIZED (
   SELECT array_agg(verdict ORDER BY group_number) AS by_group FROM (
@@ -105,9 +105,7 @@ constexpr const char* effect_writes_sql = R"(
 applied AS MATERIALIZED (
   SELECT * FROM effects
   WHERE (TABLE verified) AND (SELECT by_group FROM verdicts)[group_number] = 0),
-added AS (
-  INSERT INTO caf_gossip_receipts (type, key_hash, id_hash, expires_at, value)
-  SELECT type, key_hash, name_hash, number, value FROM applied WHERE kind = 'add' RETURNING 1),
+added AS (${add_receipts:applied} RETURNING 1),
 updated AS (
   INSERT INTO caf_gossip_receipts (type, key_hash, id_hash, expires_at, value)
   SELECT type, key_hash, name_hash, coalesce(nullif(number, 0), expires_at), value
@@ -121,12 +119,7 @@ ${if_messages:consumed AS (
   DELETE FROM caf_gossip_inbox
   WHERE ${address_in:applied WHERE kind = 'consume'}
   RETURNING 1),
-sent AS (
-  INSERT INTO caf_gossip_inbox AS m (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
-                                     payload${if_details:, context})
-  SELECT type, key_hash, key, number, sender_type, name, tag, value${if_details:,
-         nullif(name_hash, '')} FROM applied WHERE kind = 'send'
-  RETURNING ${in_order}),}
+sent AS (${send_messages:applied}),}
 obsolete AS MATERIALIZED (
   SELECT item.* FROM applied e, LATERAL (
     SELECT ${row_address} FROM caf_gossip_items i
@@ -173,6 +166,32 @@ effects_verified AS MATERIALIZED (
            (SELECT count(*) FROM unnest($13::bigint[]) AS group_number
             WHERE (SELECT by_group FROM verdicts)[group_number] = 0) - count(*) AS missing
     FROM sent) m))";
+
+// The effects wait for the count of `written`, so they follow the locks of all rows, whose tags
+// fence them. A missing row or effect aborts the statement, and so does a taken primary key.
+// $12 is the number of groups.
+constexpr sql_template plain_batch_sql{R"(
+WITH written AS (${update_rows:unnest($23::bytea[]), unnest($24::bytea[]), unnest($25::bytea[]),
+               unnest($26::bigint[])} AND s.tag = w.expected
+  RETURNING true),
+effects(kind, type, key, name, value, number, tag, sender_type, key_hash, name_hash) AS (
+  SELECT unnest($13::bytea[]), unnest($14::bytea[]), unnest($15::bytea[]), unnest($16::bytea[]),
+         unnest($17::bytea[]), unnest($18::bigint[]), unnest($19::bigint[]), unnest($20::bytea[]),
+         unnest($21::bytea[]), unnest($22::bytea[])
+  WHERE (SELECT count(*) FROM written) = cardinality($2))${if_new_receipt:,
+added AS (${add_receipts:effects} RETURNING ${is_unexpired})}${if_consume:,
+consumed AS (
+  DELETE FROM caf_gossip_inbox i USING effects w
+  WHERE kind = 'consume' AND ${same_entity:i}
+    AND i.position = w.number AND i.sender_tag = w.tag
+  RETURNING true)}${if_send:,
+sent AS (${send_messages:effects} IS NULL)}
+SELECT repeat('1', $12::bigint::integer) AS group_results FROM (
+  SELECT cardinality($2) + cardinality($13) - count(*) AS missing
+  FROM (TABLE written${if_new_receipt: UNION ALL TABLE added}${if_consume: UNION ALL TABLE consumed}
+        ${if_send:UNION ALL TABLE sent}) done(is_done)
+  WHERE is_done) counted
+WHERE ${abort_if_missing})"};
 
 sql_template commit_template(bool has_only_events) {
   // Never destroyed, because a store's threads can outlive `main`.
@@ -250,56 +269,122 @@ void visit_effects(const entity_change& change, const Visit& visit) {
                 : effect_row{"erase", type, key, name});
 }
 
+/// The rows of a batch of groups.
+struct batch_rows {
+  explicit batch_rows(std::span<const commit_group* const> groups) {
+    using numbered_write = std::pair<typed_write, std::size_t>;
+    std::vector<numbered_write> numbered;
+    for (std::size_t number = 1; number <= groups.size(); ++number)
+      for (const auto& change : *groups[number - 1]) {
+        numbered.emplace_back(typed_write{change.type, &change.row}, number);
+        visit_effects(change, [&](const effect_row& row) {
+          effects.emplace_back(row).group_number = number;
+        });
+        is_asynchronous &= change.is_asynchronous;
+      }
+    std::ranges::sort(numbered, {},
+                      [](const numbered_write& write) { return lock_order(write.first); });
+    for (const auto& [write, number] : numbered) {
+      writes.push_back(write);
+      group_numbers.push_back(number);
+    }
+  }
+
+  [[nodiscard]] bool has_effect(std::string_view kind) const {
+    return std::ranges::find(effects, kind, &effect_row::kind) != effects.end();
+  }
+
+  [[nodiscard]] bool needs_details() const {
+    return std::ranges::any_of(effects, [](const effect_row& row) {
+      return !row.context.empty() || (row.kind == "consume" && !row.value.empty());
+    });
+  }
+
+  /// Appends an array for each of the fields.
+  void append(statement& request, auto... fields) const {
+    (request.parameters.push_back(binary_array<effect_row>(effects, fields)), ...);
+  }
+
+  void append_effects(statement& request) const {
+    append(request, &effect_row::kind, &effect_row::type, &effect_row::key, &effect_row::name,
+           &effect_row::value, &effect_row::number, &effect_row::sender_tag,
+           &effect_row::sender_type, effect_key_hash, effect_name_hash);
+  }
+
+  /// In `lock_order`.
+  std::vector<typed_write> writes;
+  std::vector<std::size_t> group_numbers;
+  std::vector<effect_row> effects;
+  bool is_asynchronous = true;
+};
+
+/// A batch of one group cannot be split, so its deadline must be able to grow.
+void name_subject(statement& request, const std::string& action, const commit_group& group) {
+  request.subject = action + ' ' + group.front().type + '\t' + group.front().row.key;
+  for (const auto& change : group)
+    request.rows += 1 + change.effect_count();
+}
+
 } // namespace
 
 statement commit_statement(std::span<const commit_group* const> groups,
                            const session_limits& limits, std::span<const detail::json_row> json,
                            bool has_inbox_details) {
-  using numbered_write = std::pair<typed_write, std::size_t>;
-  std::vector<numbered_write> numbered;
-  std::vector<effect_row> effects;
-  for (std::size_t number = 1; number <= groups.size(); ++number)
-    for (const auto& change : *groups[number - 1]) {
-      numbered.emplace_back(typed_write{change.type, &change.row}, number);
-      visit_effects(
-          change, [&](const effect_row& row) { effects.emplace_back(row).group_number = number; });
-    }
-  std::ranges::sort(numbered, {},
-                    [](const numbered_write& write) { return lock_order(write.first); });
-  std::vector<typed_write> writes(numbered.size());
-  std::ranges::transform(numbered, writes.begin(), &numbered_write::first);
-  const bool has_messages = std::ranges::any_of(
-      effects, [](const effect_row& row) { return row.kind == "send" || row.kind == "consume"; });
-  const bool needs_details = std::ranges::any_of(effects, [](const effect_row& row) {
-    return !row.context.empty() || (row.kind == "consume" && !row.value.empty());
-  });
-  const bool has_only_events = has_messages && std::ranges::all_of(effects, is_event_row);
-  statement request{
-      build_sql(commit_template(has_only_events), {.json = !json.empty(),
-                                                   .details = has_inbox_details && needs_details,
-                                                   .messages = has_messages,
-                                                   .erasure = depends_on_epoch(writes)}),
-      batch_parameters(writes, limits)};
-  request.parameters.push_back(binary_array<numbered_write>(numbered, &numbered_write::second));
-  request.parameters.push_back(binary_array<typed_write>(
-      writes, [](const typed_write& write) { return detail::key_hash(write.row->key); }));
-  const auto append = [&](auto... fields) {
-    (request.parameters.push_back(binary_array<effect_row>(effects, fields)), ...);
-  };
+  const batch_rows batch{groups};
+  const bool has_messages = batch.has_effect("send") || batch.has_effect("consume");
+  const bool has_only_events = has_messages && std::ranges::all_of(batch.effects, is_event_row);
+  const sql_features features{.json = !json.empty(),
+                              .details = has_inbox_details && batch.needs_details(),
+                              .messages = has_messages,
+                              .erasure = depends_on_epoch(batch.writes),
+                              .asynchronous = batch.is_asynchronous};
+  statement request{build_sql(commit_template(has_only_events), features),
+                    update_parameters(batch.writes, limits)};
+  request.parameters.push_back(binary_array<std::size_t>(batch.group_numbers, std::identity{}));
+  batch.append(request, &effect_row::group_number);
   if (has_only_events) {
-    append(&effect_row::group_number, &effect_row::sender_type, &effect_row::name,
-           &effect_row::sender_tag, &effect_row::value, &effect_row::context);
+    batch.append(request, &effect_row::sender_type, &effect_row::name, &effect_row::sender_tag,
+                 &effect_row::value, &effect_row::context);
     request.parameters.emplace_back(detail::feed_receiver_type);
   } else {
-    append(&effect_row::group_number, &effect_row::kind, &effect_row::type, &effect_row::key,
-           &effect_row::name, &effect_row::value, &effect_row::number, &effect_row::sender_tag,
-           &effect_row::sender_type, effect_key_hash, effect_name_hash);
+    batch.append_effects(request);
   }
-  if (groups.size() == 1) {
-    request.subject = "commit " + std::string{writes.front().type} + '\t' + writes.front().row->key;
-    for (const auto& change : *groups.front())
-      request.rows += 1 + change.effect_count();
-  }
+  if (groups.size() == 1)
+    name_subject(request, "commit", *groups.front());
+  return append_json(std::move(request), json);
+}
+
+bool is_plain(const entity_change& change) {
+  const bool changes_items =
+      !change.items.empty() || change.clears_items || change.cleared_items > 0;
+  return !changes_items && change.unmarked.empty();
+}
+
+bool fits_plain_batch(const commit_group& group) {
+  const auto only_updates = [](const entity_change& change) {
+    const typed_write write{change.type, &change.row};
+    const bool keeps_entity = !change.row.state.empty() && !depends_on_epoch({&write, 1});
+    return keeps_entity && change.updated_receipts.empty() && is_plain(change);
+  };
+  return std::ranges::all_of(group, only_updates) && statement_bytes(group) <= plain_bytes_max;
+}
+
+statement plain_batch_statement(std::span<const commit_group* const> groups,
+                                const session_limits& limits,
+                                std::span<const detail::json_row> json, bool has_inbox_details) {
+  const batch_rows batch{groups};
+  const sql_features features{.json = !json.empty(),
+                              .details = has_inbox_details && batch.needs_details(),
+                              .asynchronous = batch.is_asynchronous,
+                              .new_receipt = batch.has_effect("add"),
+                              .consume = batch.has_effect("consume"),
+                              .send = batch.has_effect("send")};
+  statement request{build_sql(plain_batch_sql, features), update_parameters(batch.writes, limits)};
+  request.parameters.push_back(binary_bigint(groups.size()));
+  batch.append_effects(request);
+  // The subject is not that of the general statement, whose timeouts a success here would clear.
+  if (groups.size() == 1)
+    name_subject(request, "plain batch", *groups.front());
   return append_json(std::move(request), json);
 }
 

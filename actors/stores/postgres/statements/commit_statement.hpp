@@ -1,4 +1,6 @@
-/// The SQL statement that commits a batch of groups. It is idempotent.
+/// The SQL statements that commit a batch of groups. Both are idempotent.
+///
+/// Invariant: the plain batch has the effects that the general statement would have, or none.
 #pragma once
 
 #include <cstddef>
@@ -16,6 +18,23 @@ namespace caf_gossip::postgres {
                                          const session_limits& limits,
                                          std::span<const detail::json_row> json,
                                          bool has_inbox_details = true);
+
+/// A larger group gains little from a plain statement, and would be sent twice after a conflict.
+inline constexpr std::size_t plain_bytes_max = std::size_t{64} << 10U;
+
+/// Whether the change has neither items nor a condition on marks, which no plain statement writes.
+[[nodiscard]] bool is_plain(const entity_change& change);
+
+/// Whether the group only updates entities, adds receipts, and consumes and sends messages.
+[[nodiscard]] bool fits_plain_batch(const commit_group& group);
+
+/// For valid groups that fit. It needs half the work of the general statement, and returns the same
+/// if all groups are done. A `failure_kind::data` is no verdict: any group may conflict, be
+/// refused, or be a repetition.
+[[nodiscard]] statement plain_batch_statement(std::span<const commit_group* const> groups,
+                                              const session_limits& limits,
+                                              std::span<const detail::json_row> json,
+                                              bool has_inbox_details = true);
 
 /// The statement was rolled back, because a row has changed between its check and its write.
 [[nodiscard]] bool is_lost_race(const failure& cause);

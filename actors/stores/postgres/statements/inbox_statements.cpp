@@ -24,13 +24,8 @@ ${inbox_origin},
     THEN (SELECT position FROM caf_gossip_inbox
           WHERE type = k.type AND key_hash = k.key_hash AND position > m.position
           ORDER BY position DESC LIMIT 1) END),
-  ordinal - 1, position, first, previous, is_last AND examined < rows_max, bytes, sender_tag,
-  sender_type, sender_key, mark, ${sent_at}, ${attempts}, ${last_error}, ${evidence},
-  CASE WHEN bytes > 0 AND (total <= bytes_max OR taken = 1 AND flags & 2 > 0) THEN payload END,
-  ${if_details:CASE WHEN bytes > 0 THEN context END}${unless_details:NULL::bytea},
-  CASE WHEN flags & 8 > 0 AND bytes IS NOT NULL THEN writer END,
-  (SELECT pg_snapshot_xmax(pg_current_snapshot())
-   WHERE current_setting('synchronous_standby_names') <> '')
+  ordinal - 1, position, first, previous, is_last AND examined < rows_max,
+  ${page_columns:total <= bytes_max OR taken = 1 AND flags & 2 > 0}
 FROM unnest(${inbox_arrays}, $8::bigint[], $9::bigint[], $10::bigint[]) WITH ORDINALITY
   AS k(${inbox_inputs}, taken_max, bytes_max, flags, ordinal)
 LEFT JOIN LATERAL (
@@ -38,13 +33,23 @@ LEFT JOIN LATERAL (
     SELECT *, row_number() OVER w AS examined, count(bytes) OVER w AS taken,
            sum(bytes) OVER w AS total, min(position) OVER w AS first,
            lag(position) OVER w AS previous, lead(position) OVER w IS NULL AS is_last
-    FROM (${inbox_rows:position, sender_tag, sender_type, sender_key, mark, payload, xmin AS writer
-      ${if_details:, sent_at, attempts, last_error, evidence, context},
+    FROM (${inbox_rows:${message_columns},
       CASE WHEN (ordinal - 1, sender_type, sender_key) IN (TABLE skipped) THEN NULL
-           WHEN mark <> 3 OR flags & 4 > 0 THEN octet_length(payload)
-           WHEN flags & 1 > 0 OR substr(payload, 1, 2) IN ('fe', 'fd') THEN 0 END AS bytes}) i
+           ${wanted_bytes} END AS bytes}) i
     WINDOW w AS (ROWS UNBOUNDED PRECEDING)) numbered
   WHERE bytes IS NOT NULL OR is_last LIMIT greatest(taken_max, 1)) m ON true)"};
+
+// Setting up the windows above costs as much as the rest of a short read.
+constexpr sql_template short_inbox_sql{R"(
+SELECT pg_is_in_recovery(), hash, drawn, position, 0::bigint, position,
+  NULL::bigint, NULL::bigint, NULL::boolean, ${page_columns:bytes <= $6::bigint}
+FROM (SELECT ${origin_columns}
+      FROM (SELECT ${inbox_sequence} AS id OFFSET 0) s OFFSET 0) origin
+LEFT JOIN (
+  SELECT ${message_columns}, flags, CASE ${wanted_bytes} END AS bytes
+  FROM caf_gossip_inbox, (SELECT $5::bigint AS flags) query
+  WHERE type = $1::bytea AND key_hash = $2::bytea AND position > $3::bigint
+  ORDER BY position LIMIT $4::bigint) m ON true)"};
 
 constexpr sql_template counts_sql{R"(
 WITH ${inbox_origin}, last, ordinal - 1, first, waiting, parked, oldest, reports
@@ -128,6 +133,11 @@ void append_arrays(statement& request, std::span<const Item> items, Fields... fi
   (request.parameters.push_back(binary_array(items, fields)), ...);
 }
 
+int flags_of(const inbox_query& query) {
+  return (query.with_parked ? 1 : 0) + (query.limits ? 0 : 2) + (query.with_parked_payloads ? 4 : 0)
+         + (query.needs_confirmation ? 8 : 0);
+}
+
 /// Has the parameters of `inbox_arrays` and `inbox_rows`.
 template <class Query>
 statement ranged_statement(const char* sql, std::span<const Query> queries,
@@ -168,14 +178,19 @@ statement inboxes_statement(std::span<const inbox_query> queries, inbox_limits l
       request, queries,
       [&](const auto& query) { return bigint_limit(query.limits.value_or(limits).messages); },
       [&](const auto& query) { return bigint_limit(query.limits.value_or(limits).bytes); },
-      [](const auto& query) {
-        return (query.with_parked ? 1 : 0) + (query.limits ? 0 : 2)
-               + (query.with_parked_payloads ? 4 : 0) + (query.needs_confirmation ? 8 : 0);
-      });
+      flags_of);
   append_arrays<skipped_sender>(request, skipped, &skipped_sender::query, &skipped_sender::type,
                                 &skipped_sender::key);
   request.parameters.push_back(binary_bigint(settled));
   return request;
+}
+
+statement short_inbox_statement(const inbox_query& query, std::int64_t after,
+                                sql_features features) {
+  return {build_sql(short_inbox_sql, features),
+          {query.receiver.type, detail::key_hash(query.receiver.key), binary_bigint(after),
+           binary_bigint(short_inbox_rows), binary_bigint(flags_of(query)),
+           binary_bigint(short_inbox_payload_bytes)}};
 }
 
 statement counts_statement(std::span<const count_query> queries, const range_lists& ranges,

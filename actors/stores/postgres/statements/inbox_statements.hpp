@@ -1,6 +1,7 @@
 /// The SQL statements that read and mark inboxes, and that watch their sequence.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -61,6 +62,15 @@ using range_lists = std::vector<std::vector<position_range>>;
 [[nodiscard]] statement inboxes_statement(std::span<const inbox_query> queries, inbox_limits limits,
                                           const range_lists& ranges, std::int64_t settled,
                                           sql_features features);
+
+/// A *short* inbox has fewer messages, and no larger payload. Their product is a default page.
+inline constexpr std::size_t short_inbox_rows = 16;
+inline constexpr std::size_t short_inbox_payload_bytes = std::size_t{16} << 10U;
+
+/// Returns each message behind `after`, with NULL as `first`, `previous` and `is_end`. It skips no
+/// sender, and its result is complete only if the inbox is short.
+[[nodiscard]] statement short_inbox_statement(const inbox_query& query, std::int64_t after,
+                                              sql_features features);
 
 [[nodiscard]] statement counts_statement(std::span<const count_query> queries,
                                          const range_lists& ranges, sql_features features);

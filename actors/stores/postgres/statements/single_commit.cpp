@@ -1,6 +1,5 @@
 #include "actors/stores/postgres/statements/single_commit.hpp"
 
-#include <cstddef>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,12 +13,8 @@ namespace caf_gossip::postgres {
 
 namespace {
 
-/// A larger group gains little, and would be sent twice after a conflict.
-constexpr std::size_t single_commit_bytes_max = std::size_t{64} << 10U;
-
 // The effects read `written`, so they follow the row's lock, whose tag fences them. A missing
-// effect aborts the statement, and so does a taken primary key. A receipt's expiry is checked after
-// its insertion, because an equal receipt may expire and be deleted until then.
+// effect aborts the statement, and so does a taken primary key.
 //
 // Each variant has the same parameters. `declared` gives types to those that it does not use.
 // An update has `erasure` if it deletes the entity. An empty state erases the entity's items, which
@@ -53,7 +48,7 @@ written AS (${if_insert:
 added AS (
   INSERT INTO caf_gossip_receipts (type, key_hash, id_hash, expires_at, value)
   SELECT $2, $11, $12, $13, $14 FROM written
-  RETURNING expires_at > floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint)}${if_receipt_update:,
+  RETURNING ${is_unexpired})}${if_receipt_update:,
 updated AS (
   UPDATE caf_gossip_receipts SET value = $14, expires_at = coalesce(nullif($13, 0), expires_at)
   WHERE (type, key_hash, id_hash) = ($2, $11, $12) AND EXISTS (TABLE written))}${if_consume:,
@@ -108,10 +103,8 @@ bool fits_single_commit(const commit_group& group) {
   const auto receipts = change.added_receipts.size() + change.updated_receipts.size();
   const bool has_few_effects =
       receipts <= 1 && change.consumed.size() <= 1 && change.sent.size() <= 1;
-  const bool changes_items =
-      !change.items.empty() || change.clears_items || change.cleared_items > 0;
-  return change.effect_count() > 0 && has_few_effects && !changes_items && change.unmarked.empty()
-         && statement_bytes(group) <= single_commit_bytes_max;
+  return change.effect_count() > 0 && has_few_effects && is_plain(change)
+         && statement_bytes(group) <= plain_bytes_max;
 }
 
 statement single_commit_statement(const entity_change& change, const session_limits& limits,
@@ -122,6 +115,7 @@ statement single_commit_statement(const entity_change& change, const session_lim
   const sql_features features{.json = !json.empty(),
                               .details = has_inbox_details && is_traced,
                               .erasure = depends_on_epoch({&write, 1}),
+                              .asynchronous = change.is_asynchronous,
                               .insert =
                                   expected_tag == no_row || detail::is_epoch_tag(expected_tag),
                               .empty_state = change.row.state.empty(),

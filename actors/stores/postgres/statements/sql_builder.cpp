@@ -21,6 +21,8 @@ std::string_view fragment_text(std::string_view name, sql_features features) {
                                          {"if_messages", features.messages},
                                          {"if_erasure", features.erasure},
                                          {"unless_erasure", !features.erasure},
+                                         {"if_asynchronous", features.asynchronous},
+                                         {"unless_asynchronous", !features.asynchronous},
                                          {"if_insert", features.insert},
                                          {"unless_insert", !features.insert},
                                          {"if_empty_state", features.empty_state},

@@ -23,7 +23,9 @@ struct sql_features {
   bool messages = false;
   /// A write creates or deletes an entity, which depends on the type's epoch.
   bool erasure = false;
-  // What a single commit does.
+  /// See `entity_change::is_asynchronous`.
+  bool asynchronous = false;
+  // What a single commit or a plain batch does.
   bool insert = false;
   bool empty_state = false;
   bool new_receipt = false;

@@ -44,8 +44,9 @@ END)"},
     // `client_min_messages` would hide the warning of a cancelled commit.
     {"write_settings",
      "set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', "
-     "CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' "
-     "END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL"},
+     "${if_asynchronous:'off'}${unless_asynchronous:CASE current_setting('synchronous_commit') "
+     "WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END}, true) IS NOT NULL AND "
+     "set_config('client_min_messages', 'warning', true) IS NOT NULL"},
     // Takes a free one of the locks for entities, or waits for the first. In a preamble, the lock
     // would be held while the rest of the request is lost in a partition.
     {"row_settings",
@@ -54,6 +55,41 @@ END)"},
     // Waits for the advisory lock $4.
     {"serial_settings",
      "(SELECT pg_advisory_xact_lock($4::bigint) IS NOT NULL WHERE ${write_settings})"},
+
+    // -- batches ----------------------------------------------------------------------------------
+
+    // Joins the table `@` with the rows of `w`. The planner cannot merge by ANY, so it has no
+    // reason
+    // to scan a whole index that begins with the type. Whatever the statistics, it must then look
+    // up the rows in the order of `w`, and that is the order in which it locks them.
+    {"same_entity", "@.type = ANY (ARRAY[w.type]) AND @.key_hash = w.key_hash"},
+    // Updates the rows of `update_parameters`, and needs a further condition on the tag. The
+    // argument unnests the JSON arrays. In a select list, `unnest` does not copy its array.
+    {"update_rows", R"(
+  UPDATE caf_gossip_states s
+  SET shard = w.shard, tag = w.tag, previous_tag = w.expected, state = w.state
+      ${if_json:, (${json_columns}) = (${json_values:w.tag})},
+      wake_at = nullif(w.wake_at, 9223372036854775807),
+      key = CASE WHEN s.key = '' THEN w.key ELSE s.key END
+  FROM (SELECT unnest($2::bytea[]), unnest($3::bytea[]), unnest($4::bigint[]), unnest($5::bigint[]),
+               unnest($6::bigint[]), unnest($7::bigint[]), unnest($8::bytea[]),
+               unnest($11::bytea[]), generate_series(1, cardinality($2)) ${if_json:, @})
+    AS w(type, key, shard, tag, expected, wake_at, state, key_hash, position
+         ${if_json:, ${json_inputs}})
+  WHERE (SELECT ${knows_erasure} AND ${row_settings})
+    AND ${same_entity:s})"},
+    // These two apply one kind of the effects in the CTE `@`.
+    {"add_receipts", R"(
+  INSERT INTO caf_gossip_receipts (type, key_hash, id_hash, expires_at, value)
+  SELECT type, key_hash, name_hash, number, value FROM @ WHERE kind = 'add')"},
+    {"send_messages", R"(
+  INSERT INTO caf_gossip_inbox AS m (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
+                                     payload${if_details:, context})
+  SELECT type, key_hash, key, number, sender_type, name, tag, value${if_details:,
+         nullif(name_hash, '')} FROM @ WHERE kind = 'send'
+  RETURNING ${in_order})"},
+    // For a receipt that has just been inserted: an equal one may have expired until then.
+    {"is_unexpired", "expires_at > floor(date_part('epoch', clock_timestamp()) * 1000)::bigint"},
 
     // -- races ------------------------------------------------------------------------------------
 
@@ -136,12 +172,14 @@ EXECUTE coalesce('GRANT SELECT ON SEQUENCE ' || ${inbox_sequence} || ' TO PUBLIC
     // Each rename of a type changes it too.
     {"sweep_origin", "(SELECT ${origin_hash:sum(xmin::text::bigint)} FROM caf_gossip_key_types "
                      "WHERE key_type LIKE 'renamed to %')"},
-    // The last CTE and the first three `inbox_column`s.
-    {"inbox_origin", R"(origin AS MATERIALIZED (
-  SELECT ${origin_hash:pg_relation_filenode(id)} AS hash,
+    // The second and third `inbox_column`, from the sequence `id`.
+    {"origin_columns", R"(${origin_hash:pg_relation_filenode(id)} AS hash,
          CASE WHEN has_sequence_privilege(id, 'SELECT, USAGE')
               THEN CASE WHEN (pg_sequence_parameters(id)).cache_size = 1
-                        THEN coalesce(pg_sequence_last_value(id), 0) END END AS drawn
+                        THEN coalesce(pg_sequence_last_value(id), 0) END END AS drawn)"},
+    // The last CTE and the first three `inbox_column`s.
+    {"inbox_origin", R"(origin AS MATERIALIZED (
+  SELECT ${origin_columns}
   FROM (SELECT ${inbox_sequence} AS id OFFSET 0) s)
 SELECT pg_is_in_recovery(), (SELECT hash FROM origin), (SELECT drawn FROM origin))"},
     // The given columns of the first messages of the inbox `k`, within its part of the ranges in $6
@@ -153,6 +191,20 @@ SELECT pg_is_in_recovery(), (SELECT hash FROM origin), (SELECT drawn FROM origin
       AND position > ($6::bigint[])[r] AND position <= ($7::bigint[])[r]
     ORDER BY position LIMIT k.rows_max) part
   LIMIT k.rows_max)"},
+    // These are about a message, and the `flags` of its query. The size is NULL if the message is
+    // not wanted, and 0 if only its payload is not.
+    {"message_columns", "position, sender_tag, sender_type, sender_key, mark, payload, xmin AS "
+                        "writer${if_details:, sent_at, attempts, last_error, evidence, context}"},
+    {"wanted_bytes", R"(WHEN mark <> 3 OR flags & 4 > 0 THEN octet_length(payload)
+           WHEN flags & 1 > 0 OR substr(payload, 1, 2) IN ('fe', 'fd') THEN 0)"},
+    // The `page_column`s from `bytes` on. The argument says whether the payload is returned.
+    {"page_columns", R"(bytes, sender_tag,
+  sender_type, sender_key, mark, ${sent_at}, ${attempts}, ${last_error}, ${evidence},
+  CASE WHEN bytes > 0 AND (@) THEN payload END,
+  ${if_details:CASE WHEN bytes > 0 THEN context END}${unless_details:NULL::bytea},
+  CASE WHEN flags & 8 > 0 AND bytes IS NOT NULL THEN writer END,
+  (SELECT pg_snapshot_xmax(pg_current_snapshot())
+   WHERE current_setting('synchronous_standby_names') <> ''))"},
     {"inbox_arrays", "$1::bytea[], $2::bytea[], $3::bigint[], $4::bigint[], $5::bigint[]"},
     {"inbox_inputs", "type, key_hash, rows_max, ranges_before, last_range"},
 

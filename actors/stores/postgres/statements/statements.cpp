@@ -124,12 +124,22 @@ ORDER BY type, key_hash LIMIT 1 FOR KEY SHARE SKIP LOCKED)"};
 // updates its row again: its commit then waits for the standby, which the first may not have done.
 // The response has one byte for each write. A response larger than the server's send buffer would
 // be sent before the commit, so a frozen or partitioned client would keep the rows locked.
-// A purge can delete a stamped row during the statement, so such a row is checked in the snapshot
-// too. Without erasure, a first write needs no lookup.
+constexpr sql_template update_batch_sql{R"(
+WITH done AS (${update_rows:unnest($12::bytea[]), unnest($13::bytea[]), unnest($14::bytea[]),
+               unnest($15::bigint[])} AND s.tag IN (w.expected, w.tag)
+  RETURNING w.position)
+SELECT CASE WHEN count(*) = cardinality($2) THEN repeat('1', cardinality($2)) ELSE (
+  SELECT string_agg(CASE WHEN position IN (TABLE done) THEN '1' ELSE '0' END, '' ORDER BY position)
+  FROM generate_series(1, cardinality($2)) AS position) END
+FROM done)"};
+
+// The same for a batch that creates or deletes an entity. A purge can delete a stamped row during
+// the statement, so such a row is checked in the snapshot too. Without erasure, a first write needs
+// no lookup.
 constexpr sql_template write_batch_sql{R"(
-WITH ${if_erasure:has_erasure AS (
+WITH has_erasure AS (
   SELECT count((SELECT true FROM caf_gossip_states WHERE type = t.type AND key_hash = '')) > 0
-  FROM (SELECT DISTINCT unnest($2::bytea[]) AS type) t),}
+  FROM (SELECT DISTINCT unnest($2::bytea[]) AS type) t),
 done AS (
   INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
     ${if_json:, ${json_columns}})
@@ -142,7 +152,7 @@ done AS (
                ${if_json:, ${json_inputs}}, position)
         ORDER BY position OFFSET 0) w
   WHERE (SELECT ${knows_erasure} AND ${row_settings})
-    AND (${if_erasure:w.expected = 0 AND NOT (TABLE has_erasure) OR }coalesce(
+    AND (w.expected = 0 AND NOT (TABLE has_erasure) OR coalesce(
     (SELECT NOT ${is_stamped} OR s.tag = w.tag
        OR ${row_accepts:w.expected}
      FROM caf_gossip_states s WHERE s.type = w.type AND s.key_hash = w.key_hash),
@@ -160,7 +170,7 @@ SELECT CASE WHEN count(*) = cardinality($3::bytea[]) THEN repeat('1', cardinalit
   FROM unnest($2::bytea[], $3::bytea[]) WITH ORDINALITY AS k(type, key, position)) END
 FROM done)"};
 
-// Planning the batch statement takes longer than a commit on a fast disk. These two do the same for
+// Planning a batch statement takes longer than a commit on a fast disk. These two do the same for
 // a single write that expects no epoch, and does not insert a tombstone.
 constexpr sql_template update_row_sql{R"(
 UPDATE caf_gossip_states
@@ -268,6 +278,14 @@ std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
   return parameters;
 }
 
+std::vector<std::string> update_parameters(std::span<const typed_write> writes,
+                                           const session_limits& limits) {
+  auto parameters = batch_parameters(writes, limits);
+  parameters.push_back(binary_array(
+      writes, [](const typed_write& write) { return detail::key_hash(write.row->key); }));
+  return parameters;
+}
+
 std::vector<std::string> row_parameters(const typed_write& write, const session_limits& limits) {
   const auto& row = *write.row;
   std::vector parameters{
@@ -302,6 +320,9 @@ statement write_statement(std::span<const typed_write> writes, const session_lim
                           std::span<const detail::json_row> json) {
   const sql_features features{.json = !json.empty(), .erasure = depends_on_epoch(writes)};
   const auto& write = *writes.front().row;
+  if (writes.size() > 1 && !features.erasure)
+    return append_json({build_sql(update_batch_sql, features), update_parameters(writes, limits)},
+                       json);
   if (writes.size() > 1 || (write.state.empty() && write.expected_tag == no_row)
       || detail::is_epoch_tag(write.expected_tag))
     return append_json({build_sql(write_batch_sql, features), batch_parameters(writes, limits)},

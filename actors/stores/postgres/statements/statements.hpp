@@ -69,7 +69,12 @@ lock_order(const typed_write& write) {
 [[nodiscard]] std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
                                                         const session_limits& limits);
 
-/// The same for one write, with values in place of the arrays.
+/// The same, and the hashes of the keys as $11. The server's `sha256` would set up an OpenSSL
+/// context for each call.
+[[nodiscard]] std::vector<std::string> update_parameters(std::span<const typed_write> writes,
+                                                         const session_limits& limits);
+
+/// `batch_parameters` for one write, with values in place of the arrays.
 [[nodiscard]] std::vector<std::string> row_parameters(const typed_write& write,
                                                       const session_limits& limits);
 
