@@ -91,10 +91,7 @@ caf::behavior make_plain(caf::event_based_actor*) {
 
 struct settings : caf::actor_system_config {
   explicit settings(const std::vector<std::string>& seeds = {}) {
-    compat::set_policy(*this, "sharing");
-    set(compat::option_name("scheduler.max-threads"), 2);
     caf_gossip::load(*this);
-    set("gossip.actors-dispatch", "inline");
     add_actor_type("plain", make_plain);
     set("gossip.seeds", seeds);
   }

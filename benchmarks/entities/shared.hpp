@@ -29,7 +29,6 @@ inline double seconds_since(std::chrono::steady_clock::time_point begin) {
 struct settings : caf::actor_system_config {
   explicit settings(const std::vector<std::string>& seeds = {}) {
     caf_gossip::load(*this);
-    caf_gossip::compat::set_policy(*this, "sharing");
     set("gossip.seeds", seeds);
   }
 };

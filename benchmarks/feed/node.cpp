@@ -52,7 +52,6 @@ struct settings : caf::actor_system_config {
         .add(postgres, "postgres", "the connection string")
         .add(has_events, "events", "sets entity_options::events");
     caf_gossip::load(*this);
-    compat::use_work_sharing(*this);
   }
 
   std::string postgres;

@@ -24,15 +24,15 @@ def headline(page: str) -> str:
     rows = {(name, label): cells for name in SECTIONS for label, *cells in parse(read_block(page, name))}
 
     def beside(peer: str, section: str, label: str) -> tuple[str, str]:
-        """Of two rows with this label, it takes the last, which has the scheduler policy `sharing`."""
         return rows[section, label][0], f"{peer}: {rows[section, label][1]}"
 
     return render([
         ["measurement", "caf_gossip", "compared with"],
         ["16 nodes detect a killed process", *beside("serf", "membership", "all detect a killed process")],
         ["16 nodes declare a frozen process dead", *beside("serf", "membership", "all declare it dead")],
+        ["requests to 1 000 entities with a replica", *beside("Erlang", "actors", "1 000 entities, one replica")],
         ["requests to a remote actor, 256 in flight", *beside("Erlang", "actors", "256 in flight")],
-        ["encrypted messages of 1 MiB", *beside("Erlang over TLS", "actors", "1 MiB, encrypted")],
+        ["messages of 1 MiB", *beside("Erlang", "actors", "1 MiB, unencrypted")],
         ["sagas of three steps, one at a time", *beside("DBOS", "sagas", "1 in flight")],
         ["the same, 256 in flight", *beside("DBOS", "sagas", "256 in flight")],
         ["durable writes, 256 in flight", rows["writes", "writes, 256 in flight"][0],

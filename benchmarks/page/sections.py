@@ -29,45 +29,39 @@ def with_range(prefix: str, unit: str = "") -> Figure:
     return Figure(rf"{prefix}#{unit} \(# to #\)", "{}" + unit + " ({}–{})")
 
 
-def beside_serf(label: str, key: str, layout: str, scheduler: str = "`sharing`") -> Row:
-    return [label, *(OverRounds(f"^{key}, {side}:", layout) for side in ("ours", "serf")), scheduler]
+def beside_serf(label: str, key: str, layout: str, has_variant: bool = False) -> Row:
+    return [label, *(OverRounds(f"^{key}, {side}:", layout) for side in ("ours", "serf")),
+            OverRounds(f"^{key}_sharing, ours:", layout) if has_variant else ""]
 
 
 MEMBERSHIP = Section(
     ["tests/cluster_node", "tools/gossipd"],
     ["benchmarks/vs_serf/run --node $build/tests/cluster_node --gossipd $build/tools/gossipd "
      "--rounds 3|1 --nodes 16|3 --idle 10|1 --updates 5|1 --pause-step 0.5|2"],
-    [["measurement", "caf_gossip", "serf", "CAF scheduler"],
-     beside_serf("all nodes have an update", "update_all_default", "{} ms", "default"),
-     beside_serf("all nodes have an update", "update_all", "{} ms"),
-     beside_serf("all detect a killed process", "kill_all_default", "{} ms", "default"),
-     beside_serf("all detect a killed process", "kill_all", "{} ms"),
-     beside_serf("all see it after its restart", "restart_default", "{} ms", "default"),
-     beside_serf("all see it after its restart", "restart", "{} ms"),
+    [["measurement", "caf_gossip", "serf", "caf_gossip with `sharing`"],
+     beside_serf("all nodes have an update", "update_all", "{} ms", has_variant=True),
+     beside_serf("all detect a killed process", "kill_all", "{} ms", has_variant=True),
+     beside_serf("all see it after its restart", "restart", "{} ms", has_variant=True),
      beside_serf("the first node suspects a frozen process", "freeze_suspected", "{} ms ({}–{})"),
      beside_serf("all declare it dead", "freeze", "{} ms ({}–{})"),
      beside_serf("longest pause survived", "pause", "{} s ({}–{})"),
      beside_serf("idle traffic per node", "idle_bytes", "{} bytes/s"),
-     beside_serf("idle CPU per node", "idle_cpu_default", "{} s/min", "default"),
-     beside_serf("idle CPU per node", "idle_cpu", "{} s/min"),
-     beside_serf("resident memory per node", "rss_default", "{} MB", "default"),
-     beside_serf("resident memory per node", "rss", "{} MB"),
+     beside_serf("idle CPU per node", "idle_cpu", "{} s/min", has_variant=True),
+     beside_serf("resident memory per node", "rss", "{} MB", has_variant=True),
      beside_serf("resident memory of `gossipd`", "rss_gossipd", "{} MB")],
     MEMBERSHIP_SETUP)
 
 
-def start_rows(members: int, suffix: str = "") -> list[Row]:
-    return [[f"{members}{suffix}",
-             *(OverRounds(f"^seconds for {members} nodes, {side}{suffix}:", "{} s ({}–{})")
-               for side in (ours, "memberlist")), scheduler]
-            for ours, scheduler in (("ours with CAF's default scheduler", "default"), ("ours", "`sharing`"))]
+def start_row(members: int, suffix: str = "") -> Row:
+    return [f"{members}{suffix}", *(OverRounds(f"^seconds for {members} nodes, {side}{suffix}:", "{} s ({}–{})")
+                                    for side in ("ours", "memberlist", "ours with sharing"))]
 
 
 START = Section(
     ["tests/cluster_node"],
     ["benchmarks/recovery/start --node $build/tests/cluster_node --nodes 16 100 --rounds 5|1"],
-    [["members", "caf_gossip", "memberlist", "CAF scheduler"],
-     *start_rows(16), *start_rows(100), *start_rows(100, ", from the first start")],
+    [["members", "caf_gossip", "memberlist", "caf_gossip with `sharing`"],
+     start_row(16), start_row(100), start_row(100, ", from the first start")],
     MEMBERSHIP_SETUP)
 
 
@@ -87,8 +81,8 @@ TABLES = Section(
      beside_mnesia("local reads", "local reads/s", "/s")],
     MEMBERSHIP_SETUP)
 
-ERLANG_LOADS = ("1 in flight", "256 in flight", "one way", "1 000 requests a second", "1 MiB, unencrypted",
-                "1 MiB, encrypted", "1 000 entities", "1 000 entities, one replica")
+ERLANG_LOADS = ("1 000 entities, one replica", "1 000 entities, no replica", "1 in flight", "256 in flight", "one way",
+                "1 000 requests a second", "1 MiB, unencrypted", "1 MiB, encrypted")
 
 
 def after_cells(label: str, count: int) -> str:
@@ -98,17 +92,17 @@ def after_cells(label: str, count: int) -> str:
 
 def beside_erlang(load: str) -> Row:
     is_paced, defaults, cpu_times = load.endswith("a second"), f"{load}, defaults", r" \d+ /# \| \d+ /#"
-    return [load, Figure(after_cells(load, 0) + "#", "{}/s"), Figure(after_cells(load, 1) + "#", "{}/s"),
-            "" if is_paced else with_range(after_cells(load, 4)), Figure(after_cells(load, 0) + cpu_times, "{} / {}"),
-            Figure(after_cells(defaults, 0) + cpu_times, "{} / {} CPU µs") if is_paced
-            else with_range(after_cells(defaults, 4))]
+    return [load, Figure(after_cells(defaults, 0) + "#", "{}/s"), Figure(after_cells(defaults, 1) + "#", "{}/s"),
+            "" if is_paced else with_range(after_cells(defaults, 4)),
+            Figure(after_cells(defaults, 0) + cpu_times, "{} / {}"),
+            Figure(after_cells(load, 0) + cpu_times, "{} / {} CPU µs") if is_paced else with_range(after_cells(load, 4))]
 
 
 ACTORS = Section(
     ["benchmarks/vs_erlang_node", "benchmarks/vs_erlang_tcp_node"],
     [f"benchmarks/vs_erlang/run --build $build --rounds 5|1 --milliseconds 1000|50 {tuning} "
-     + " ".join(map(repr, ERLANG_LOADS)) for tuning in ("--policy sharing", "--defaults")],
-    [["load", "caf_gossip", "Erlang", "ratio", "CPU µs per message, caf_gossip / Erlang", "ratio with defaults"],
+     + " ".join(map(repr, ERLANG_LOADS)) for tuning in ("--defaults", "--policy sharing")],
+    [["load", "caf_gossip", "Erlang", "ratio", "CPU µs per message, caf_gossip / Erlang", "ratio when tuned"],
      *map(beside_erlang, ERLANG_LOADS)])
 
 
@@ -223,7 +217,7 @@ SAGAS = Section(
     ["benchmarks/bench_sagas_node"],
     ["benchmarks/sagas/run.py $build dbos --rounds 5|1 --milliseconds 3000|1"],
     [["sagas", "caf_gossip", "DBOS", "ratio", "commits", "round trips", "bytes of WAL"],
-     *(beside_dbos(f"{count} in flight{tuning}") for count in (1, 256) for tuning in ("", ", defaults")),
+     *(beside_dbos(f"{count} in flight{tuning}") for tuning in ("", ", tuned") for count in (1, 256)),
      ["version", "", Versions("^DBOS # on Node.js #", "{} on Node.js {}"), "", "", "", ""]])
 
 POOLER = Section(

@@ -46,10 +46,10 @@ COUNTERS = "SELECT pg_snapshot_xmax(pg_current_snapshot()), pg_current_wal_inser
 class Load:
     workload: str
     in_flight: int
-    tuning: str = TUNED
+    tuning: str = "defaults"
 
     def __str__(self) -> str:
-        return f"{self.workload}, {self.in_flight} in flight{'' if self.tuning == TUNED else ', defaults'}"
+        return f"{self.workload}, {self.in_flight} in flight{', tuned' if self.tuning == TUNED else ''}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -129,7 +129,7 @@ def beside_dbos(testbed: Testbed) -> None:
     commands: dict[str, Command] = {
         "caf_gossip": testbed.our_command,
         "DBOS": lambda endpoint: [*dbos.command, f"postgresql://postgres@{endpoint.address}:{endpoint.port}/postgres"]}
-    for load in (Load("sagas", in_flight, tuning) for in_flight in (1, 256) for tuning in (TUNED, "defaults")):
+    for load in (Load("sagas", in_flight, tuning) for tuning in ("defaults", TUNED) for in_flight in (1, 256)):
         testbed.compare(load, {name: functools.partial(testbed.measure, command(testbed.server), load)
                                for name, command in commands.items()})
         # The page expects adjacent lines, and a node may print warnings.

@@ -6,11 +6,11 @@ KINDS = {"alive": "sees", "suspect": "suspects", "dead": "failed"}
 
 
 class Ours:
-    """cluster_node with the scheduler policy `sharing` and two workers."""
+    """cluster_node with default settings."""
 
     name = "ours"
     is_peer = False
-    arguments = []
+    arguments = ["--default-scheduler"]
     security = []
 
     def __init__(self, program, _count):
@@ -47,9 +47,11 @@ class Ours:
         return publish
 
 
-class OursWithDefaultScheduler(Ours):
-    name = "ours with CAF's default scheduler"
-    arguments = ["--default-scheduler"]
+class OursWithSharing(Ours):
+    """cluster_node with the scheduler policy `sharing` and two workers."""
+
+    name = "ours with sharing"
+    arguments = []
 
 
 class Gossipd(Ours):

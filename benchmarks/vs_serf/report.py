@@ -13,12 +13,12 @@ ROWS = [
     ("start", "last start -> all see all, ms", 1 / 3),
     ("update_99", "update -> 99 % know, ms", 1 / 10),
     ("update_all", "update -> all know, ms", None),
-    ("update_all_default", "  with CAF's default scheduler", None),
+    ("update_all_sharing", "  with the policy sharing", None),
     ("kill_first", "kill -9 -> first knows, ms", None),
     ("kill_all", "kill -9 -> all know, ms", 1 / 4),
-    ("kill_all_default", "  with CAF's default scheduler", None),
+    ("kill_all_sharing", "  with the policy sharing", None),
     ("restart", "restart 2 s later -> all see it, ms", 1),
-    ("restart_default", "  with CAF's default scheduler", None),
+    ("restart_sharing", "  with the policy sharing", None),
     ("freeze_suspected", "frozen -> first suspects, ms", None),
     ("freeze_first", "frozen -> first knows, ms", None),
     ("freeze", "frozen -> all know, ms", None),
@@ -28,15 +28,15 @@ ROWS = [
     ("idle_bytes", "idle: bytes/s per node", 1),
     ("idle_packets", "idle: packets/s per node", None),
     ("idle_cpu", "idle: CPU s/min per node", 1),
-    ("idle_cpu_default", "  with CAF's default scheduler", None),
+    ("idle_cpu_sharing", "  with the policy sharing", None),
     ("rss", f"RSS per node, MB (<= {RSS_LIMIT_MB})", 0.85),
-    ("rss_default", "  with CAF's default scheduler", 0.85),
+    ("rss_sharing", "  with the policy sharing", 0.85),
     ("rss_gossipd", "  of gossipd", 1),
     ("pss", "PSS per node, MB", None),
 ]
-WITH_DEFAULT_SCHEDULER = "update_all", "kill_all", "restart", "idle_cpu", "rss"
+WITH_SHARING = "update_all", "kill_all", "restart", "idle_cpu", "rss"
 # Serf has one configuration, so the variants of our side are compared with the same samples.
-SERF_KEYS = {f"{key}_default": key for key in WITH_DEFAULT_SCHEDULER} | {"rss_gossipd": "rss"}
+SERF_KEYS = {f"{key}_sharing": key for key in WITH_SHARING} | {"rss_gossipd": "rss"}
 
 
 def number(value):

@@ -17,7 +17,7 @@ import measure  # noqa: E402
 import report  # noqa: E402
 from cluster import Failed, NotConverged  # noqa: E402
 from memberlist import Memberlist  # noqa: E402
-from ours import Gossipd, Ours, OursWithDefaultScheduler  # noqa: E402
+from ours import Gossipd, Ours, OursWithSharing  # noqa: E402
 from rounds import summary  # noqa: E402
 from sections import SECTIONS  # noqa: E402
 from serf import Serf  # noqa: E402
@@ -40,20 +40,17 @@ class Cells(unittest.TestCase):
 
     def test_each_row_shows_its_own_measurement(self):
         ours = {key: [1] for key, _, _ in report.ROWS} | {
-            "idle_cpu": [2], "idle_cpu_default": [3], "rss": [4], "rss_default": [5], "rss_gossipd": [6],
-            "update_all_default": [10]}
+            "idle_cpu": [2], "idle_cpu_sharing": [3], "rss": [4], "rss_sharing": [5], "rss_gossipd": [6],
+            "update_all_sharing": [10]}
         serf = {key: [7] for key, _, _ in report.ROWS if key not in report.SERF_KEYS} | {"idle_cpu": [8], "rss": [9]}
         rounds = [{"side": "ours", **ours}, {"side": "serf", **serf},
                   {"side": "ours", **ours}, {"side": "serf", **serf, "update_all": [1, 1, math.inf], "pause": []}]
         rows = parse(render(SECTIONS["membership"].table, report.by_rounds(rounds)))
-        for row in (["idle CPU per node", "2 s/min", "8 s/min", "`sharing`"],
-                    ["idle CPU per node", "3 s/min", "8 s/min", "default"],
-                    ["resident memory per node", "4 MB", "9 MB", "`sharing`"],
-                    ["resident memory per node", "5 MB", "9 MB", "default"],
-                    ["resident memory of `gossipd`", "6 MB", "9 MB", "`sharing`"],
-                    ["all nodes have an update", "1 ms", "7 ms, converged in 1 of 2 rounds", "`sharing`"],
-                    ["all nodes have an update", "10 ms", "7 ms, converged in 1 of 2 rounds", "default"],
-                    ["longest pause survived", "1 s (1–1)", "7 s (7–7), converged in 1 of 2 rounds", "`sharing`"]):
+        for row in (["idle CPU per node", "2 s/min", "8 s/min", "3 s/min"],
+                    ["resident memory per node", "4 MB", "9 MB", "5 MB"],
+                    ["resident memory of `gossipd`", "6 MB", "9 MB", ""],
+                    ["all nodes have an update", "1 ms", "7 ms, converged in 1 of 2 rounds", "10 ms"],
+                    ["longest pause survived", "1 s (1–1)", "7 s (7–7), converged in 1 of 2 rounds", ""]):
             self.assertIn(row, rows)
 
 
@@ -73,7 +70,7 @@ class Convergence(unittest.TestCase):
                          {"start": [1], "freeze": [math.inf]})
 
     def test_our_own_side_must_converge(self):
-        for side in Ours, OursWithDefaultScheduler, Gossipd:
+        for side in Ours, OursWithSharing, Gossipd:
             for step in {"freeze": [math.inf]}, NotConverged():
                 with self.subTest(side=side.name, step=step), self.assertRaises(NotConverged):
                     self.round_of(side, step)
