@@ -177,8 +177,10 @@ void coordinator_actor::complete(detail::transaction_response& outcome) {
                     + "it is busy or migrating, or its owner "
                     + in_quotes(region.owner(outcome.late->key).value_or("")) + " is unreachable";
   }
-  // A late participant may wait for the store too, even if this host's calls succeed.
-  failure.awaits_failover = (outcome.late || failure.cause == failure_cause::store)
+  // A late participant may wait for the store too, even if this host's calls succeed. So may an
+  // earlier call with this key.
+  failure.awaits_failover = (outcome.late || failure.cause == failure_cause::store
+                             || failure.cause == failure_cause::in_progress)
                             && types_.begin()->second.region->config().has_failover;
   call.reject(failure, outcome.is_in_doubt, context());
 }

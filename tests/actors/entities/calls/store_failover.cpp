@@ -75,6 +75,19 @@ BOOST_AUTO_TEST_CASE(writes_loads_and_transactions_wait_and_run_once) {
              == std::vector({85, 7, 20, -30, 30}));
 }
 
+BOOST_AUTO_TEST_CASE(a_transaction_behind_another_call_with_its_key_awaits_the_failover) {
+  start(true);
+  begin_outage();
+  (void)ask(once(accounts), 1, 5); // The unsaved change holds up the first call.
+  world.advance(1s);
+  const auto first = ask(once(transfer, "key"), 1, 3, 20);
+  const auto second = await(ask(once(once(transfer, {.retry_for = 30ms}), "key"), 1, 3, 20));
+  CAF_GOSSIP_FAILS_WITH(second, "has not finished");
+  BOOST_TEST(second.failure().awaits_failover);
+  end_outage();
+  BOOST_TEST(await(first).text() == "");
+}
+
 BOOST_AUTO_TEST_CASE(the_wait_ends_with_retry_for_half_the_key_lifetime_or_five_minutes) {
   start(true);
   begin_outage();
