@@ -24,9 +24,14 @@ BOOST_AUTO_TEST_CASE(splits_host_lists_of_both_formats) {
   BOOST_TEST(value_or_throw(parse("host=a,b,c port=7")).servers.at(2).port == "7");
 }
 
-BOOST_AUTO_TEST_CASE(always_asks_for_a_writable_server) {
-  const auto parsed = value_or_throw(parse("host=a target_session_attrs=standby"));
-  BOOST_TEST(parsed.parameters.at("target_session_attrs") == "read-write");
+BOOST_AUTO_TEST_CASE(lets_libpq_choose_a_server_only_among_the_hosts_of_a_service) {
+  const auto wanted = [](const std::string& text) {
+    return value_or_throw(parse(text + " target_session_attrs=standby"))
+        .parameters.at("target_session_attrs");
+  };
+  BOOST_TEST(wanted("host=a") == "any");
+  BOOST_TEST(wanted("service=shop host=a,b") == "any");
+  BOOST_TEST(wanted("service=shop") == "read-write");
 }
 
 BOOST_AUTO_TEST_CASE(rejects_malformed_strings_without_quoting_them) {

@@ -351,8 +351,8 @@ BOOST_AUTO_TEST_CASE(follows_a_failover_to_a_synchronous_standby) {
   BOOST_CHECK(probe.status_of(first_write) == write_status::done);
   const auto token = probe.acquire("singleton", "a", 1h);
   server.stop();
-  BOOST_TEST(mentions(error_text(probe.store->load("user", "a")),
-                      PQlibVersion() >= 140000 ? "read-only" : "writable connection"));
+  BOOST_TEST(
+      mentions(error_text(probe.store->load("user", "a")), standby.port() + " is a standby"));
   standby.sql("SELECT pg_promote()");
   BOOST_CHECK(write_row(*probe.store, second_write).status == write_status::done);
   BOOST_CHECK(probe.acquire("singleton", "a", 1h) == token);

@@ -19,7 +19,7 @@ constexpr std::chrono::seconds migration_retry{30};
 /// Several retries of a locked row fit into it.
 constexpr std::chrono::seconds lock_memory{10};
 constexpr std::chrono::milliseconds open_retry{250};
-/// A spare connection is closed after this time. Opening one costs about four round trips.
+/// A spare connection is closed after this time. Opening one costs about five round trips.
 constexpr std::chrono::seconds idle_time_max{5};
 /// How long a periodic call waits for a busy connection: more than a round trip.
 constexpr std::chrono::milliseconds periodic_wait_max{250};
@@ -121,10 +121,10 @@ bool pool::claim_migration() {
   return true;
 }
 
-result<connection> pool::connect_first() {
+result<connection> pool::connect_first(const connector::server_check& check) {
   const auto start = deadline_clock::now();
   for (detail::outage_backoff backoff;;) {
-    auto opened = connector_.connect(deadline_clock::now() + timeout());
+    auto opened = connector_.connect(deadline_clock::now() + timeout(), check);
     if (opened || opened.error().kind == failure_kind::rejected)
       return opened;
     const auto wait_end = start
@@ -139,27 +139,34 @@ result<connection> pool::connect_first() {
 }
 
 result<void> pool::initialize() {
-  return connect_first().and_then([&](connection&& database) {
-    auto deadline = deadline_clock::now() + timeout();
-    // Reading first lets a role without the CREATE privilege use existing tables.
-    auto found = read_identity(database, preamble_, deadline);
-    if (!found && found.error().kind == failure_kind::outdated_schema) {
-      deadline += migration_time;
-      const auto upgraded = upgrade_tables(database, deadline);
-      // Under repeatable read, the upgrade fails if another node has completed it meanwhile.
-      if (upgraded || upgraded.error().kind != failure_kind::connection)
-        found = read_identity(database, preamble_, deadline);
-      if (!found && !upgraded)
-        found = tl::unexpected<failure>{upgraded.error()};
-    }
-    return found
-        .and_then([&](const std::string& id) {
-          identity_ = id;
-          return configure(database, deadline);
-        })
-        .map([&] {
-          idle_.push_back({std::move(database), deadline_clock::now()});
-        });
+  // Only a lost connection is a reason to try again, or to try another server.
+  result<void> adopted;
+  const auto check = [&](connection& database, auto deadline) -> result<void> {
+    adopted = adopt(database, deadline);
+    if (!adopted && adopted.error().kind == failure_kind::connection)
+      return tl::unexpected<failure>{failure{failure_kind::unavailable, adopted.error().message}};
+    return {};
+  };
+  return connect_first(check).and_then([&](connection&& database) {
+    return adopted.map([&] { idle_.push_back({std::move(database), deadline_clock::now()}); });
+  });
+}
+
+result<void> pool::adopt(connection& database, deadline_clock::time_point deadline) {
+  // Reading first lets a role without the CREATE privilege use existing tables.
+  auto found = read_identity(database, preamble_, deadline);
+  if (!found && found.error().kind == failure_kind::outdated_schema) {
+    deadline += migration_time;
+    const auto upgraded = upgrade_tables(database, deadline);
+    // Under repeatable read, the upgrade fails if another node has completed it meanwhile.
+    if (upgraded || upgraded.error().kind != failure_kind::connection)
+      found = read_identity(database, preamble_, deadline);
+    if (!found && !upgraded)
+      found = tl::unexpected<failure>{upgraded.error()};
+  }
+  return found.and_then([&](const std::string& id) {
+    identity_ = id;
+    return configure(database, deadline);
   });
 }
 
@@ -253,19 +260,18 @@ result<connection> pool::reconnect(access mode, deadline_clock::time_point& dead
   return database;
 }
 
-result<connection> pool::connect(deadline_clock::time_point& deadline) {
-  auto database = connector_.connect(deadline);
-  if (!database)
-    return database;
-  has_group_tables_ = false;
-  has_feed_tables_ = false;
-  const auto found = read_identity(*database, preamble_, deadline);
-  if (!found)
-    return tl::unexpected<failure>{found.error()};
-  if (*found != identity_)
-    return connection_failure("the server has other data (" + *found + ") than at the start ("
-                              + identity_ + "); restart this node to use it");
-  return configure(*database, deadline).map([&] { return std::move(*database); });
+result<connection> pool::connect(deadline_clock::time_point deadline) {
+  return connector_.connect(deadline, [this](connection& database, auto until) -> result<void> {
+    has_group_tables_ = false;
+    has_feed_tables_ = false;
+    const auto found = read_identity(database, preamble_, until);
+    if (!found)
+      return tl::unexpected<failure>{found.error()};
+    if (*found != identity_)
+      return connection_failure("the server has other data (" + *found + ") than at the start ("
+                                + identity_ + "); restart this node to use it");
+    return configure(database, until);
+  });
 }
 
 result<void> pool::configure(connection& database, deadline_clock::time_point& deadline) const {

@@ -122,7 +122,9 @@ private:
   };
 
   /// Waits for a server that is not ready.
-  result<connection> connect_first();
+  result<connection> connect_first(const connector::server_check& check);
+  /// Creates or migrates the tables, learns the identity, and configures the session.
+  result<void> adopt(connection& database, deadline_clock::time_point deadline);
   result<row_set> execute_pooled(const statement& request, access mode,
                                  deadline_clock::time_point& deadline);
   /// Runs a claim on a new connection, which replaces the idle ones if that succeeds.
@@ -132,7 +134,7 @@ private:
                           access mode, deadline_clock::time_point& deadline);
   /// Repeats the last error during the backoff. A lease cannot wait for that.
   result<connection> reconnect(access mode, deadline_clock::time_point& deadline);
-  result<connection> connect(deadline_clock::time_point& deadline);
+  result<connection> connect(deadline_clock::time_point deadline);
   result<void> configure(connection& database, deadline_clock::time_point& deadline) const;
   /// Null if the session itself has the settings.
   [[nodiscard]] const char* preamble_for(const connection& database) const;

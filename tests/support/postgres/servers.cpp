@@ -233,15 +233,18 @@ void pgbouncer::restart() {
   keep_statements(200);
 }
 
+std::string pgbouncer::administer(const std::string& command) const {
+  return run_sql(connection_string("dbname=pgbouncer"), command);
+}
+
 bool pgbouncer::can_keep_statements() const {
-  const auto version = run_sql(connection_string("dbname=pgbouncer"), "SHOW VERSION");
+  const auto version = administer("SHOW VERSION");
   return ::strverscmp(version.c_str(), "PgBouncer 1.21") >= 0;
 }
 
 void pgbouncer::keep_statements(int count) const {
   if (can_keep_statements())
-    run_sql(connection_string("dbname=pgbouncer"),
-            "SET max_prepared_statements = " + std::to_string(count));
+    administer("SET max_prepared_statements = " + std::to_string(count));
 }
 
 } // namespace caf_gossip::test

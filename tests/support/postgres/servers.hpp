@@ -83,6 +83,8 @@ public:
   explicit pgbouncer(const postgres_server& server, bool has_tls = false);
 
   void restart();
+  /// Runs a command of its admin console, and returns the first value of the result.
+  std::string administer(const std::string& command) const;
   /// From version 1.21 on.
   [[nodiscard]] bool can_keep_statements() const;
   /// Changes `max_prepared_statements` while clients stay connected, if this version has it.

@@ -9,9 +9,9 @@
 #include <cerrno>
 #include <limits>
 #include <optional>
-#include <system_error>
 #include <utility>
 
+#include "actors/stores/postgres/connection/login_errors.hpp"
 #include "actors/stores/postgres/connection/pooler_probe.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 
@@ -99,20 +99,11 @@ interruption_kind interruption_of(const PGresult* response) {
   return code == "53200" || code == "53400" ? interruption_kind::dropped : interruption_kind::none;
 }
 
-/// libpq reports a failed connection only as text, which has the SQLSTATE if it is verbose.
 tl::unexpected<failure> connect_failure(const PGconn* handle, failure_kind default_kind) {
   std::string message = PQerrorMessage(handle);
-  const auto has = [&](const std::string& part) { return message.find(part) != std::string::npos; };
-  const auto has_errno = [&](int code) { return has(std::generic_category().message(code)); };
-  auto kind = default_kind;
-  if (has(" 28P01: ") || has(" 28000: ") || has(" 3D000: ")
-      || PQconnectionNeedsPassword(handle) != 0)
-    kind = failure_kind::rejected;
-  else if (has(" 57P03: ") || has("server closed the connection unexpectedly")
-           || (has(".s.PGSQL.") && has_errno(ENOENT))
-           || std::ranges::any_of(std::array{ECONNREFUSED, ECONNRESET, EHOSTUNREACH, ENETUNREACH},
-                                  has_errno))
-    kind = failure_kind::unavailable;
+  const auto kind = PQconnectionNeedsPassword(handle) != 0
+                        ? failure_kind::rejected
+                        : classify_login_error(message).value_or(default_kind);
   for (std::size_t at = 0; (at = message.find("\nLOCATION:")) != std::string::npos;)
     message.erase(at, message.find('\n', at + 1) - at);
   return tl::unexpected<failure>{failure{kind, single_line(message)}};
@@ -203,13 +194,35 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
     }
     is_negotiating_tls = PQstatus(handle) == CONNECTION_SSL_STARTUP;
     if (!opened.await_socket(state == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline))
-      return connection_failure(std::string{"timed out connecting to "} + PQhost(handle) + ":"
-                                + PQport(handle));
+      return connection_failure("timed out connecting to " + opened.address());
   }
-  PQsetErrorVerbosity(handle, PQERRORS_DEFAULT);
   if (PQsetnonblocking(handle, 1) != 0)
     return opened.last_failure();
-  return opened;
+  return opened.read_role(deadline).map([&] {
+    PQsetErrorVerbosity(handle, PQERRORS_DEFAULT);
+    return std::move(opened);
+  });
+}
+
+result<void> connection::read_role(deadline_clock::time_point deadline) {
+  const auto rows = execute(
+      {"SELECT pg_is_in_recovery(), current_setting('transaction_read_only')::boolean"}, deadline);
+  if (rows && rows->size() == 1) {
+    role_ = rows->number(0, 0) != 0   ? server_role::standby
+            : rows->number(0, 1) != 0 ? server_role::read_only_primary
+                                      : server_role::primary;
+    return {};
+  }
+  // A pooler may log in at its server only now, so this is a failed login too.
+  auto failed = connect_failure(handle_.get(), failure_kind::unavailable);
+  auto& message = failed.value().message;
+  message = address() + " accepts the login, but runs no query: "
+            + (message.empty() && !rows ? rows.error().message : message);
+  return failed;
+}
+
+std::string connection::address() const {
+  return std::string{PQhost(handle_.get())} + ":" + PQport(handle_.get());
 }
 
 result<row_set> connection::execute(const statement& request, deadline_clock::time_point& deadline,

@@ -17,8 +17,7 @@ namespace caf_gossip::postgres {
 
 using deadline_clock = std::chrono::steady_clock;
 
-/// Version 14 has added pipeline mode and `target_session_attrs=primary`. Tests select the code for
-/// older versions with any libpq.
+/// Version 14 has added pipeline mode. Tests select the code for older versions with any libpq.
 enum class libpq_api : std::uint8_t { before_14, since_14 };
 
 #ifdef LIBPQ_HAS_PIPELINING
@@ -32,7 +31,7 @@ enum class failure_kind : std::uint8_t {
   connection,
   /// No connection was made, because the server is down or starting.
   unavailable,
-  /// No connection was made, because the role, password, database or an option is wrong.
+  /// No connection was made, because the role, password, database, format or an option is wrong.
   rejected,
   /// The session cannot write. Another server may have become the primary.
   read_only,
@@ -104,6 +103,8 @@ enum class session_kind : std::uint8_t {
   direct,
 };
 
+enum class server_role : std::uint8_t { primary, read_only_primary, standby };
+
 /// The rows that a statement returned, in binary format.
 class row_set {
 public:
@@ -125,9 +126,15 @@ private:
 /// cancels a statement: a cancelled commit becomes visible without waiting for the standby.
 class connection {
 public:
+  /// Logs in, and asks the server for its role. A login alone proves nothing: pgbouncer greets its
+  /// clients with the parameters of its first server connection, even while the server is down.
   [[nodiscard]] static result<connection> open(const std::map<std::string, std::string>& parameters,
                                                libpq_api api, deadline_clock::time_point deadline);
 
+  /// At the time of `open`.
+  [[nodiscard]] server_role role() const { return role_; }
+  /// Returns "host:port".
+  [[nodiscard]] std::string address() const;
   /// The server process that the handshake has named.
   [[nodiscard]] int process_id() const { return PQbackendPID(handle_.get()); }
   [[nodiscard]] bool has_pipelines() const { return api_ == libpq_api::since_14; }
@@ -157,6 +164,7 @@ private:
 
   connection(PGconn* handle, libpq_api api) : handle_(handle, PQfinish), api_(api) {}
 
+  result<void> read_role(deadline_clock::time_point deadline);
   result<row_set> execute_after(const char* preamble, const std::string& server_limit,
                                 const statement& request, deadline_clock::time_point& deadline);
   /// Takes three round trips, where a pipeline takes one.
@@ -184,6 +192,7 @@ private:
   std::unique_ptr<bool> is_unreplicated_ = std::make_unique<bool>();
   std::unique_ptr<PGconn, decltype(&PQfinish)> handle_;
   libpq_api api_;
+  server_role role_ = server_role::standby;
   session_kind session_ = session_kind::shared;
   /// The names of the prepared statements, by their SQL.
   std::map<const char*, std::string> prepared_;

@@ -172,7 +172,11 @@ expected<connection_string> connection_string::parse(const std::string& text) {
     for (const auto& [keyword, value] : to_keyword_map(PQconndefaults()))
       if (keyword == "host" || keyword == "hostaddr" || keyword == "port")
         values.try_emplace(keyword, value);
-  values["target_session_attrs"] = "read-write";
+  // Behind a pooler, libpq would judge by outdated parameters, so the connector checks the role.
+  // But only libpq knows the hosts of a service file.
+  const bool has_service_hosts =
+      values.contains("service") && !values.contains("host") && !values.contains("hostaddr");
+  values["target_session_attrs"] = has_service_hosts ? "read-write" : "any";
   values.try_emplace("fallback_application_name", "caf_gossip");
   values.try_emplace("keepalives_idle", "30"); // Seconds; firewalls drop idle connections.
   return extract_servers(values).map([&](std::vector<server>&& list) {

@@ -37,28 +37,27 @@ result<std::vector<std::string>> look_up_host(const std::string& host, int flags
   return addresses;
 }
 
-/// Accepts a primary even if it is read-only.
-result<connection> open_primary(std::map<std::string, std::string> parameters, libpq_api api,
+result<connection> check_server(connection database, bool may_be_read_only,
+                                const connector::server_check& check,
                                 deadline_clock::time_point deadline) {
-  parameters["target_session_attrs"] = api == libpq_api::since_14 ? "primary" : "any";
-  auto opened = connection::open(parameters, api, deadline);
-  if (!opened || api == libpq_api::since_14)
-    return opened;
-  const auto recovery = opened->execute({"SELECT pg_is_in_recovery()"}, deadline);
-  if (!recovery)
-    return connection_failure(recovery.error().message);
-  if (recovery->size() != 1 || recovery->number(0, 0) != 0)
-    return connection_failure("server is in hot standby mode");
-  return opened;
+  if (database.role() == server_role::standby)
+    return connection_failure(database.address() + " is a standby");
+  if (database.role() == server_role::read_only_primary && !may_be_read_only)
+    return connection_failure(database.address() + " is read-only");
+  if (auto checked = check ? check(database, deadline) : result<void>{}; !checked) {
+    checked.error().message.insert(0, database.address() + ": ");
+    return tl::unexpected<failure>{std::move(checked.error())};
+  }
+  return database;
 }
 
 /// Verifies a server beyond loopback, unless the user has chosen an `sslmode`.
-template <class Open>
-result<connection> open_verified(std::map<std::string, std::string> parameters, const Open& open) {
+result<connection> open_verified(std::map<std::string, std::string> parameters, libpq_api api,
+                                 deadline_clock::time_point deadline) {
   if (!needs_default_sslmode(parameters))
-    return open(parameters);
+    return connection::open(parameters, api, deadline);
   parameters["sslmode"] = "verify-full";
-  return open(parameters).map_error([](failure cause) {
+  return connection::open(parameters, api, deadline).map_error([](failure cause) {
     if (cause.is_tls_failure && cause.kind == failure_kind::connection) {
       cause.kind = failure_kind::rejected;
       cause.message += "; beyond loopback, sslmode defaults to verify-full: enable TLS on the "
@@ -99,13 +98,16 @@ result<connection> connector::try_each(std::size_t count, std::size_t& first,
   return tl::unexpected<failure>{std::move(combined)};
 }
 
-result<connection> connector::connect(deadline_clock::time_point deadline) {
-  return try_each(hosts_.size(), first_host_, deadline,
-                  [this](std::size_t index, auto until) { return connect_to_host(index, until); });
+result<connection> connector::connect(deadline_clock::time_point deadline,
+                                      const server_check& check) {
+  return try_each(hosts_.size(), first_host_, deadline, [&](std::size_t index, auto until) {
+    return connect_to_host(index, until, check);
+  });
 }
 
 result<connection> connector::connect_to_host(std::size_t index,
-                                              deadline_clock::time_point deadline) {
+                                              deadline_clock::time_point deadline,
+                                              const server_check& check) {
   auto parameters = target_.parameters;
   parameters["host"] = target_.servers[index].host; // TLS and the password file need the name.
   parameters["port"] = target_.servers[index].port;
@@ -114,14 +116,13 @@ result<connection> connector::connect_to_host(std::size_t index,
     // a read-only server may be a former primary.
     const bool is_only_server =
         hosts_.size() == 1 && addresses.size() == 1 && !parameters.contains("service");
-    return try_each(addresses.size(), hosts_[index].first_address, deadline,
-                    [&](std::size_t address, auto until) {
-                      parameters["hostaddr"] = addresses[address];
-                      return open_verified(parameters, [&](const auto& complete) {
-                        return is_only_server ? open_primary(complete, api_, until)
-                                              : connection::open(complete, api_, until);
-                      });
-                    });
+    const auto attempt = [&](std::size_t address, deadline_clock::time_point until) {
+      parameters["hostaddr"] = addresses[address];
+      return open_verified(parameters, api_, until).and_then([&](connection&& database) {
+        return check_server(std::move(database), is_only_server, check, until);
+      });
+    };
+    return try_each(addresses.size(), hosts_[index].first_address, deadline, attempt);
   });
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <future>
 #include <mutex>
 #include <string>
@@ -20,10 +21,14 @@ namespace caf_gossip::postgres {
 /// lookup in flight, on a detached thread that shares nothing but its result.
 class connector {
 public:
+  /// The last part of an attempt, with that attempt's deadline.
+  using server_check = std::function<result<void>(connection&, deadline_clock::time_point)>;
+
   connector(connection_string target, libpq_api api);
 
-  /// Fails as `rejected` if any server does, else as `unavailable` if any server does.
-  result<connection> connect(deadline_clock::time_point deadline);
+  /// Returns the first primary that passes `check`. Fails as `rejected` if any server does, else as
+  /// `unavailable` if any server does.
+  result<connection> connect(deadline_clock::time_point deadline, const server_check& check = {});
 
   [[nodiscard]] const connection_string& target() const { return target_; }
 
@@ -35,7 +40,8 @@ private:
     std::size_t first_address = 0;
   };
 
-  result<connection> connect_to_host(std::size_t index, deadline_clock::time_point deadline);
+  result<connection> connect_to_host(std::size_t index, deadline_clock::time_point deadline,
+                                     const server_check& check);
   address_list resolve(std::size_t index, deadline_clock::time_point deadline);
 
   template <class Attempt>

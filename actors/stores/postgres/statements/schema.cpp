@@ -349,18 +349,20 @@ result<std::string> read_identity(connection& database, const std::string& pream
   return database
       .execute({"SELECT format::text, id::text FROM caf_gossip_meta"}, deadline, preamble.c_str())
       .and_then([](const row_set& meta) -> result<std::string> {
+        const auto reject = [](std::string reason) {
+          return tl::unexpected<failure>{failure{failure_kind::rejected, std::move(reason)}};
+        };
         if (meta.size() != 1)
-          return connection_failure("caf_gossip_meta has " + std::to_string(meta.size())
-                                    + " rows, expected 1");
+          return reject("caf_gossip_meta has " + std::to_string(meta.size()) + " rows, expected 1");
         if (meta.bytes(0, 0) == "1")
           return tl::unexpected<failure>{
               failure{failure_kind::outdated_schema, "the tables have format 1, expected 2"}};
         if (meta.bytes(0, 0).starts_with('-'))
-          return connection_failure("a copy into this database is unfinished; wait for "
-                                    "`gossip_store copy`, or run it again");
+          return reject("a copy into this database is unfinished; wait for `gossip_store copy`, or "
+                        "run it again");
         if (meta.bytes(0, 0) != "2")
-          return connection_failure("the tables have format " + std::string{meta.bytes(0, 0)}
-                                    + ", expected 2; upgrade caf_gossip on this node");
+          return reject("the tables have format " + std::string{meta.bytes(0, 0)}
+                        + ", expected 2; upgrade caf_gossip on this node");
         return "postgres:" + std::string{meta.bytes(0, 1)};
       });
 }
