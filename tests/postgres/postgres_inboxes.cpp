@@ -6,6 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/postgres/hold_sweep.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
@@ -413,6 +414,28 @@ BOOST_AUTO_TEST_CASE(a_role_without_pg_locks_reads_from_the_start) {
     const auto page = limited.page({{"user", "a"}});
     BOOST_TEST(page.messages.size() == inbox_limits{}.messages);
     BOOST_TEST(page.next.position == 0);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(an_operator_reads_no_empty_pages_of_a_former_backlog) {
+  const auto admin = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
+  const auto blocks_read = [&] {
+    (void)rows_read("inbox");
+    return std::stoi(server.sql("SELECT heap_blks_read + heap_blks_hit FROM pg_statio_user_tables "
+                                "WHERE relname = 'caf_gossip_inbox'"));
+  };
+  server.sql(insert_sql(30'000) + "; " + insert_sql(1, "last"));
+  // First a message keeps the pages, and then the table is empty.
+  for (const auto* removed : {"old", "last"}) {
+    server.sql(std::string{"DELETE FROM caf_gossip_inbox WHERE payload = '"} + removed + "'");
+    server.sql("VACUUM (TRUNCATE false, ANALYZE) caf_gossip_inbox");
+    const auto before = blocks_read();
+    BOOST_CHECK(admin->add_marker({"user", "sender"}));
+    BOOST_CHECK(admin->add_marker({"user", "silent"}));
+    BOOST_CHECK(admin->list_types({}, 10));
+    BOOST_CHECK(admin->read({.type = "user"}));
+    BOOST_TEST(blocks_read() - before < 50);
+    BOOST_TEST(admin->list_markers("user", {}).value().size() == 1U);
   }
 }
 

@@ -145,11 +145,11 @@ std::optional<copy_checkpoint> postgres_target::connect() {
 }
 
 bool postgres_target::has_entities() {
-  return has_rows("SELECT FROM caf_gossip_states LIMIT 1");
+  return has_rows("SELECT FROM caf_gossip_states ORDER BY type, key_hash LIMIT 1");
 }
 
 void postgres_target::begin(const source_summary& source) {
-  if (has_entities() || has_rows("SELECT FROM caf_gossip_events LIMIT 1"))
+  if (has_entities() || has_rows("SELECT FROM caf_gossip_events ORDER BY position LIMIT 1"))
     refuse("it already contains entities or events; copy into an empty database or schema");
   if (has_rows("SELECT FROM caf_gossip_leases WHERE expires > clock_timestamp() LIMIT 1"))
     refuse("hosts are using it; stop them, and wait until their leases expire (usually 30 s)");

@@ -117,8 +117,7 @@ void publish_unhosted_types(shard_region& region, const std::vector<entity_censu
 
 } // namespace
 
-void report_unhosted_types(shard_region& region, inspection_jobs& jobs,
-                           std::function<void()> done) {
+bool is_database_reporter(shard_region& region) {
   const auto node = cluster::of(region.system());
   const auto hosts = host_directory::of(region.system());
   const auto types_of_database = [&] {
@@ -128,12 +127,18 @@ void report_unhosted_types(shard_region& region, inspection_jobs& jobs,
     });
     return types;
   };
-  if (!hosts.reports_for(region.name(), types_of_database)) {
+  return hosts.reports_for(region.name(), types_of_database);
+}
+
+void report_unhosted_types(shard_region& region, inspection_jobs& jobs,
+                           std::function<void()> done) {
+  if (!is_database_reporter(region)) {
     publish_unhosted_types(region, {});
     return done();
   }
-  const auto count = std::make_shared<unhosted_count>(region.store().traits().batching->inboxes(),
-                                                      types_with_hosts(node, hosts));
+  const auto count = std::make_shared<unhosted_count>(
+      region.store().traits().batching->inboxes(),
+      types_with_hosts(cluster::of(region.system()), host_directory::of(region.system())));
   count_in_steps(jobs, count,
                  [&region, count, done = std::move(done)](const expected<void>& result) {
                    if (result) // The region's own scan reports an inbox table that cannot be read.

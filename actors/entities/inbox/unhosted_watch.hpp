@@ -16,6 +16,9 @@ class state_access;
 
 namespace caf_gossip::detail {
 
+/// Is this region elected among the write-through types of its database?
+[[nodiscard]] bool is_database_reporter(shard_region& region);
+
 /// Counts and gossips the messages if this region is elected, and otherwise withdraws its report.
 /// The store must offer an `inbox_admin`. Only the handlers of the region's manager call it.
 void report_unhosted_types(shard_region& region, inspection_jobs& jobs, std::function<void()> done);

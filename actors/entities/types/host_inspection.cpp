@@ -15,10 +15,12 @@
 #include "actors/entities/inbox/unhosted_watch.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/placement/host_profile.hpp"
 #include "seam/sending.hpp"
 
@@ -60,18 +62,45 @@ host_inspection::host_inspection(caf::event_based_actor& manager,
                                  std::shared_ptr<shard_region> region, caf::actor proxy)
     : manager_(manager), region_(std::move(region)), proxy_(std::move(proxy)) {}
 
-void host_inspection::start() {
-  if (region_->config().has_effects() && inboxes_.is_supported())
+void host_inspection::start(std::function<void()> on_change) {
+  on_change_ = std::move(on_change);
+  if (region_->config().has_effects() && inboxes_.is_supported()) {
     schedule_report(detail::report_unhosted_types);
+    if (snapshot_probe())
+      schedule_report([this](auto&, auto&, const auto& done) { poll_snapshots(done); });
+  }
   if (region_->config().has_events)
     schedule_report(detail::report_feed);
 }
 
-void host_inspection::schedule_report(report_poll poll) {
+void host_inspection::schedule_report(const report_poll& poll) {
   compat::send_after(&manager_, &manager_, report_interval, directory_call{[this, poll] {
     if (entity_services::of(region_->system()) != nullptr)
       poll(*region_, jobs_, [this, poll] { schedule_report(poll); });
   }});
+}
+
+std::shared_ptr<detail::snapshot_probe> host_inspection::snapshot_probe() const {
+  return std::dynamic_pointer_cast<detail::snapshot_probe>(
+      region_->store().traits().batching->inboxes());
+}
+
+void host_inspection::poll_snapshots(const std::function<void()>& done) {
+  const auto oldest = std::make_shared<std::optional<detail::oldest_snapshot>>();
+  // A store that fails has a finding of its own.
+  const auto finish = [this, oldest, done](const expected<void>&) {
+    const auto found = snapshots_.update(*oldest, region_->config().store_name, region_->now());
+    if (std::exchange(old_snapshot_, found) != found)
+      on_change_();
+    done();
+  };
+  if (!detail::is_database_reporter(*region_))
+    return finish({});
+  jobs_.run(
+      [oldest, probe = snapshot_probe()] {
+        return probe->find_oldest_snapshot().map([&](const auto& found) { *oldest = found; });
+      },
+      finish);
 }
 
 const detail::parked_error&

@@ -18,6 +18,7 @@
 #include "actors/entities/inbox/parked_error.hpp"
 #include "actors/entities/inbox/rollback_repair.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
+#include "actors/entities/inspection/snapshot_tracker.hpp"
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/feed_messages.hpp"
 #include "actors/entities/messages/inspection_messages.hpp"
@@ -34,8 +35,9 @@ public:
   host_inspection(caf::event_based_actor& manager, std::shared_ptr<shard_region> region,
                   caf::actor proxy);
 
-  /// Call it once, when the manager runs.
-  void start();
+  /// Call it once, when the manager runs. `on_change` follows each change of `old_snapshot`.
+  void start(std::function<void()> on_change);
+  [[nodiscard]] const std::optional<finding>& old_snapshot() const { return old_snapshot_; }
   /// Call it with each new count of this host's parked messages, and the receiver of one of them.
   const detail::parked_error& note_parked(std::uint64_t messages,
                                           const std::optional<std::string>& receiver);
@@ -55,10 +57,14 @@ public:
 
 private:
   using key_list = std::vector<std::string>;
-  using report_poll = void (*)(shard_region&, detail::inspection_jobs&, std::function<void()> done);
+  using report_poll =
+      std::function<void(shard_region&, detail::inspection_jobs&, std::function<void()> done)>;
 
   /// Each poll repeats the election of the database's reporter.
-  void schedule_report(report_poll poll);
+  void schedule_report(const report_poll& poll);
+  void poll_snapshots(const std::function<void()>& done);
+  /// Null unless the database has such snapshots.
+  [[nodiscard]] std::shared_ptr<detail::snapshot_probe> snapshot_probe() const;
 
   /// An empty `key_type` fits every type.
   [[nodiscard]] expected<void> check_key_type(const std::string& key_type) const;
@@ -84,6 +90,9 @@ private:
   detail::rollback_repair repair_{*region_, jobs_};
   detail::parked_error parked_error_{*region_, jobs_, detail::parked_error::subject::message};
   detail::parked_error report_text_{*region_, jobs_, detail::parked_error::subject::work_report};
+  detail::snapshot_tracker snapshots_;
+  std::optional<finding> old_snapshot_;
+  std::function<void()> on_change_;
 };
 
 } // namespace caf_gossip

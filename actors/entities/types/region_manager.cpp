@@ -79,7 +79,7 @@ caf::behavior region_manager::make_behavior() {
       region_->reports().warn("cannot follow the other hosts: " + subscribed.error().text);
   if (auto& projection = region_->storage().json())
     projection->schedule_backfill(this);
-  inspection_->start();
+  inspection_->start([this] { publish_stats_soon(); });
   return {
       [this](const member_status_changed& change) {
         region_->decide([&](entity_core& core, time_point) { core.observe(change); });
@@ -284,6 +284,8 @@ void region_manager::publish_stats() {
   for (auto& fault : module_.entities().feeds().faults().all())
     if (fault.type == region_->name())
       notices.delivery.push_back(std::move(fault.description));
+  if (const auto& snapshot = inspection_->old_snapshot())
+    notices.delivery.push_back(*snapshot);
   const bool has_findings = region_->monitor().tick(node_, notices, clock().now());
   // An activation can get stuck in a message that its region does not see.
   if (is_store_slow || has_findings || stats.running > 0 || stats.store_failing > 0

@@ -22,6 +22,7 @@
 #include "actors/stores/postgres/statements/inbox_statements.hpp"
 #include "actors/stores/postgres/statements/sql_builder.hpp"
 #include "actors/stores/renamed_types.hpp"
+#include "actors/stores/snapshot_probe.hpp"
 #include "caf_gossip/detail/group_support.hpp"
 #include "caf_gossip/entities/feed/event_format.hpp"
 #include "caf_gossip/entities/shard.hpp"
@@ -123,11 +124,13 @@ verified AS MATERIALIZED (
     FROM found) counted)
 SELECT ordinal - 1 FROM found WHERE (TABLE verified))"};
 
+// Without the ORDER BY, the scan would read all empty pages that a backlog has left in the table.
 constexpr sql_template add_marker_sql{R"(
 INSERT INTO caf_gossip_receipts AS r (type, key_hash, id_hash, expires_at, value)
 SELECT $2::bytea, sha256($5::bytea), sha256($3::bytea), $6::bigint + ${statement_ms}, ''
 WHERE (SELECT count(*) = $7::bigint OR bool_or(sender_type = $2::bytea AND sender_key = $5::bytea)
-       FROM (SELECT sender_type, sender_key FROM caf_gossip_inbox LIMIT $7::bigint) examined)
+       FROM (SELECT sender_type, sender_key FROM caf_gossip_inbox
+             ORDER BY type, key_hash, position LIMIT $7::bigint) examined)
   AND ${serial_settings}
 ON CONFLICT (type, key_hash, id_hash) DO UPDATE SET expires_at = r.expires_at + 1)"};
 
@@ -148,6 +151,31 @@ WITH found AS MATERIALIZED (
     FOR UPDATE SKIP LOCKED) r
   WHERE ${serial_settings})
 DELETE FROM caf_gossip_receipts WHERE ${address_in:found})"};
+
+constexpr const char* snapshot_access_sql = R"(
+SELECT pg_is_in_recovery(), bool_and(has_table_privilege('pg_catalog.pg_' || name, 'SELECT'))
+FROM unnest(ARRAY['stat_activity', 'stat_progress_vacuum', 'prepared_xacts', 'replication_slots'])
+  AS name)";
+
+// It reads only columns that every role sees. A writing transaction of any database holds back all
+// new snapshots, so it goes before those of its age. A vacuum's snapshot keeps no row.
+constexpr const char* oldest_snapshot_sql = R"(
+SELECT pg_is_in_recovery(), oldest.*, pg_snapshot_xmax(pg_current_snapshot())
+FROM (SELECT) AS always LEFT JOIN (
+  SELECT holder, greatest(age(id), 0)::bigint FROM (
+    SELECT format('%s %s (role %s, application %L)',
+                  CASE WHEN datid IS NULL THEN 'the standby of session' ELSE 'session' END, pid,
+                  usename, application_name), held.*
+    FROM pg_stat_activity, LATERAL (VALUES
+      (backend_xid, true),
+      (CASE WHEN datid IS NULL OR datname = current_database() THEN backend_xmin END, false)) held
+    WHERE pid <> pg_backend_pid() AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
+    UNION ALL
+    SELECT format('prepared transaction %L', gid), transaction, true FROM pg_prepared_xacts
+    UNION ALL
+    SELECT 'replication slot ' || slot_name, xmin, false FROM pg_replication_slots
+  ) holders(holder, id, is_writer)
+  WHERE id IS NOT NULL ORDER BY age(id) DESC, is_writer DESC, holder LIMIT 1) oldest ON true)";
 
 std::int64_t signed_column(const row_set& rows, std::size_t row, int column) {
   return static_cast<std::int64_t>(rows.number(row, column));
@@ -179,7 +207,7 @@ std::vector<row_id> senders_of(std::span<const inbox_edit> edits) {
   return senders;
 }
 
-class postgres_inboxes final : public detail::inbox_admin {
+class postgres_inboxes final : public detail::inbox_admin, public detail::snapshot_probe {
 public:
   explicit postgres_inboxes(pool& connections) : pool_(connections) {}
 
@@ -275,6 +303,20 @@ public:
     return write_markers(remove_markers_sql, type,
                          {binary_array(markers, &deletion_marker::key_hash),
                           binary_array(markers, &deletion_marker::version)});
+  }
+
+  expected<std::optional<detail::oldest_snapshot>> find_oldest_snapshot() override {
+    const auto allowed = run_statement(pool_, {snapshot_access_sql}, access::poll);
+    if (!allowed)
+      return tl::unexpected<error>{allowed.error()};
+    if (allowed->number(0, 1) == 0)
+      return std::nullopt;
+    return run_statement(pool_, {oldest_snapshot_sql}, access::poll).map([](const row_set& rows) {
+      return rows.is_null(0, 1)
+                 ? std::nullopt
+                 : std::optional{detail::oldest_snapshot{std::string{rows.bytes(0, 1)},
+                                                         rows.number(0, 2), rows.number(0, 3)}};
+    });
   }
 
 private:
