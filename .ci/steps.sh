@@ -346,10 +346,13 @@ step_cells() {
   tests/durability/cells_test.py build/release/examples/cells --runs 20 --long-outage --seed "$seed"
 }
 
-# The ledgers on the three servers of packaging/patroni, while their primary fails.
+# The ledgers and the sagas on the three servers of packaging/patroni, while their primary fails.
 step_patroni() {
+  local node=build/release/tests/durability/durability_node
   build release durability_node
-  tests/durability/patroni_test.py build/release/tests/durability/durability_node
+  tests/durability/patroni_test.py $node
+  tests/durability/patroni_test.py $node --pooler crash switchover kill
+  tests/durability/patroni_test.py $node --sagas isolate kill switchover
 }
 
 # 10 000 entities with a reminder each, while hosts change and in a quiet cluster.

@@ -1,9 +1,10 @@
 #!/usr/bin/python3
-"""Runs the ledgers on three PostgreSQL servers under Patroni, while the primary fails. No keyed call may fail.
+"""Runs the ledgers or the sagas on three PostgreSQL servers under Patroni, while the primary fails.
 
-The settings are those of docs/operate/high-availability.md, so `once` has its defaults.
-Without FAULT it injects all faults, one after the other."""
+No keyed call may fail. The settings are those of docs/operate/high-availability.md, so the ledgers' `once` has its
+defaults. Without FAULT it injects all faults, one after the other."""
 
+import contextlib
 import functools
 import math
 import os
@@ -22,6 +23,7 @@ from namespaces import require_virtual_hosts  # noqa: E402
 from patroni_servers import PatroniServers  # noqa: E402
 from postgres_server import missing_postgres  # noqa: E402
 from runner import argument_parser, report  # noqa: E402
+from sagas import SagaScenario  # noqa: E402
 from scenario import LOAD_SECONDS, Plan, run_scenario  # noqa: E402
 from skipping import require_programs, skip_script  # noqa: E402
 from timing import wait_until  # noqa: E402
@@ -32,7 +34,9 @@ PAUSE = 35  # seconds; longer than `once` retries other failures
 LEADER, SYNC_STANDBY = "Leader", "Sync Standby"
 
 
-class PatroniScenario(LedgerScenario):
+class OnPatroni(LedgerScenario):
+    """A subclass has `keyed_attempts`, and `send_keyed_call`."""
+
     def launch(self):
         cluster = self.cluster
         cluster.create_network(SERVERS.stop)
@@ -42,7 +46,9 @@ class PatroniScenario(LedgerScenario):
         self.await_roles()
         self.database.create_database()
         cluster.databases.append(self.database)
-        cluster.options |= {"postgres": self.database.connection_string, "retry-seconds": 0}
+        cluster.options["postgres"] = (self.database.add_poolers() if self.plan.with_pooler
+                                       else self.database.connection_string)
+        cluster.options.setdefault("retry-seconds", 0)
         cluster.start_nodes()
 
     def await_roles(self):
@@ -53,13 +59,13 @@ class PatroniScenario(LedgerScenario):
 
         return wait_until("there are a leader, a synchronous standby and a replica", complete_roles, interval=2)
 
-    def keyed_attempts(self):
-        return [attempt for operation in self.workload.operations for attempt in operation.attempts
-                if operation.keying != NO_KEY and not operation.has("throw")]
+    def calls_in_flight(self):
+        """The block starts a fault."""
+        return contextlib.nullcontext()
 
     def await_service(self):
         """Returns when the database commits again, and the keyed calls of the outage are complete."""
-        self.workload.send(self.workload.add("postgres", GENERATED, [Step(LISTS[0], "append")]), CLIENTS[0])
+        self.send_keyed_call()
         attempts = self.keyed_attempts()
 
         def have_ended():
@@ -69,6 +75,15 @@ class PatroniScenario(LedgerScenario):
         wait_until("the keyed calls have ended", have_ended, 2 * FAILOVER_TIME_MAX)
         self.expect_service(CLIENTS[0])
 
+
+class PatroniLedgers(OnPatroni):
+    def keyed_attempts(self):
+        return [attempt for operation in self.workload.operations for attempt in operation.attempts
+                if operation.keying != NO_KEY and not operation.has("throw")]
+
+    def send_keyed_call(self):
+        self.workload.send(self.workload.add("postgres", GENERATED, [Step(LISTS[0], "append")]), CLIENTS[0])
+
     def check(self):
         attempts = self.keyed_attempts()
         failed = [attempt for attempt in attempts if attempt.outcome not in (OK, DECLINED)]
@@ -77,10 +92,34 @@ class PatroniScenario(LedgerScenario):
         return super().check()
 
 
-def kill(run, roles):
-    roles[LEADER].kill()
+class PatroniSagas(SagaScenario, OnPatroni):
+    """A failover may repeat a call to the provider, but only with its key."""
+
+    def keyed_attempts(self):
+        return [attempt for trip in self.workload.trips for attempt in trip.attempts]
+
+    def send_keyed_call(self):
+        self.workload.book(self.workload.add_each_fate())
+
+    @contextlib.contextmanager
+    def calls_in_flight(self):
+        """The provider responds to some calls just after the fault has begun."""
+        with self.provider.holding():
+            self.send_keyed_call()
+            self.cluster.wait("a call reaches the provider", lambda: self.provider.held)
+            yield
+
+
+def kill(run, roles, spares_pooler=False):
+    with run.calls_in_flight():
+        roles[LEADER].kill(spares_pooler)
     run.await_service()
     roles[LEADER].start()
+
+
+def crash(run, roles):
+    """The server's pgbouncer still accepts logins."""
+    kill(run, roles, spares_pooler=True)
 
 
 def late(run, roles):
@@ -108,12 +147,13 @@ def freeze(run, roles):
 def isolate(run, roles):
     """The hosts still reach the primary, whose commits no standby gets. Asynchronous replication would lose them."""
     leader = roles[LEADER].index
-    run.network.block(between([leader], set(SERVERS) - {leader}))
+    with run.calls_in_flight():
+        run.network.block(between([leader], set(SERVERS) - {leader}))
     run.await_service()
     run.network.block()
 
 
-FAULTS = {fault.__name__: fault for fault in (kill, late, switchover, freeze, isolate)}
+FAULTS = {fault.__name__: fault for fault in (kill, crash, late, switchover, freeze, isolate)}
 
 
 def inject(run, names):
@@ -135,17 +175,23 @@ def main():
     parser = argument_parser(__doc__)
     parser.add_argument("program", type=os.path.abspath, help="the path of durability_node")
     parser.add_argument("faults", nargs="*", metavar="FAULT", help=", ".join(FAULTS))
+    parser.add_argument("--pooler", action="store_true", help="connect through one pgbouncer for each server")
+    parser.add_argument("--sagas", action="store_true", help="book trips instead of running the ledgers")
     parser.set_defaults(rate=20)
     arguments = parser.parse_intermixed_args()
     if unknown := set(arguments.faults) - set(FAULTS):
         parser.error(f"unknown fault {', '.join(sorted(unknown))}; expected one of {', '.join(FAULTS)}")
-    require_programs("etcd", "openssl", "patroni")
+    require_programs("etcd", "openssl", "patroni", *["pgbouncer"] * arguments.pooler)
     if reason := missing_postgres():
         skip_script(reason)
     require_virtual_hosts()
-    result = run_scenario(Plan("patroni", functools.partial(inject, names=arguments.faults or FAULTS), "majority",
-                               ["postgres"], [arguments.program] * len(HOSTS + CLIENTS), arguments.rate,
-                               scenario=PatroniScenario))
+    # Without a pooler, `crash` is the same as `kill`.
+    faults = arguments.faults or [name for name in FAULTS if name != "crash" or arguments.pooler]
+    name = "patroni" + "-sagas" * arguments.sagas + "-pooler" * arguments.pooler
+    result = run_scenario(Plan(name, functools.partial(inject, names=faults), "majority", ["postgres"],
+                               [arguments.program] * len(HOSTS + CLIENTS), arguments.rate,
+                               scenario=PatroniSagas if arguments.sagas else PatroniLedgers,
+                               with_pooler=arguments.pooler))
     report(result, result.is_clean())
     return 0 if result.is_clean() else 1
 

@@ -1,6 +1,7 @@
 """A payment provider on a Unix socket. It applies each key once, and is slow, fails and loses responses."""
 
 import collections
+import contextlib
 import itertools
 import socketserver
 import threading
@@ -24,6 +25,11 @@ class Provider(socketserver.ThreadingUnixStreamServer):
         self.payments = {}  # by key
         self.attempts = collections.Counter()  # by key
         self.flaws = collections.Counter()
+        self.held = 0  # calls that have waited in `holding`, and then get a good response
+        self.repeated = set()  # the keys that were called again after a good response
+        self._answered = set()
+        self._is_open = threading.Event()
+        self._is_open.set()
         self._script = itertools.cycle(entry for flaw in FLAWS for entry in (flaw, None))
         self._lock = threading.Lock()
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -32,6 +38,16 @@ class Provider(socketserver.ThreadingUnixStreamServer):
         """Waits for late effects."""
         self.shutdown()
         self.server_close()
+
+    @contextlib.contextmanager
+    def holding(self):
+        """Delays the good responses until the end of the block."""
+        self.held = 0
+        self._is_open.clear()
+        try:
+            yield
+        finally:
+            self._is_open.set()
 
     def finish_request(self, request, client_address):
         try:
@@ -47,6 +63,12 @@ class Provider(socketserver.ThreadingUnixStreamServer):
             flaw = next(self._script) if self.attempts[key] <= FLAWED_ATTEMPTS_MAX else None
             flaw = "error" if self.is_down else flaw
             self.flaws[flaw] += 1
+            self.repeated |= self._answered & {key}
+            if flaw is None:
+                self._answered.add(key)
+                self.held += not self._is_open.is_set()
+        if flaw is None:
+            self._is_open.wait()
         if flaw == "error":
             return flaw
         time.sleep({"late effect": LATE, "slow": 0.2}.get(flaw, 0))

@@ -124,5 +124,6 @@ class SagaScenario(LedgerScenario):
         self.problems += [f"no call to the provider met the flaw '{flaw}'"
                           for flaw in FLAWS if not provider.flaws[flaw]]
         self.notes.append(f"trips: {dict(collections.Counter(trip.store for trip in trips))}, "
-                          f"{len(provider.payments)} payments in {provider.attempts.total()} calls")
+                          f"{len(provider.payments)} payments in {provider.attempts.total()} calls, "
+                          f"{len(provider.repeated)} keys repeated after a response")
         return Scenario.check(self)
