@@ -374,6 +374,10 @@ errc gossiper::refusal_of(const envelope& head, const gossip_request& what) cons
   return liveness_.refusal_of(from.id, from.incarnation);
 }
 
+bool gossiper::accepts_sender(const envelope& head) const {
+  return refusal_of(head, {head.sender.id, {}}) == errc::none;
+}
+
 void gossiper::receive_broadcast(const envelope& head, const gossip_request& what, time_point now) {
   node_.advance(now);
   ++node_.counted.broadcasts_received;

@@ -209,6 +209,8 @@ public:
   gossip_response receive(const envelope& head, const gossip_request& what, time_point now);
   /// Takes a request without a correlation id, which is not answered.
   void receive_broadcast(const envelope& head, const gossip_request& what, time_point now);
+  /// Whether this node takes state from the sender of `head`, which may be blocked or outdated.
+  [[nodiscard]] bool accepts_sender(const envelope& head) const;
   /// A request of this node was answered. An answer to no pending request is counted, not merged.
   void answered(std::uint64_t token, const gossip_response& what, time_point now);
   /// A request of this node will not be answered.

@@ -25,11 +25,12 @@ std::string verification_key(const node_id& by, const statement& claim,
 
 /// Only members get this node to spend time here. What is left out, the core verifies or refuses.
 std::vector<entry_verifier::received_entry> entry_verifier::new_entries(const wire::frame& frame,
-                                                                        const state_store& store) {
+                                                                        const gossiper& core) {
   std::vector<received_entry> result;
   const auto* received = entries_in(frame);
-  if (received == nullptr || !frame.head.is_proven || !store.has_member(frame.head.sender.id))
+  if (received == nullptr || !core.accepts_sender(frame.head))
     return result;
+  const auto& store = core.store();
   for (const auto& [owner, state] : received->members) {
     if (!store.has_member(owner) || store.incarnation_of(owner) != state.incarnation)
       continue;
@@ -44,8 +45,7 @@ std::vector<entry_verifier::received_entry> entry_verifier::new_entries(const wi
 
 bool entry_verifier::verify_next(const wire::frame& frame, const shared_gossiper& state) {
   if (!unverified_)
-    unverified_ =
-        state.read([&](const gossiper& core) { return new_entries(frame, core.store()); });
+    unverified_ = state.read([&](const gossiper& core) { return new_entries(frame, core); });
   if (unverified_->empty())
     return false;
   const auto [owner, incarnation, entry] = unverified_->back();

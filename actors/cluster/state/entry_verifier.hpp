@@ -68,7 +68,7 @@ private:
   };
 
   [[nodiscard]] static std::vector<received_entry> new_entries(const wire::frame& frame,
-                                                               const state_store& store);
+                                                               const gossiper& core);
 
   const std::shared_ptr<node_signatures> keys_;
   /// Nothing between two frames.

@@ -861,6 +861,13 @@ BOOST_FIXTURE_TEST_CASE(verifies_nothing_for_a_sender_that_is_no_member, with_si
   BOOST_TEST(verifications == 0U);
 }
 
+BOOST_FIXTURE_TEST_CASE(verifies_nothing_for_a_blocked_member, with_signatures) {
+  BOOST_REQUIRE(state->with(
+      [](gossiper& core, time_point now) { return core.block_members({peer(1).id}, now); }));
+  arrive(frame_of(peer(1), state_payload{signed_request(9)}, 1));
+  BOOST_TEST(verifications == 0U);
+}
+
 BOOST_FIXTURE_TEST_CASE(passes_updates_on_at_once, with_two_peers, *description("S2.4.2")) {
   network->broadcasts.clear();
   arrive(frame_of(peer(1), state_payload{request_of(peer(1), "news", "n")}, 0));
