@@ -1,6 +1,7 @@
 // A node with a waiting caller asks its peers to confirm the member list.
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <variant>
 
 #include <boost/test/unit_test.hpp>
@@ -87,6 +88,19 @@ BOOST_AUTO_TEST_CASE(cost_nothing_after_the_caller_has_got_them) {
   BOOST_REQUIRE(cluster.is_confirmed(cluster.last));
   BOOST_REQUIRE(cluster.run.set_labels(0, {{"version", "2"}}).has_value());
   BOOST_TEST(cluster.pings_in_rounds(cluster.last, 20) < 40U);
+}
+
+BOOST_AUTO_TEST_CASE(end_although_the_member_list_keeps_changing) {
+  upgraded_cluster cluster{200};
+  cluster.request(cluster.last);
+  std::size_t pings = 0;
+  for (std::size_t change = 0; change < 2 * confirmation_rounds_max; ++change) {
+    BOOST_REQUIRE(cluster.run.set_labels(cluster.last, {{"version", std::to_string(change)}}));
+    pings = cluster.pings_in_rounds(cluster.last, 3);
+    BOOST_REQUIRE(!cluster.is_confirmed(cluster.last));
+    BOOST_TEST((change > 0 || pings >= confirmations_per_round));
+  }
+  BOOST_TEST(pings < confirmations_per_round);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -18,7 +18,7 @@ void dissemination::clear() {
   confirmed_at_.clear();
   confirmed_ = 0;
   was_confirmed_ = false;
-  wants_confirmations_ = false;
+  confirmation_rounds_ = 0;
 }
 
 // -- updates ------------------------------------------------------------------------------------
@@ -73,8 +73,10 @@ std::optional<node_id> dissemination::round() {
   std::size_t count = schedule_.begin_round(peer_count(), node_.now);
   // While the roster keeps changing, the next update would void the confirmations.
   const bool is_stable = std::exchange(counter_at_last_round_, counter_) == counter_;
-  if (wants_confirmations_ && is_stable)
+  if (confirmation_rounds_ > 0 && is_stable) {
+    --confirmation_rounds_;
     count = std::max(count, confirmations_per_round);
+  }
   const auto targets = sample_behind(count);
   for (const auto& target : targets)
     node_.send(target, ping{.updates = take_updates(target.id)}, channel::datagram,
@@ -129,7 +131,8 @@ void dissemination::publish_progress(bool is_reconciling) {
   if (is_confirmed && !was_confirmed_)
     node_.emit(confirmed{{}, node_.members.table().version()});
   was_confirmed_ = is_confirmed;
-  wants_confirmations_ = wants_confirmations_ && confirmed_ < peer_count();
+  if (confirmed_ >= peer_count())
+    confirmation_rounds_ = 0;
 }
 
 gossip_phase dissemination::phase(bool is_reconciling) const {

@@ -29,6 +29,9 @@ inline constexpr std::size_t updates_bytes_max = 1100;
 /// Peers that one round pings after `request_confirmations`. Their responses fit into the default
 /// receive buffer of a socket.
 inline constexpr std::size_t confirmations_per_round = 64;
+/// A request ends after so many rounds, because its caller may have gone. A caller that still waits
+/// repeats it with each progress.
+inline constexpr std::size_t confirmation_rounds_max = 20;
 
 class dissemination final : public protocol {
 public:
@@ -48,7 +51,7 @@ public:
 
   /// Speeds up the rounds until all peers have confirmed. If every node did that unasked, each
   /// change would cost a message for each pair of members.
-  void request_confirmations() { wants_confirmations_ = true; }
+  void request_confirmations() { confirmation_rounds_ = confirmation_rounds_max; }
 
   /// Everybody else has this node's roster already, except for its own record.
   void announce_only_self();
@@ -113,7 +116,7 @@ private:
   std::vector<std::uint32_t> confirmed_at_;
   std::size_t confirmed_ = 0;
   bool was_confirmed_ = false;
-  bool wants_confirmations_ = false;
+  std::size_t confirmation_rounds_ = 0;
   std::uint32_t counter_at_last_round_ = 0;
 };
 
