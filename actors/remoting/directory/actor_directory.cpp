@@ -165,7 +165,7 @@ expected<caf::strong_actor_ptr> actor_directory::find(std::string_view name,
   if (auto enabled = require_enabled(); !enabled)
     return tl::unexpected<error>{enabled.error()};
   const auto listing = index_->find(name);
-  if (own_zone_.is_enabled()) {
+  if (own_zone_.is_enabled() && listing->size() > 1) {
     member_memo is_preferred{
         [this](const node_id& id) { return own_zone_.prefers(id).value_or(false); }};
     for (const auto& listed : *listing)

@@ -101,7 +101,8 @@ public:
       return directory_->wire()->give_up(*request, to_caf(joined.error()));
     if (!directory_->index().has_room_for_waiter())
       return refuse(*request, errc::limit_reached, "too many requests are waiting for actors");
-    auto actors = *directory_->index().find(name_);
+    const auto listing = directory_->index().find(name_); // It outlives the memo.
+    auto actors = *listing;
     auto selects = selector_.memoized();
     std::erase_if(actors, [&selects](const auto& actor) { return !selects(actor->member.id); });
     std::ranges::stable_sort(actors, {},

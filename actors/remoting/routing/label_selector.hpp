@@ -3,12 +3,12 @@
 
 #include <chrono>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "actors/cluster/membership/shared_view.hpp"
+#include "actors/remoting/directory/member_memo.hpp"
 
 namespace caf_gossip {
 
@@ -29,14 +29,8 @@ public:
   }
   /// Returns `selects` for one pass over many actors. It parses the labels of each member once.
   [[nodiscard]] auto memoized() const {
-    return [this, known = std::map<node_id, bool>{}](const node_id& member) mutable {
-      if (!is_enabled())
-        return true;
-      const auto [entry, is_new] = known.try_emplace(member);
-      if (is_new)
-        entry->second = selects(member);
-      return entry->second;
-    };
+    return [this, memo = member_memo{[this](const node_id& id) { return selects(id); }}](
+               const node_id& member) mutable { return !is_enabled() || memo.holds_for(member); };
   }
   /// Equal revisions mean equal results of `selects`.
   [[nodiscard]] std::uint64_t revision() const {

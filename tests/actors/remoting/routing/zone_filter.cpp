@@ -51,7 +51,7 @@ BOOST_AUTO_TEST_CASE(find_returns_an_actor_of_this_node_then_of_its_zone) {
       (order == std::vector{system_of(east), system_of(also_east), system_of(west), system_of(0)}));
 }
 
-BOOST_AUTO_TEST_CASE(a_lookup_asks_for_the_zone_of_each_member_once) {
+BOOST_AUTO_TEST_CASE(the_memo_evaluates_each_member_once) {
   const std::vector<node_id> owners{"a", "a", "b", "a", "c", "b", "b"};
   std::vector<node_id> asked;
   member_memo sut{[&](const node_id& id) { return asked.emplace_back(id) == "b"; }};
