@@ -34,8 +34,10 @@ function rows_of(entries) {
 }
 
 export async function refresh_actors() {
-  const rows = rows_of((await get_pages("/v1/actors")).entries);
+  const { entries, has_more } = await get_pages("/v1/actors");
+  const rows = rows_of(entries);
   const note = draw_rows(at("actors"), rows, ({ kind, name }) => `${kind} ${name}`, ({ name, kind, running, standby, is_bad }) => [
     cell(name_of(name)), cell(kind), make("td", { class: is_bad ? "bad" : "" }, folded(running || "not running")), cell(folded(standby))]);
-  set_text(at("actors-note"), rows.length === 0 ? "None published." : note);
+  const partial_note = has_more && `Only the first ${entries.length} actors are loaded; gossipctl actors prints all.`;
+  set_text(at("actors-note"), rows.length === 0 ? "None published." : [note, partial_note].filter(Boolean).join(" "));
 }

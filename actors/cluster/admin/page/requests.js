@@ -51,8 +51,11 @@ export async function send(path, { headers, signal, ...options } = {}) {
 
 export const get_json = async (path, signal) => (await send(path, { signal })).json();
 
+// The views poll, so they load at most about 16 000 entries or 16 MiB.
+const pages_max = 16;
+
 // Returns the entries of a route of the shared state, and whether further pages follow.
-export async function get_pages(path, pages_max = Infinity) {
+export async function get_pages(path) {
   const entries = [];
   let next = "";
   for (let count = 0; next !== null && count < pages_max; count++) {
