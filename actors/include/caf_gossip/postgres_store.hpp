@@ -37,7 +37,8 @@ struct postgres_options {
   /// detected; turn this off for a proxy that shares sessions but reports the server's process id.
   bool prepare_statements = true;
   /// `open` waits `timeout` for a server that is down or starting. Until this time has passed, it
-  /// retries every failure to connect but a rejected login. Must be between 0 and 24 h.
+  /// retries every failure to connect, but not a rejected login, a missing privilege or tables of
+  /// an unknown format. Must be between 0 and 24 h.
   std::chrono::milliseconds wait_for_database{0};
 };
 

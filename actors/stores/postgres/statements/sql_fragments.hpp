@@ -59,9 +59,9 @@ END)"},
     // -- batches ----------------------------------------------------------------------------------
 
     // Joins the table `@` with the rows of `w`. The planner cannot merge by ANY, so it has no
-    // reason
-    // to scan a whole index that begins with the type. Whatever the statistics, it must then look
-    // up the rows in the order of `w`, and that is the order in which it locks them.
+    // reason to scan a whole index that begins with the type. Whatever the statistics, it must then
+    // look up the rows in the order of `w`, and that is the order in which it locks them.
+    // PostgreSQL 13 does that for one partition after the other. The lock timeout ends such a wait.
     {"same_entity", "@.type = ANY (ARRAY[w.type]) AND @.key_hash = w.key_hash"},
     // Updates the rows of `update_parameters`, and needs a further condition on the tag. The
     // argument unnests the JSON arrays. In a select list, `unnest` does not copy its array.
