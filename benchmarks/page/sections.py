@@ -95,7 +95,8 @@ def beside_erlang(load: str) -> Row:
     return [load, Figure(after_cells(defaults, 0) + "#", "{}/s"), Figure(after_cells(defaults, 1) + "#", "{}/s"),
             "" if is_paced else with_range(after_cells(defaults, 4)),
             Figure(after_cells(defaults, 0) + cpu_times, "{} / {}"),
-            Figure(after_cells(load, 0) + cpu_times, "{} / {} CPU µs") if is_paced else with_range(after_cells(load, 4))]
+            Figure(after_cells(load, 0) + cpu_times, "{} / {} CPU µs") if is_paced
+            else with_range(after_cells(load, 4))]
 
 
 ACTORS = Section(
