@@ -63,6 +63,9 @@ class OnPatroni(LedgerScenario):
         """The block starts a fault."""
         return contextlib.nullcontext()
 
+    def expect_repeated_calls(self):
+        """The fault has lost the commits since `calls_in_flight`."""
+
     def await_service(self):
         """Returns when the database commits again, and the keyed calls of the outage are complete."""
         self.send_keyed_call()
@@ -109,6 +112,10 @@ class PatroniSagas(SagaScenario, OnPatroni):
             self.cluster.wait("a call reaches the provider", lambda: self.provider.held)
             yield
 
+    def expect_repeated_calls(self):
+        if not self.provider.repeated:
+            self.problems.append("no call was repeated, so the failover has lost no response")
+
 
 def kill(run, roles, spares_pooler=False):
     with run.calls_in_flight():
@@ -150,6 +157,7 @@ def isolate(run, roles):
     with run.calls_in_flight():
         run.network.block(between([leader], set(SERVERS) - {leader}))
     run.await_service()
+    run.expect_repeated_calls()
     run.network.block()
 
 
