@@ -71,7 +71,10 @@ struct session {
   std::array<std::int64_t, 12> rest{};
   std::atomic<int>* place = nullptr;
 
-  ~session() { *place = 0; }
+  ~session() {
+    if (place != nullptr) // The library's samples of a state have had no factory.
+      *place = 0;
+  }
 };
 
 CAF_GOSSIP_TEST_FIELDS(session, x.total, x.rest)

@@ -22,6 +22,13 @@ def version_from(*command: str) -> str:
         return "unknown"
 
 
+def unreleased_note() -> str:
+    """The version number changes only with a release."""
+    changelog = pathlib.Path(__file__).resolve().parents[2] / "CHANGELOG.md"
+    is_unreleased = changelog.is_file() and "\n## Unreleased\n" in changelog.read_text()
+    return " with its unreleased changes" if is_unreleased else ""
+
+
 def describe_setup(build: pathlib.Path, postgres_binaries: str | None) -> str:
     files = ("CMakeCache.txt", "caf_gossip.pc", "CMakeFiles/*/CMakeCXXCompiler.cmake")
     configuration = "\n".join(path.read_text() for pattern in files for path in build.glob(pattern))
@@ -35,7 +42,8 @@ def describe_setup(build: pathlib.Path, postgres_binaries: str | None) -> str:
     peers = [f"{name} {version_from('dpkg-query', '--show', package)}" for name, package in PACKAGES.items()]
     return render([
         ["setup", ""],
-        ["version", f"caf_gossip {variable('CMAKE_PROJECT_VERSION')} on CAF {variable('caf_version')}"],
+        ["version", f"caf_gossip {variable('CMAKE_PROJECT_VERSION')}{unreleased_note()} "
+                    f"on CAF {variable('caf_version')}"],
         ["build", f"`{build.name}`: {compiler}, `{flags.strip()}`, assertions {'off' if 'NDEBUG' in flags else 'on'}"],
         ["machine", f"{len(os.sched_getaffinity(0))} cores, {cpu}"],
         ["other systems", ", ".join([f"PostgreSQL {version_from(f'{postgres_binaries}/postgres', '-V')}", *peers])]])
