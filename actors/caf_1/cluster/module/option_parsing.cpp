@@ -171,12 +171,14 @@ caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
                        : cfg.parse(count, pointers.data());
 }
 
-/// CAF waits 500 times for 50 µs, which the kernel's timer slack doubles, and steals after every
-/// fifth wait. These values steal as often and for as long. A new job ends a wait at once.
+/// Each aggressive poll is a timed wait in the kernel. CAF then waits 500 times for 50 µs, which
+/// the kernel's timer slack doubles, and steals after every fifth wait. These values steal as often
+/// and for as long. A new job ends a wait at once.
 void set_polling_defaults(caf::actor_system_config& cfg) {
   const auto* group = caf::get_if<caf::settings>(&cfg.content, "caf.work-stealing");
   if (group != nullptr && !group->empty())
     return;
+  cfg.set("caf.work-stealing.aggressive-poll-attempts", 0);
   cfg.set("caf.work-stealing.moderate-poll-attempts", 100);
   cfg.set("caf.work-stealing.moderate-sleep-duration",
           caf::timespan{std::chrono::microseconds{450}});

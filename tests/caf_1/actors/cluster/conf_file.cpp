@@ -218,7 +218,10 @@ BOOST_AUTO_TEST_CASE(idle_workers_wake_less_often_unless_their_polling_is_config
     std::string program = "program";
     std::vector<char*> arguments{program.data(), argument.data()};
     BOOST_REQUIRE(parse(cfg, 2, arguments.data()));
-    return caf::get_or(cfg, "caf.work-stealing.moderate-poll-attempts", -1);
+    const auto moderate = caf::get_or(cfg, "caf.work-stealing.moderate-poll-attempts", -1);
+    const auto aggressive = caf::get_or(cfg, "caf.work-stealing.aggressive-poll-attempts", -1);
+    BOOST_TEST(aggressive == (moderate == 100 ? 0 : -1));
+    return moderate;
   };
   BOOST_TEST(poll_attempts("--gossip.port=0") == 100);
   BOOST_TEST(poll_attempts("--caf.work-stealing.moderate-poll-attempts=7") == 7);
