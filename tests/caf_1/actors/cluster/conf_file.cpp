@@ -10,6 +10,7 @@
 
 #include "actors/cluster/module/options.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/module/options.hpp"
 #include "tests/support/actors/command_line.hpp"
 #include "tests/support/actors/program_start.hpp"
 
@@ -105,6 +106,7 @@ BOOST_AUTO_TEST_CASE(means_the_same_to_both_parsers) {
     const std::vector<std::string> arguments{"serve", "--config-file", "caf-application.conf"};
     BOOST_REQUIRE(parse_command_line(by_library, arguments));
     BOOST_REQUIRE(!by_caf.parse(arguments));
+    compat::set_polling_defaults(by_caf);
     BOOST_TEST(caf::to_string(by_library.content) == caf::to_string(by_caf.content));
     BOOST_TEST(by_library.remainder().size() == by_caf.remainder().size());
   }
