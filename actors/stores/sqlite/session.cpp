@@ -70,6 +70,7 @@ result<void> session::overwrite(const std::string& type, const std::string& key,
 
 void session::checkpoint() {
   (void)database().transact(begin_write, [&] {
+    const std::lock_guard stops_new_reads{own_reader_.turnstile};
     // Beside a slow read the log stays, and the next commit tries again. ThreadSanitizer
     // knows only the timed lock of the system clock.
     const std::unique_lock guard{own_reader_.mutex,

@@ -165,11 +165,14 @@ private:
     /// The time spent waiting for other threads counts, so their timeouts do not add up.
     [[nodiscard]] std::unique_lock<std::timed_mutex> lock() {
       const auto deadline = connection::clock::now() + lock_timeout;
+      std::unique_lock{turnstile}.unlock();
       std::unique_lock guard{mutex};
       database.deadline(deadline);
       return guard;
     }
 
+    /// A checkpoint holds it while it waits for `mutex`, which constant reads would never yield.
+    std::mutex turnstile;
     std::timed_mutex mutex;
     connection database;
   };
