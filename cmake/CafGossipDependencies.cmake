@@ -22,7 +22,7 @@ endif()
 
 if(NOT CAF_GOSSIP_CORE_ONLY)
   caf_gossip_require("CAF 1.x from 1.1 on, or 0.17.6 (libcaf-dev)" CAF)
-  caf_gossip_require("FlatBuffers 2.0 or later (libflatbuffers-dev, flatbuffers-compiler)" FlatBuffers 2.0 CONFIG)
+  caf_gossip_require("FlatBuffers 2.0.8 or later (libflatbuffers-dev, flatbuffers-compiler)" FlatBuffers 2.0.8 CONFIG)
   caf_gossip_require("OpenSSL 3.0 or later (libssl-dev)" OpenSSL 3.0)
   caf_gossip_require("nlohmann/json 3 (nlohmann-json3-dev)" nlohmann_json 3)
   caf_gossip_require("POSIX threads (libc6-dev)" Threads)

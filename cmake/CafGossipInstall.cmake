@@ -174,5 +174,5 @@ if("postgres" IN_LIST CAF_GOSSIP_LAYERS)
   install(FILES "${CMAKE_CURRENT_BINARY_DIR}/caf_gossip-postgres.pc"
           DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" COMPONENT postgres_development)
 endif()
-install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DOCDIR}"
-        COMPONENT cluster_library)
+# Each Debian package has a copy of its own instead.
+install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT license)

@@ -1,7 +1,12 @@
 # Debian packages by `cpack`: the libraries, what is needed to build with them, and the programs.
 # scripts/package calls it.
 set(CPACK_GENERATOR DEB)
-set(CPACK_PACKAGE_CONTACT "the authors of caf_gossip")
+# Whoever builds the packages maintains them. Debian's own tools read the same variables.
+if(DEFINED ENV{DEBFULLNAME} AND DEFINED ENV{DEBEMAIL})
+  set(CPACK_PACKAGE_CONTACT "$ENV{DEBFULLNAME} <$ENV{DEBEMAIL}>")
+else()
+  set(CPACK_PACKAGE_CONTACT "Local build of caf_gossip <root@localhost>")
+endif()
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "${PROJECT_DESCRIPTION}")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_COMPONENTS_ALL cluster_library cluster_development library development tools)
@@ -9,6 +14,8 @@ set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_ENABLE_COMPONENT_DEPENDS ON)
+set(CPACK_DEBIAN_PACKAGE_GENERATE_SHLIBS ON)
+set(CPACK_DEBIAN_PACKAGE_GENERATE_SHLIBS_POLICY ">=")
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS "${PROJECT_BINARY_DIR}/caf_gossip"
                                                 "${PROJECT_BINARY_DIR}/actors")
@@ -16,14 +23,6 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS "${PROJECT_BINARY_DIR}/caf_gossi
 set(CPACK_DEBIAN_CLUSTER_LIBRARY_PACKAGE_NAME
     "libcaf-gossip-cluster${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
 set(CPACK_DEBIAN_CLUSTER_LIBRARY_PACKAGE_SECTION libs)
-# Earlier libraries stay installed for their programs, and share only the license file. Versions 0.1 to 0.3 have one name.
-set(CPACK_DEBIAN_CLUSTER_LIBRARY_PACKAGE_REPLACES
-    "libcaf-gossip0.1, libcaf-gossip0.4, libcaf-gossip0.5, libcaf-gossip0.6")
-foreach(minor RANGE ${PROJECT_VERSION_MINOR})
-  if(minor GREATER 6 AND minor LESS PROJECT_VERSION_MINOR)
-    string(APPEND CPACK_DEBIAN_CLUSTER_LIBRARY_PACKAGE_REPLACES ", libcaf-gossip-cluster0.${minor}")
-  endif()
-endforeach()
 set(CPACK_COMPONENT_CLUSTER_LIBRARY_DESCRIPTION "The libraries for membership and shared state.")
 
 set(CPACK_DEBIAN_CLUSTER_DEVELOPMENT_PACKAGE_NAME libcaf-gossip-cluster-dev)
@@ -79,4 +78,11 @@ if(TARGET gossip_store)
   set(CPACK_COMPONENT_POSTGRES_TOOLS_DEPENDS postgres_library)
   set(CPACK_COMPONENT_POSTGRES_TOOLS_DESCRIPTION "Copies an SQLite store to PostgreSQL, and renames entity types.")
 endif()
+
+# No file is in the library packages of two versions, so an earlier library can stay installed for its programs.
+foreach(component IN LISTS CPACK_COMPONENTS_ALL)
+  string(TOUPPER "${component}" upper_case)
+  install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" RENAME copyright COMPONENT ${component} EXCLUDE_FROM_ALL
+          DESTINATION "${CMAKE_INSTALL_DATAROOTDIR}/doc/${CPACK_DEBIAN_${upper_case}_PACKAGE_NAME}")
+endforeach()
 include(CPack)

@@ -17,9 +17,12 @@ for package in libsqlite3-0 libsqlite3-dev libpq5; do
 done
 g++ cluster_program.cpp -o cluster_program $(pkg-config --cflags --libs caf_gossip-cluster)
 ./cluster_program
+# A user's own package must find its dependency.
+mkdir debian && touch debian/control
+dpkg-shlibdeps -O cluster_program 2>/dev/null | grep 'libcaf-gossip-cluster[0-9.]* (>= '
 purge_packages 'libcaf-gossip*'
 
-# The rest is an upgrade. The library package of the previous minor version owns the same license file, and
+# The rest is an upgrade. Up to 0.7.0 a library package owns the license file without a version, and
 # up to 0.6.0 libcaf-gossip-dev has the files of libcaf-gossip-cluster-dev.
 build_stand_in() { # <directory> <package> <version>
   install -d "$1/DEBIAN"
@@ -27,12 +30,8 @@ build_stand_in() { # <directory> <package> <version>
     "Description: stand-in" >"$1/DEBIAN/control"
   dpkg-deb --build "$1" >/dev/null
 }
-IFS=. read -r major minor _ <<<"$(dpkg-deb --field libcaf-gossip[0-9]*.deb Version)"
-previous=$major.$((minor - 1))
-license_owner=libcaf-gossip-cluster$previous
-((minor > 7)) || license_owner=libcaf-gossip$previous
 install -D -m 644 /dev/null previous/usr/share/doc/caf_gossip/LICENSE
-build_stand_in previous "$license_owner" "$previous.0"
+build_stand_in previous libcaf-gossip0.6 0.6.0
 dpkg-deb --extract libcaf-gossip-cluster-dev_*.deb previous-dev
 ln -s libcaf_gossip_actors.so.0.6 "previous-dev/usr/lib/$(g++ -print-multiarch)/libcaf_gossip_actors.so"
 build_stand_in previous-dev libcaf-gossip-dev 0.6.0~stand-in
@@ -77,6 +76,9 @@ install_packages ./libcaf-gossip-postgres*.deb
 g++ postgres_program.cpp -o postgres_program $(pkg-config --cflags --libs caf_gossip-postgres)
 ./postgres_program
 gossip_store --version
+for package in ./*caf-gossip*.deb; do
+  test -s "/usr/share/doc/$(dpkg-deb --field "$package" Package)/copyright"
+done
 systemd-analyze --version >/dev/null 2>&1 && systemd-analyze verify gossipd.service
 
 purge_packages 'libcaf-gossip*' caf-gossip-tools
