@@ -50,7 +50,8 @@ endfunction()
 caf_gossip_conforms("${schemas}/frame.fbs" "${newer_schema}")
 file(GLOB released CONFIGURE_DEPENDS "${schemas}/released/*.fbs")
 foreach(schema IN LISTS released)
-  caf_gossip_conforms("${schema}" "${schemas}/frame.fbs")
+  string(REGEX REPLACE ".*/([a-z]+)-[^/]*$" "\\1" name "${schema}")
+  caf_gossip_conforms("${schema}" "${schemas}/${name}.fbs")
 endforeach()
 
 # The check has to find what it is for.
