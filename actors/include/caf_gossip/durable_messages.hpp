@@ -50,7 +50,8 @@ template <class Handle, class... Values>
 
 /// Sends a message that changes its receiver's state exactly once, if the present turn commits. The
 /// first value is the receiver's id. If the receiver's handler returns an error, the sender gets
-/// `returned`, followed by all these values.
+/// `returned`, followed by all these values. A typed sender must list that handler in its
+/// interface.
 ///
 /// An error also rolls the turn back: invalid_argument, invalid_state, or limit_reached for a full
 /// inbox.

@@ -151,7 +151,10 @@ expected<void> add_follower(const cluster& node, const std::string& name, const 
 } // namespace detail
 
 /// Adds an event to the feed if the present turn commits. The entity type needs
-/// `entity_options::events`. The values are stored like those of a durable message.
+/// `entity_options::events`. The values are stored like those of a durable message. The event
+/// appears shortly after the turn's response, and its JSON stays as it was written. Followers do
+/// not get its time. A factory runs at each activation, so check the state before adding an event
+/// there.
 ///
 /// An error also rolls the turn back: invalid_argument, invalid_state, limit_reached.
 template <class... Values>
@@ -172,6 +175,11 @@ expected<void> add_event(const participant<State, Key>& source, const Values&...
 /// each start of each host of `followers`, because on other hosts the events wait. It blocks for
 /// the store. Errors: invalid_argument; state_not_found for a new follower whose history has
 /// expired; those of the store.
+///
+/// While the events of one source wait, those of other sources can be 10 s late. Dropping a
+/// follower that a host follows stops it until the next start of a host. Unless it has
+/// `only_new_events`, deleting its entity stops it too, and its `quit()` is reported as interrupted
+/// work.
 template <class Key>
 [[nodiscard]] expected<void> follow(const cluster& node, const std::string& name,
                                     const any_actor& sources, const any_actor& followers,
@@ -181,7 +189,9 @@ template <class Key>
 
 /// The same for the `event_types`, whose handlers a typed follower must have. Other events are
 /// skipped without a warning, but an event of a type that this host has not registered waits, and
-/// `entity_deleted` always reaches a handler that matches it.
+/// `entity_deleted` always reaches a handler that matches it. The list selects by
+/// `feed_event::name`, for all versions of a type. Atoms of CAF 0.17 need no registration, so each
+/// unlisted atom is skipped. An atom has another name in CAF 1.x.
 template <class Key, class Sources, class Followers, class Event, class... Others>
 [[nodiscard]] expected<void> follow(const cluster& node, const std::string& name,
                                     const Sources& sources, const Followers& followers,
@@ -212,7 +222,8 @@ template <class Key, class Sources, class Followers, class Event, class... Other
 
 /// Sends `watcher` the selected events, stored and future, as requests with an `event_page`. No
 /// page is empty, and the next one waits for the response: the handler's return, or its promise.
-/// The node need not host entities. The call does not block, and store outages only delay pages.
+/// The node need not host entities. The call does not block, and store outages only delay pages. A
+/// handler that blocks keeps up to 128 MiB of pages in memory, and can delay other watchers.
 ///
 /// The watch ends when the actor terminates, responds with an error, or gets `watch_failed`.
 /// Errors: invalid_argument, limit_reached, not_started, already_stopped.

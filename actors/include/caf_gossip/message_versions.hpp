@@ -25,7 +25,9 @@ struct message_options {
   std::vector<state_conversion> upgrades{};
   std::optional<state_conversion> downgrade{};
   /// The version of the values that were stored without one. By default that is version 0, with
-  /// those added fields that their fingerprint shows.
+  /// those added fields that their fingerprint shows. Set it if the type changed before its first
+  /// declaration, or if a message waits because it can be decoded as two versions with different
+  /// results.
   std::optional<std::uint32_t> assumed_version{};
 };
 
@@ -42,6 +44,11 @@ using value_locator = void* (*)(const caf::message&, std::size_t index);
 /// Stores the values of `T` in messages as states are stored: with a version, and without added
 /// fields that have their defaults. It applies to the whole process, so call it at the start of
 /// `main`. The conversions are kept until the process exits.
+///
+/// A host finds a message's version by decoding it with and without each added field. So a load
+/// callback in `inspect` may see wrong values, and should return an error instead of aborting. A
+/// later release can repeat a keyed request of an earlier release. A caller that cannot read the
+/// response gets `invalid_state` with an unknown outcome.
 ///
 /// Repeating a declaration has no effect. Errors: invalid_argument, for conversions that do not
 /// fit; invalid_state, if the process has declared other versions, or has stored or read a `T`.

@@ -39,11 +39,13 @@ private:
 /// For a handle that `once` has returned, an omitted option keeps that handle's value.
 struct once_options {
   /// A request is retried for this long: by default 30 seconds, and up to 5 minutes while a store
-  /// with several servers fails over. Give the request a longer timeout.
+  /// with several servers fails over. Give the request a longer timeout. A failover extends the
+  /// time to at most half of `key_lifetime`. The retries end after three lost connections.
   detail::retry_duration retry_for{};
   /// How long the store remembers a key. It must exceed `retry_for`. By default a chosen key lasts
   /// until its entity is purged. A generated key, or one that contains `idempotency_key(self)`,
-  /// lasts 24 hours in an entity, and 10 minutes elsewhere.
+  /// lasts 24 hours in an entity, and 10 minutes elsewhere. The keys that a handler generates last
+  /// at least as long as the key of its request.
   std::optional<detail::any_duration> key_lifetime{};
 };
 

@@ -173,6 +173,20 @@ namespace caf_gossip::compat {
 /// The body of an `inspect`: `fields(f, x, "item", x.item, added_in<1>("count", x.count, 1))`.
 /// Each field follows its name, except one of `added_in` or `not_stored`. The list must have each
 /// member.
+///
+/// For an aggregate, the compiler checks that. In a state of another class, `entities` looks for
+/// bytes that belong to no listed member. It misses a member that could be padding, and cannot
+/// check a class with a virtual function or without a default constructor. Keep the data of such a
+/// class in one member that is an aggregate. Pointers to actors, a `const char*`, and empty or
+/// static members need no `not_stored`. List a base class as `"base", static_cast<base&>(x)`.
+///
+/// `entities` also saves samples of each aggregate in a state, whatever its `inspect` calls. They
+/// have only the numbers 0 and 1, also in enums. `inspect` may throw for them, but must not abort,
+/// and the destructor must not rely on the factory. If `inspect` converts a member so that both
+/// samples give the same bytes, mark that member too, and keep saving the converted value.
+///
+/// A field that is a string or a `std::vector` of numbers is cheap to serialize. Other containers
+/// cost a call for each element.
 template <class Inspector, class Object, class... NamesAndFields>
 detail::inspect_result<Inspector> fields(Inspector& f, [[maybe_unused]] Object& object,
                                          NamesAndFields&&... list) {
@@ -227,7 +241,8 @@ void add_id_block([[maybe_unused]] caf::actor_system_config& cfg) {
 #endif
 }
 
-/// Selects the scheduler that has the lower latency on few cores.
+/// Selects the scheduler that has the lower latency on few cores. Its idle workers sleep, which
+/// saves most of an idle member's CPU time with CAF 1.x.
 inline void use_work_sharing(caf::actor_system_config& cfg) {
 #if CAF_GOSSIP_CAF_1
   cfg.set("caf.scheduler.policy", "sharing");

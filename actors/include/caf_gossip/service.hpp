@@ -37,6 +37,7 @@ struct service_options {
   /// The pause between the attempts of one call grows from 1 s up to this, less some jitter.
   std::chrono::milliseconds retry_max{std::chrono::minutes{5}};
   /// Attempts that begin in a second, in the whole cluster; 0.0001 to 1 000 000, or 0 for no limit.
+  /// Attempts are spread out, at about 5 % below this rate, whatever the hosts' clocks show.
   double calls_per_second = 0;
 };
 
@@ -46,6 +47,10 @@ using service_handle = detail::call_handle<Result, Values...>;
 
 /// What the function of a service returns: a `Result`, a final `refused`, an error to retry, or
 /// `retry_after`.
+///
+/// After a second `retry_after` within a minute, the host keeps for up to a minute to the rate that
+/// the provider has just admitted. A pause takes about a second to reach the other side of a
+/// partition, which can miss a short pause unless the service has `calls_per_second`.
 template <class Result = void>
 class service_result {
 public:
@@ -189,6 +194,14 @@ template <class Handle = caf::actor>
 ///
 /// Or `provider` takes a `caf::actor_system&`, and spawns and returns the actor for one attempt,
 /// without blocking. That actor gets the key and the values.
+///
+/// A function that hangs does not delay the exit. An actor's attempt that has timed out no longer
+/// counts against `concurrency`, and the actor terminates once it is unreachable. CAF prints its
+/// exceptions unescaped, unless it calls `set_exception_handler`.
+///
+/// When the service migrates, running attempts finish on the previous host. A stopping host waits
+/// for them during the first half of its drain, and the next host repeats the unfinished ones. Open
+/// calls count against `inbox_max`.
 ///
 /// Errors: those above, and already_started.
 template <class Handle = caf::actor, class Provider>

@@ -19,7 +19,8 @@
 
 namespace caf_gossip {
 
-/// For the values, as in `entity_options` for states.
+/// For the values, as in `entity_options` for states. An entry is upgraded at each read, until it
+/// is set again.
 struct stored_map_options {
   std::uint32_t value_version = 0;
   std::vector<state_conversion> upgrades{};
@@ -86,7 +87,8 @@ public:
   [[nodiscard]] bool contains(Key key) const { return items_->get(&key, nullptr); }
   [[nodiscard]] std::size_t size() const { return items_->size(); }
 
-  /// Outside the factory and the handlers of the activation, these three fail with invalid_state.
+  /// Outside the factory and the handlers of the activation, these three fail with invalid_state. A
+  /// handler of `entity_ends` cannot change the map either.
   expected<void> set(Key key, Value value) const { return items_->set(&key, &value); }
   expected<void> erase(Key key) const { return items_->set(&key, nullptr); }
   expected<void> clear() const { return items_->clear(); }

@@ -42,8 +42,11 @@ struct test_options {
   /// How far waiting for a response may advance the clock. The default exceeds `retry_for`.
   caf::timespan request_timeout = std::chrono::minutes{1};
   /// Passivates each entity after each turn. The cluster's calls throw after a durable message has
-  /// failed or was parked, after interrupted work, and after a reminder without a handler.
-  /// By default it is on in `crash_after_each_step`, and off in other tests.
+  /// failed or was parked, after interrupted work, and after a reminder without a handler. By
+  /// default it is on in `crash_after_each_step`, and off in other tests. A failing message throws
+  /// only once, and nothing is thrown for a refusal or an outage. An entity stays active while it
+  /// has a continuation, a stream or `remember`. A promise for a keyed or durable request must be
+  /// delivered before the clock moves, and a delayed message to `self` is dropped.
   std::optional<bool> strict{};
   /// Makes gossip peers and retry delays repeatable.
   /// `crash_after_each_step` always uses a seed.
@@ -143,6 +146,9 @@ private:
 /// fails, and sends the test's requests. The caller is never the `oldest` member, nor the
 /// `owner_of` a key. Actors run only inside the calls of this class.
 ///
+/// The kit sets each node's id, address and seeds, and disables `heartbeat-expiration`. The
+/// function of a service takes no virtual time, so use an actor to model a slow provider.
+///
 /// Not thread-safe. Calls throw `test_failure`. No actor handle may outlive the cluster.
 class test_cluster {
 public:
@@ -194,7 +200,8 @@ public:
   void run();
   /// Lets one actor handle one message. Returns false if all are idle.
   bool step();
-  /// Fires all timers and reminders of this span in order, each at its time. It skips idle time.
+  /// Fires all timers and reminders of this span in order, each at its time. It skips idle time,
+  /// except while a singleton holds a lease.
   void advance(caf::timespan span);
   /// The same until the condition holds. Returns false if it does not within `limit`.
   [[nodiscard]] bool advance_until(const std::function<bool()>& condition,
@@ -231,7 +238,8 @@ public:
   [[nodiscard]] cluster node(const node_id& name = "caller");
   [[nodiscard]] caf::actor_system& system(const node_id& name = "caller");
 
-  /// Like `kill -9`: the host handles no further message, and saves nothing.
+  /// Like `kill -9`: the host handles no further message, and saves nothing. The host loses its
+  /// vote at once, and keeps its memory and file descriptors until the test ends.
   void crash(const node_id& host);
   void crash_all();
   /// The host leaves gracefully.
@@ -246,6 +254,7 @@ public:
 
   /// The host's `gossip.state-dir`. Unless the test configures another, that is a temporary
   /// directory, which is removed with the cluster. Change the node's files only while it is down.
+  /// The directory is in `TMPDIR`, or else in `/dev/shm`. A crash keeps all written data.
   [[nodiscard]] std::filesystem::path disk(const node_id& host) const;
   /// Empties the disk. A running host crashes first, and stays down. Throws for a directory that
   /// the test has configured.
@@ -266,6 +275,7 @@ public:
   [[nodiscard]] std::vector<feed_event> events(event_query selection = {});
 
   /// Cuts the network between these hosts and all other nodes. They still reach the store.
+  /// `in-partition=oldest` treats the caller as the oldest member.
   void partition(const std::vector<node_id>& side);
   void heal_network();
 
@@ -293,7 +303,9 @@ private:
 };
 
 /// Runs `test` on a new cluster without a fault, and then once for each step and fault. A step is a
-/// message to an entity or another actor of the program, a commit, or its acknowledgment.
+/// message to an entity or another actor of the program, a commit, or its acknowledgment. No fault
+/// comes during a host's own start or stop. Between a commit and its acknowledgment, only the
+/// committing host crashes. A fault advances the clock, usually by a few seconds.
 ///
 /// A run fails by throwing. After the last run, one `test_failure` counts the failed runs, and
 /// names the first steps and how to replay them.

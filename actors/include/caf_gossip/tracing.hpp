@@ -60,7 +60,9 @@ private:
 };
 
 /// Returns a handle whose messages carry `context`. `target` comes from this node's `entities`,
-/// `entity_ref`, `once` or `transaction`.
+/// `entity_ref`, `once` or `transaction`. Messages become the children of a `trace_span` only
+/// through such a handle. An event keeps its context, so rebuilding a follower adds spans to the
+/// original traces.
 template <class Handle>
 [[nodiscard]] Handle traced(const Handle& target, const trace_context& context) {
   return caf::actor_cast<Handle>(
@@ -74,6 +76,10 @@ template <class Handle>
 /// Passes this node's sampled spans to `sink`, one at a time, on a thread of the library. The OTLP
 /// export is independent of the sink. An empty function removes the sink. The previous sink gets
 /// its queued spans for up to 750 ms, and has finished when this call returns.
+///
+/// The sink runs until the node has shut down, so let it own what it uses. In the test kit it runs
+/// synchronously, and must not call the cluster. A node without a collector or sink samples no new
+/// trace, but passes trace contexts on.
 void set_span_sink(const cluster& node, span_sink sink);
 
 /// Adds entity ids to this node's spans. Off by default, because erasure cannot reach a collector.

@@ -38,6 +38,14 @@ template <class Handle = caf::actor>
 /// The function may run repeatedly, must not block, and must change only its participants. An
 /// exception, or an error in an `expected` result, discards its changes.
 ///
+/// For a typed handle, name the same `transaction_handle` here and on the callers. If a factory
+/// calls a transaction on its own entity, each activation repeats that call, so let the call depend
+/// on the state, or give it a fixed key.
+///
+/// An overloaded transaction coordinator fails a call after 5 s, or after a shorter
+/// `request_age_max`. A durable request is refused if its participants are in another database, or
+/// if there are none or more than 1 024.
+///
 /// Errors: those above, already_started, and invalid_argument if the types do not fit.
 template <class Handle = caf::actor, class Function, class... Entities>
 [[nodiscard]] expected<Handle> transaction(const cluster& node, const std::string& name,

@@ -20,7 +20,9 @@ class service_call;
 /// Stops the retries of `call` if the present turn commits, and empties `call`. The caller still
 /// gets exactly one outcome: the response if an attempt wins, or else `refused`. Its code is
 /// `errc::withdrawn` if no attempt has begun, and `errc::outcome_unknown` if an attempt may have
-/// taken effect, or may still do so.
+/// taken effect, or may still do so. An attempt that has returned `retry_after` also gives
+/// `outcome_unknown`. Once the service's host has read the withdrawal, it begins no attempt, and
+/// waits for a running attempt until its `timeout`.
 ///
 /// If `call` is empty or known to have its outcome, the result is `invalid_state`, and the turn
 /// continues. Any other error rolls the turn back: invalid_argument with a store of the program.
