@@ -75,8 +75,8 @@ def matches(expected, output):
         for pattern, line in zip(wanted, found))
 
 
-def follow(command, steps, seconds, environment=None):
-    done = subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+def follow(command, steps, seconds, environment=None, directory=None):
+    done = subprocess.run(command, env=environment, cwd=directory, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           encoding="utf-8", errors="replace", timeout=seconds, check=False)
     before, *outputs = done.stdout.split(MARKER + "\n")
     print(before, end="")
@@ -102,7 +102,7 @@ def check_build(work, build_dir, cxx="c++", flags="", caf_dir="", *pages):
     for page in pages or TUTORIALS:
         print(page, flush=True)
         steps = [step for step in read_steps(ROOT / page) if not step.is_installation]
-        follow(isolated(steps), steps, 540, environment)
+        follow(isolated(steps), steps, 540, environment, tempfile.mkdtemp(dir=work))
 
 
 def check_verbatim(work, release="bookworm"):
