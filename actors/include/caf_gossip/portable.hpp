@@ -220,6 +220,7 @@ template <class Self, class... Values>
 }
 
 /// Sends a request, and blocks until its response, which is one value. Handlers must not call it.
+/// The error of a request that is `not_delivered` has the outcome `not_run`.
 template <class Result, class Receiver, class... Values>
 [[nodiscard]] expected<Result> call(const caf::scoped_actor& self, const Receiver& receiver,
                                     caf::timespan timeout, Values... values) {
@@ -227,7 +228,11 @@ template <class Result, class Receiver, class... Values>
   compat::mail(self, std::move(values)...)
       .request(receiver, timeout)
       .receive([&](const Result& value) { result = value; },
-               [&](const caf::error& reason) { result = tl::make_unexpected(from_caf(reason)); });
+               [&](const caf::error& reason) {
+                 result = tl::make_unexpected(from_caf(reason));
+                 if (not_delivered(reason))
+                   result.error().outcome = call_outcome::not_run;
+               });
   return result;
 }
 
