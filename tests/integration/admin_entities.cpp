@@ -829,6 +829,7 @@ BOOST_AUTO_TEST_CASE(have_their_feed_managed_through_gossipd) {
     console.run("feed " + arguments, 2);
   BOOST_TEST(console.run("feed drop sum --database till") == "dropped; it was at position 5\n");
   BOOST_TEST(json::parse(console.run("-j feed lag")).at(0).at("followers").empty());
+  BOOST_TEST(eventually([&] { return mentions(console.run("feed"), "stopped: follower 'sum'"); }));
   std::ifstream file{folder.file("log")};
   std::string log;
   BOOST_TEST(eventually([&] {

@@ -21,12 +21,15 @@ void print_feed(json feed, bool is_only_feed) {
     std::cout << "an event has waited " << age_text(feed["unnumbered_seconds"])
               << " for its position\n";
   for (auto& follower : feed.at("followers")) {
-    follower["age"] = follower.at("lag") == 0 ? "" : age_text(follower.at("lag_seconds"));
+    const bool is_up_to_date = follower.at("lag") == 0 && follower.at("waiting") == 0;
+    follower["age"] = is_up_to_date ? "" : age_text(follower.at("lag_seconds"));
     if (follower.at("target_type") == "")
       follower.update({{"target_type", "(SQL)"}, {"waiting", ""}, {"parked", ""}});
   }
   std::cout << table(feed["followers"], {"name", "source_type", "target_type", "position", "lag",
                                          "age", "waiting", "parked"});
+  for (const auto& follower : feed.value("stopped_followers", json::array())) // not from 0.7.0
+    std::cout << "stopped: " << text_of(follower.at("problem")) << "; see `gossipctl doctor`\n";
 }
 
 /// The columns have no common width, because later pages are unknown.

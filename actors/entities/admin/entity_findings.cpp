@@ -10,6 +10,7 @@
 
 #include "actors/entities/admin/finding_merger.hpp"
 #include "actors/entities/feed/feed_commands.hpp"
+#include "actors/entities/hosts/old_errors.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/inbox/delivery_monitor.hpp"
 #include "actors/entities/inbox/delivery_summary.hpp"
@@ -58,9 +59,10 @@ constexpr std::array<count_check, 6> count_checks{{
 
 class counter_baseline {
 public:
-  explicit counter_baseline(const std::vector<entity_census>& before) {
-    for (const auto& host : before)
-      hosts_[{host.kind, host.member}] = &host;
+  explicit counter_baseline(const entity_reports& reports) {
+    for (const auto* hosts : {&reports.before, &reports.old_errors})
+      for (const auto& host : *hosts)
+        hosts_.try_emplace({host.kind, host.member}, &host);
   }
 
   [[nodiscard]] std::uint64_t growth(const entity_census& host,
@@ -86,10 +88,13 @@ void check_unhosted_types(const cluster& node, findings& to) {
 }
 
 void check_follower(const detail::follower_report& follower, std::int64_t head, findings& to) {
-  const auto text = "follower " + in_quotes(follower.name) + " lags by "
-                    + std::to_string(head - follower.position) + " events and "
-                    + std::to_string(follower.lag_seconds)
-                    + " s, which holds back expiry and erasure";
+  const auto age = std::to_string(follower.lag_seconds) + " s";
+  const auto text = "follower " + in_quotes(follower.name)
+                    + (head == follower.position && follower.waiting > 0
+                           ? " has " + std::to_string(follower.waiting)
+                                 + " messages waiting in its inbox, the oldest for " + age
+                           : " lags by " + std::to_string(head - follower.position) + " events and "
+                                 + age + ", which holds back expiry and erasure");
   const std::string drop =
       "; if it is retired, run `gossipctl feed drop " + printable(follower.name) + '`';
   if (follower.target_type.empty())
@@ -178,7 +183,7 @@ detail::type_profiles published_profiles(const cluster& node) {
 } // namespace
 
 std::vector<finding> entity_findings(const entity_reports& reports) {
-  const counter_baseline baseline{reports.before};
+  const counter_baseline baseline{reports};
   detail::store_findings stores{reports.profiles};
   findings result;
   for (const auto& host : reports.hosts) {
@@ -209,7 +214,8 @@ void diagnose_entities(caf::actor_system& sys, doctor_window<std::vector<entity_
   const auto node = cluster::of(sys);
   check_unhosted_types(node, result);
   entity_reports reports{node.entities_of().value_or(std::vector<entity_census>{})};
-  reports.before = window.baseline_for(reports.hosts, is_poll);
+  reports.before = window.baseline_or({}, reports.hosts, is_poll);
+  reports.old_errors = detail::published_old_errors(node);
   reports.published = published_entity_findings(node);
   for (auto& [host, feed] : detail::published_feeds(node))
     reports.feeds.push_back(std::move(feed));

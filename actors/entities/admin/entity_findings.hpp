@@ -24,6 +24,8 @@ struct entity_reports {
   std::vector<finding> published{};
   std::vector<detail::feed_report> feeds{};
   detail::type_profiles profiles{};
+  /// Stands in for the hosts that `before` lacks.
+  std::vector<entity_census> old_errors{};
 };
 
 /// Returns one finding for each cause.

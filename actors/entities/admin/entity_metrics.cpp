@@ -226,7 +226,7 @@ std::string feed_metrics_text(const cluster& node, const detail::feed_services& 
       [](const auto& feed, const auto& follower) { return feed.head - follower.position; });
   add("feed_inbox_messages", "waiting and parked messages of a follower's entity, up to 1024",
       [](const auto&, const auto& follower) { return follower.waiting + follower.parked; });
-  add("feed_lag_seconds", "age of a follower's first unread event",
+  add("feed_lag_seconds", "age of the oldest event that a follower has not handled",
       [](const auto&, const auto& follower) { return follower.lag_seconds; });
   out.begin("feed_watches_stalled_total", "watches that have ended for lack of a response");
   out.add("", services.stalled_watches());

@@ -13,6 +13,7 @@
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/stores/inbox_admin.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/feed/event_format.hpp"
@@ -37,18 +38,20 @@ expected<feed_report> make_feed_report(shard_region& region, const feed_store& f
       [&](const std::vector<inbox_count>& counts) {
         feed_report report{region.store().identity(), region.name(), status->start.position,
                            status->head.position};
+        const auto now_ms = region.time_of_day() / std::chrono::milliseconds{1};
         auto count = counts.begin();
-        if (const std::chrono::milliseconds sent{count->oldest_sent_at}; sent.count() > 0)
-          report.unnumbered_seconds =
-              std::max<std::int64_t>((region.time_of_day() - sent) / std::chrono::seconds{1}, 0);
+        report.unnumbered_seconds = message_age(count->oldest_sent_at, now_ms).value_or(0) / 1000;
         for (const auto& follower : status->followers) {
           const bool is_entity = !follower.source_type.empty();
-          const auto inbox = is_entity ? (++count)->size : inbox_size{};
+          const auto inbox = is_entity ? *++count : inbox_count{};
+          // A stuck follower has no unread event until its inbox is full.
+          const auto lag_ms =
+              std::max(follower.lag_ms, message_age(inbox.oldest_sent_at, follower.now_ms));
           const auto position =
               is_entity && follower.is_valid ? follower.read_up_to : follower.cursor.position;
           report.followers.push_back({follower.name, follower.source_type, follower.target.type,
-                                      position, follower.lag_ms.value_or(0) / 1000, inbox.waiting,
-                                      inbox.parked});
+                                      position, lag_ms.value_or(0) / 1000, inbox.size.waiting,
+                                      inbox.size.parked});
         }
         std::ranges::stable_sort(report.followers, std::greater{}, &follower_report::lag_seconds);
         return report;

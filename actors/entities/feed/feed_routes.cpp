@@ -11,6 +11,7 @@
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/feed/feed_commands.hpp"
 #include "actors/entities/feed/feed_store.hpp"
+#include "actors/entities/feed/stopped_followers.hpp"
 #include "actors/entities/hosts/host_directory.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
@@ -109,7 +110,7 @@ expected<detail::feed_response> ask_feed(caf::actor_system& sys, feed_request re
   return request_feed(sys, request);
 }
 
-json feed_json(const feed_report& feed) {
+json feed_json(const cluster& node, const feed_report& feed) {
   json followers = json::array();
   for (const auto& follower : feed.followers)
     followers.push_back({{"name", follower.name},
@@ -121,11 +122,16 @@ json feed_json(const feed_report& feed) {
                          {"lagging", follower.lag_seconds >= feed_report::late_seconds},
                          {"waiting", follower.waiting},
                          {"parked", follower.parked}});
+  json stopped = json::array();
+  for (const auto& [name, target_type, text] :
+       detail::published_stopped_followers(node, feed.database))
+    stopped.push_back({{"name", name}, {"target_type", target_type}, {"problem", text}});
   return {{"type", feed.type},
           {"start", feed.start},
           {"head", feed.head},
           {"unnumbered_seconds", feed.unnumbered_seconds},
           {"followers", std::move(followers)},
+          {"stopped_followers", std::move(stopped)},
           {"omitted_followers", feed.omitted_followers}};
 }
 
@@ -159,20 +165,21 @@ http_response show(caf::actor_system& sys, const admin_request& request) {
   auto parameters = check_parameters(decode_parameters(request.request), {"database", "poll"});
   if (!parameters)
     return error_response(parameters.error());
+  const auto node = cluster::of(sys);
   json result = json::array();
   if (parameters->contains("poll")) {
     if (parameters->at("poll") != "true" || parameters->size() > 1)
       return error_response(
           invalid_parameter(*parameters, "poll", "true, without database").value());
-    for (const auto& [host, feed] : detail::published_feeds(cluster::of(sys)))
-      result.push_back(feed_json(feed));
+    for (const auto& [host, feed] : detail::published_feeds(node))
+      result.push_back(feed_json(node, feed));
     return json_answer(result);
   }
   const auto feeds = find_feeds(sys, (*parameters)["database"]);
   if (!feeds)
     return error_response(feeds.error());
   for (const auto& feed : *feeds)
-    result.push_back(feed_json(feed));
+    result.push_back(feed_json(node, feed));
   return json_answer(result);
 }
 

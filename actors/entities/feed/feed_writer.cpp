@@ -7,9 +7,11 @@
 #include "actors/entities/feed/feed_services.hpp"
 #include "actors/entities/feed/follower_delivery.hpp"
 #include "actors/entities/feed/follower_table.hpp"
+#include "actors/entities/feed/stopped_followers.hpp"
 #include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip::detail {
@@ -218,10 +220,13 @@ expected<feed_progress> feed_writer::expire() {
 
 void feed_writer::publish_faults() {
   std::vector<feed_fault> faults;
+  std::vector<stopped_follower> stopped;
   for (const auto& [name, follower] : followers_)
-    if (follower.fault)
-      faults.push_back(
-          {feed_fault::kind::stopped_follower, follower.declared.target.type, *follower.fault});
+    if (follower.fault) {
+      const auto& type = follower.declared.target.type;
+      faults.push_back({feed_fault::kind::stopped_follower, type, *follower.fault});
+      stopped.push_back({name, type, follower.fault->what});
+    }
   for (const auto& fault : faults)
     if (std::ranges::count(published_faults_, fault) == 0)
       module_.directory()->report_loss("event feed",
@@ -230,8 +235,10 @@ void feed_writer::publish_faults() {
     faults.push_back({feed_fault::kind::failing_expiry, first_type_, *expiry_fault_});
   if (faults == published_faults_)
     return;
-  module_.entities().feeds().faults().set(store_traits::of(store_.get()).conditional->identity(),
-                                          faults);
+  const auto database = store_traits::of(store_.get()).conditional->identity();
+  module_.entities().feeds().faults().set(database, faults);
+  auto node = cluster::of(system());
+  publish_stopped_followers(node, database, stopped);
   std::set<std::string> types;
   for (const auto* list : {&faults, &published_faults_})
     for (const auto& fault : *list)

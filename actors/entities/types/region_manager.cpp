@@ -294,6 +294,7 @@ void region_manager::publish_stats() {
     publish_stats_soon();
   module_.entities().stats().set_local(stats);
   gossip_stats_if_due(stats);
+  gossip_old_errors(stats);
 }
 
 /// By default there is no log, and a parked message holds its sender without failing a call.
@@ -321,6 +322,13 @@ void region_manager::gossip_stats_if_due(const entity_census& stats) {
     gossip_timer_ = due;
     compat::send_at(this, this, due, caf::update_atom{});
   }
+}
+
+void region_manager::gossip_old_errors(const entity_census& stats) {
+  const auto now = clock().now();
+  if (error_ages_.update(stats, now))
+    compat::send_at(this, this, now + detail::error_ages::old_age, caf::update_atom{});
+  detail::publish_old_errors(node_, stats.kind, error_ages_.old_errors());
 }
 
 bool region_manager::does_other_host_use_store() {

@@ -14,6 +14,7 @@
 #include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/threads/actor_thread.hpp"
 #include "actors/entities/admission/host_admission.hpp"
+#include "actors/entities/hosts/old_errors.hpp"
 #include "actors/entities/inbox/delivery_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/types/host_inspection.hpp"
@@ -63,6 +64,7 @@ private:
   void publish_stats();
   void print_parkings(std::uint64_t total);
   void gossip_stats_if_due(const entity_census& stats);
+  void gossip_old_errors(const entity_census& stats);
   [[nodiscard]] bool does_other_host_use_store();
   void update_fitness(const std::string& store_failure);
   /// For changes of the statistics that are no input of the region.
@@ -88,6 +90,7 @@ private:
   std::optional<host_inspection> inspection_;
   bool is_polling_stats_ = false;
   detail::stats_schedule stats_schedule_;
+  detail::error_ages error_ages_;
   detail::delivery_monitor deliveries_;
   std::uint64_t printed_parkings_ = 0;
   /// The earliest timer that `gossip_stats_if_due` has set.

@@ -30,6 +30,17 @@ BOOST_AUTO_TEST_CASE(tells_an_operator_each_increase_once_whoever_polls) {
   BOOST_TEST(window.baseline_for(7, true, time_point{std::chrono::minutes{3}}) == 5);
 }
 
+BOOST_AUTO_TEST_CASE(a_poll_gets_no_increase_from_a_time_without_polls) {
+  caf_gossip::doctor_window<int> window;
+  const auto at_second = [](int second) { return time_point{std::chrono::seconds{second}}; };
+  BOOST_TEST(window.baseline_for(5, true, at_second(0)) == 5);
+  BOOST_TEST(window.baseline_for(6, true, at_second(2)) == 5);
+  BOOST_TEST(window.baseline_for(9, true, at_second(3600)) == 9);
+  BOOST_TEST(window.baseline_for(10, true, at_second(3662)) == 9);
+  BOOST_TEST(window.baseline_or(-1, 12, true, at_second(7200)) == -1);
+  BOOST_TEST(window.baseline_for(12, false) == 0);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -182,6 +182,22 @@ BOOST_AUTO_TEST_CASE(an_outage_of_the_database_is_one_finding_that_ends_soon_aft
   BOOST_TEST(doctor() == "");
 }
 
+BOOST_AUTO_TEST_CASE(a_first_check_counts_only_the_errors_that_have_just_risen) {
+  const auto first_check = [this] {
+    window = {};
+    return doctor();
+  };
+  for (int outage = 0; outage < 2; ++outage) {
+    nodes.fail_store();
+    load("work", 6);
+    nodes.heal_store();
+    load("work", 30);
+    check_contains(first_check(), "store calls or rows failed");
+    nodes.advance(1min);
+    BOOST_TEST(first_check() == "");
+  }
+}
+
 BOOST_AUTO_TEST_CASE(a_host_without_the_database_is_named_alone) {
   nodes.fail_store("host-2");
   load("work", 20);

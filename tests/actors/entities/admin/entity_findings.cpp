@@ -48,6 +48,8 @@ BOOST_AUTO_TEST_CASE(reports_conditions_of_entities_while_they_last_and_counters
              == (texts{prefix + "1 store calls or rows failed since the last check, in the store",
                        prefix + "2 write conflicts since the last check",
                        prefix + "3 messages were dropped since the last check"}));
+  BOOST_TEST(read({.hosts = {host}, .old_errors = {host}}) == texts{});
+  BOOST_TEST(read({.hosts = {host}, .before = {before}, .old_errors = {host}}).size() == 3U);
   auto restarted = before;
   restarted.dropped = 1;
   BOOST_TEST(read({{restarted}, {host}})

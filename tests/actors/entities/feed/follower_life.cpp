@@ -9,7 +9,9 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/entities/admin/entity_metrics.hpp"
+#include "actors/entities/feed/feed_commands.hpp"
 #include "actors/entities/feed/follower_table.hpp"
+#include "actors/entities/feed/stopped_followers.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/node/entity_types.hpp"
@@ -170,12 +172,18 @@ BOOST_AUTO_TEST_CASE(deleting_its_entity_stops_a_follower_until_it_is_rebuilt) {
   pay(1, 5);
   BOOST_TEST((total() == 0 && has_finding("'v1' gets no events, because its entity was deleted")));
   BOOST_TEST(output.text().find("its entity was deleted") != std::string::npos);
+  const auto stopped = [this] {
+    const auto database = detail::published_feeds(nodes.node()).at(0).second.database;
+    return detail::published_stopped_followers(nodes.node(), database);
+  };
+  BOOST_REQUIRE_EQUAL(stopped().size(), 1U);
+  BOOST_TEST((stopped().front().name == "v1" && stopped().front().target_type == "total"));
   roll_out(release(first));
   BOOST_TEST(total() == 0);
   for (const bool is_dropped : {false, false, true}) { // A repeated command changes nothing.
     BOOST_REQUIRE(!is_dropped || table().drop("v1"));
     BOOST_REQUIRE(table().move("v1", detail::feed_store::at_resume));
-    BOOST_TEST((total() == 55 && findings().empty()));
+    BOOST_TEST((total() == 55 && findings().empty() && stopped().empty()));
   }
 }
 
