@@ -55,6 +55,8 @@ if(CAF_GOSSIP_TESTS)
     if(CAF_GOSSIP_TOOLS)
       caf_gossip_test(examples.shop_report integration "${CMAKE_CURRENT_SOURCE_DIR}/shop_report_test.py"
                       $<TARGET_FILE:shop> $<TARGET_FILE:gossipctl>)
+      caf_gossip_test(examples.shop_dashboard integration "${PROJECT_SOURCE_DIR}/tests/page/postgres_test.py"
+                      $<TARGET_FILE:shop> $<TARGET_FILE:gossipctl>)
     endif()
   endif()
 endif()

@@ -3,34 +3,23 @@
 
 import argparse
 import contextlib
-import json
 import pathlib
-import shutil
 import signal
 import socket
 import sqlite3
 import struct
 import sys
-import tempfile
 import time
 import unittest
 import urllib.parse
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from browser import BrowserTest, By, Keys, WebDriverWait, webdriver
 from entity_host import ClusterMember, EntityHost, FaultyHost
 from gossipd import PATIENCE, Node
-from skipping import require_programs, skip_script
+from skipping import require_programs
 from table_node import TableNode
 from timing import patient_options
-
-try:
-    from selenium import webdriver
-    from selenium.webdriver.chrome.service import Service
-    from selenium.webdriver.common.by import By
-    from selenium.webdriver.common.keys import Keys
-    from selenium.webdriver.support.ui import WebDriverWait
-except ImportError:
-    skip_script("selenium is missing (Debian package python3-selenium)")
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("gossipd")
@@ -49,9 +38,6 @@ window.responses = {};
 window.fetch = async (path, how) => (path in window.responses ? Response.json(await window.responses[path]()) : real(path, how));
 """
 
-# The text of the cells of the rows that a selector finds.
-ROWS = "return [...document.querySelectorAll(arguments[0])].map(row => [...row.cells].map(cell => cell.textContent))"
-
 # Answers of a node with 300 members. They change each time, so that the page has to draw them anew.
 MANY_MEMBERS = """
 const real = window.fetch;
@@ -63,6 +49,43 @@ window.fetch = async (path, how) => {
   return Response.json(Array.from({length: 300}, (_, i) => (
     {id: `m${i}`, address: `10.0.0.1:${i + 1}`, zone: "", roles: [], status: (i + asked) % 37 ? "up" : "suspect"})));
 };
+"""
+
+# The pods of a deployment, of which those in `window.dead` are dead.
+PODS = """
+window.dead = [];
+responses["/v1/members?dead=true"] = () => Array.from({length: arguments[0]}, (_, i) => ({
+  id: `shop-backend-7d9f8c6b5-x${1000 + i}`, address: `10.244.12.${100 + i}:7946`, zone: `eu-central-1${"abc"[i % 3]}`, roles: ["backend"],
+  labels: {"app.kubernetes.io/name": "shop-backend", "kubernetes.io/hostname": `ip-10-0-${i}-17.eu-central-1.compute.internal`},
+  status: dead.includes(i) ? "dead" : "up"}));
+"""
+
+# Whether the names in the ring lie within the picture, and none touches another.
+RING_IS_LEGIBLE = """
+const ring = document.getElementById("ring").getBoundingClientRect();
+const boxes = [...document.querySelectorAll("#ring g text")].map(text => text.getBoundingClientRect());
+const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom - 1 && b.top < a.bottom - 1;
+return boxes.every((box, i) => box.left >= ring.left && box.right <= ring.right && !boxes.slice(i + 1).some(other => overlap(box, other)));
+"""
+
+# Calls back with the pauses of a source whose loads take the given milliseconds. A negative time ends without a response.
+PAUSES = """
+const [durations, done] = arguments;
+import("/page/source.js").then(async ({source}) => {
+  const [real_timeout, pauses] = [window.setTimeout, []];
+  let now = 0;
+  performance.now = () => now;
+  const input = new source(async () => {
+    const duration = durations.shift();
+    now += Math.abs(duration);
+    if (duration < 0) throw Object.assign(new Error(), {is_unanswered: true});
+  });
+  let last;
+  window.setTimeout = (_, milliseconds) => void (last = milliseconds);
+  while (durations.length > 0) pauses.push(await input.refresh().then(() => last));
+  window.setTimeout = real_timeout;
+  done(pauses);
+});
 """
 
 # Counters of a node that is started again after every third answer.
@@ -78,7 +101,7 @@ window.fetch = async (path, how) => {
 
 # What the Tab key visits before the events.
 TAB_STOPS = """
-const all = [...document.querySelectorAll("button, input, summary, [tabindex]")].filter(one => one.checkVisibility());
+const all = [...document.querySelectorAll("button, input, summary, [tabindex]")].filter(one => one.checkVisibility() && one.tabIndex >= 0);
 return all.indexOf(document.getElementById("events"));
 """
 
@@ -101,29 +124,8 @@ requestAnimationFrame(function next(now) {
 """
 
 
-class PageTest(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        options = webdriver.ChromeOptions()
-        for one in ("--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--hide-scrollbars", "--window-size=1280,1100"):
-            options.add_argument(one)
-        options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-        cls.browser = webdriver.Chrome(options=options, service=Service(shutil.which("chromedriver")))
-        cls.addClassCleanup(cls.browser.quit)
-        cls.browser.set_script_timeout(PATIENCE)
-        cls.blank_tab = cls.browser.current_window_handle
-
-    def setUp(self):
-        """Each test has its own tabs, and its nodes' ports give it its own origins."""
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
-        self.browser.switch_to.new_window("tab")
-        self.browser.get_log("browser")  # discards the lines of earlier tests
-
-    def tearDown(self):
-        for tab in set(self.browser.window_handles) - {self.blank_tab}:
-            self.browser.switch_to.window(tab)
-            self.browser.close()
-        self.browser.switch_to.window(self.blank_tab)
+class PageTest(BrowserTest):
+    screenshots = ARGUMENTS.screenshots
 
     def start(self, name, *seeds, options=ANY_PORTS, **how):
         node = Node(ARGUMENTS.gossipd, name, self.folder, [seed.address for seed in seeds],
@@ -131,26 +133,10 @@ class PageTest(unittest.TestCase):
         self.addCleanup(node.stop)
         return node
 
-    def wait(self, what, script):
-        WebDriverWait(self.browser, PATIENCE, 0.1).until(lambda page: page.execute_script(f"return {script}"), what)
-
     def start_host(self, name, zone, *seeds):
         host = EntityHost(ARGUMENTS.durability_node, name, zone, self.folder, [seed.address for seed in seeds])
         self.addCleanup(host.stop)
         return host
-
-    def rows(self, selector):
-        return self.browser.execute_script(ROWS, selector)
-
-    def wait_for_rows(self, selector, condition):
-        deadline = time.monotonic() + PATIENCE
-        while not condition(rows := self.rows(selector)):
-            self.assertLess(time.monotonic(), deadline, f"{selector}: {rows}")
-            time.sleep(0.1)
-        return rows
-
-    def wait_for_text(self, selector, text):
-        self.wait(f"{selector} shows '{text}'", f"document.querySelector({json.dumps(selector)})?.textContent.includes({json.dumps(text)})")
 
     def start_faulty_host(self, name="node-1", *seeds):
         host = FaultyHost(ARGUMENTS.faulty_node, name, "", self.folder, [seed.address for seed in seeds])
@@ -158,31 +144,6 @@ class PageTest(unittest.TestCase):
         is_settled = lambda stats: len(stats) >= 7 and all(row["slots"] or row["kind"] == "service:card" for row in stats)
         WebDriverWait(host, PATIENCE, 0.1).until(lambda node: is_settled(node.ask("/v1/entities")), "the types are hosted")
         return host
-
-    def go(self, view, **parameters):
-        self.browser.execute_script("location.hash = arguments[0]", f"{view}?{urllib.parse.urlencode(parameters)}")
-
-    def find(self, selector, text=""):
-        script = "return [...document.querySelectorAll(arguments[0])].find(node => node.textContent.includes(arguments[1]))"
-        return WebDriverWait(self.browser, PATIENCE, 0.1).until(lambda page: page.execute_script(script, selector, text), f"{selector} with '{text}'")
-
-    def press(self, selector, text=""):
-        """Uses the keyboard, which cannot miss a control that another panel has just moved."""
-        self.find(selector, text).send_keys(Keys.ENTER)
-
-    def resize(self, width, height):
-        self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
-
-    def page_size(self):
-        return self.browser.execute_script("return [document.documentElement.scrollWidth, document.documentElement.scrollHeight]")
-
-    def save_screenshot(self, name):
-        if ARGUMENTS.screenshots:
-            self.wait("all panels have loaded", "!document.getElementById('view').textContent.includes('Loading')")
-            self.browser.save_screenshot(f"{ARGUMENTS.screenshots}/{name}.png")
-
-    def check_console(self):
-        self.assertEqual([], [line["message"] for line in self.browser.get_log("browser") if line["level"] == "SEVERE"])
 
     def test_shows_what_happens(self):
         a = self.start("a")
@@ -195,7 +156,7 @@ class PageTest(unittest.TestCase):
         self.go("shared-state")
         self.wait("the state of b is shown", "document.getElementById('state').textContent.includes('0.75')")
         self.wait_for_text("#zones", "no zone: 2 of 2 upwest: 1 of 1 up")
-        self.assertIn(["c", "up", "west", c.address, "front, cache", "rack=r1"], self.rows("#members tr"))
+        self.assertIn(["c", "up", "west", c.address, "frontcache", "rack=r1"], self.rows("#members tr"))
         self.go("overview")
         self.wait_for_text("#findings", "No problems found")
 
@@ -206,7 +167,7 @@ class PageTest(unittest.TestCase):
         self.browser.refresh()  # The node, not the page, remembers the dead member.
         self.wait_for_text("#summary", "2 of 3 members up, 1 dead")
         self.wait_for_text("#zones", "west: 0 of 1 up")
-        self.assertEqual(["c", "dead", "west", c.address, "front, cache", "rack=r1"], self.rows("#members tr")[0])
+        self.assertEqual(["c", "dead", "west", c.address, "frontcache", "rack=r1"], self.rows("#members tr")[0])
         self.wait_for_text("#findings", "c is dead")
 
         self.go("cluster")
@@ -218,7 +179,9 @@ class PageTest(unittest.TestCase):
         self.go("shared-state")
         self.wait_for_text("#state", "0.75")
         self.browser.find_element(By.ID, "search").send_keys("no such value")
-        self.wait("nothing is found", "document.querySelectorAll('#state tr').length === 0")
+        self.browser.refresh()  # The URL has the search.
+        self.wait_for_text("#found", "Nothing matches the search.")
+        self.assertFalse(self.find("table.state").is_displayed())
         self.browser.find_element(By.ID, "search").send_keys(Keys.CONTROL + "a", Keys.DELETE)
         self.go("network")
         self.wait("the graph is drawn", "document.querySelector('#traffic canvas') !== null")
@@ -232,9 +195,10 @@ class PageTest(unittest.TestCase):
         self.browser.get(a.url + "#cluster")
         oldest = "[...document.querySelectorAll('#members tr')].filter(row => row.cells[0].textContent.endsWith('oldest'))"
         self.wait("b is the oldest", f"{oldest}.map(row => row.dataset.id).join() === 'b'")
-        note = "note=<b>bold</b> & <img src=x> " + "long " * 30
+        note = "note=<b>bold</b> & <img src=x>, role=primary " + "long " * 30
         a.ask("/v1/labels", "POST", urllib.parse.urlencode({"set": note}))
-        self.wait_for_rows("#members tr", lambda rows: [row[5] for row in rows] == ["rack=r1, version=1.4.2", note[:60] + "…"])
+        self.wait_for_rows("#members tr", lambda rows: rows[-1][5] == note)
+        self.assertEqual(["rack=r1", "version=1.4.2", note], self.texts("#members td:last-child .tag"))
         self.press("#members [data-id=a] button")
         self.wait_for_text("#fields", note)
         self.assertEqual([], self.browser.find_elements(By.CSS_SELECTOR, ":is(#members, #fields) :is(b, img)"))
@@ -242,7 +206,7 @@ class PageTest(unittest.TestCase):
         b.process.kill()
         self.wait("a is the oldest", f"{oldest}.map(row => row.dataset.id).join() === 'a'")
         self.press("#members [data-id=b] button")
-        self.wait_for_text("#fields", "rack=r1, version=1.4.2")
+        self.wait_for_text("#fields", "rack=r1version=1.4.2")
         self.check_console()
 
     def test_shows_entities_singletons_and_messages(self):
@@ -327,7 +291,7 @@ class PageTest(unittest.TestCase):
 
         slow_turn.send_keys(Keys.ENTER)
         self.wait_for_text("#findings", "move blocking calls")
-        self.save_screenshot("type")
+        self.check_fits("type")
         self.press("#slowest a", "march")
         self.wait_for_text("#activity mark", " s")
         self.wait_for_text("#entity-state", '"render"')
@@ -336,21 +300,20 @@ class PageTest(unittest.TestCase):
 
         self.press("#queues a", "card")
         self.wait_for_text("#inbox", "HTTP 503 from the card provider")
-        self.save_screenshot("service")
+        self.check_fits("service")
         self.press("#inbox a", "17")
         self.wait_for_text("#reminders", "deadline")
         self.wait_for_text("#entity-history", '"ship"')
         self.save_screenshot("entity")
         self.press("#requests a", "service card")
         self.press("#inbox tr:has([href$='id=17']) button", "Refuse")
-        self.find("#reason").send_keys("expired & blocked")
-        self.press("#confirm")
-        self.wait_for_text("#outcome", "1 message discarded")
+        self.find("#reason").send_keys("expired & blocked", Keys.ENTER)
+        self.wait_for_text("#outcome", "1 call refused")
 
         self.press("#tabs a", "Overview")
         self.press("#dead-letters-tile")
         self.wait_for_text("#inbox", "no <b>postcode</b> in the address")
-        self.save_screenshot("dead-letters")
+        self.check_fits("dead-letters")
         host.repair()
         self.press("#inbox tr:has([href$='id=17']) button", "Discard")
         self.save_screenshot("discard")
@@ -377,6 +340,10 @@ class PageTest(unittest.TestCase):
         for text in (str(2**64 - 1), "<img src=x>"):
             self.wait_for_text("#entity-state", text)
         self.assertEqual([], self.browser.find_elements(By.TAG_NAME, "img"))
+        self.go("entity", type="order", id=odd_id + " ")
+        self.wait_for_text(".trail", '\u00e4 "')
+        self.press("#entity a", odd_id)
+        self.wait_for_text("#entity-state", "<img src=x>")
         self.go("entity", type="shipment", id=odd_id)
         self.wait_for_text("#inbox mark", "parked")
         self.press("#inbox button", "Discard")
@@ -405,6 +372,9 @@ class PageTest(unittest.TestCase):
         self.press("#inbox a", "Next page")
         self.wait_for_rows("#inbox tbody tr", lambda rows: len(rows) == 3)
         host.repair()
+        self.press("#parked-types button", "Discard all")
+        self.wait_for_text("#warning", "A follower will miss")
+        self.press("#cancel")
         self.press("#parked-types button", "Retry all")
         self.press("#confirm")
         self.wait_for_text("#outcome", "53 messages retried")
@@ -437,7 +407,7 @@ class PageTest(unittest.TestCase):
                           unsaved: 0, unreadable: 0, overdue_reminders: 0, stalled_shards: 0, store_conflicts: 0, store_failures: 0, store_delay_ms: 0};
             responses["/v1/entities"] = () => [{...host, member: "a", coming: 9, unsaved: 1},
               {...host, member: "b", going: 9, stalled_shards: 9, running: 1, waiting: 2, refused: 3, dropped: 4, overdue_reminders: 5,
-               store_conflicts: 1, unsaved: 6, problem: "<b>disk full</b>"}];
+               store_conflicts: 1, store_failures: 7, unsaved: 6, problem: "<b>disk full</b>"}];
             responses["/v1/top?type=user&limit=5"] = () => ({types: []});
             responses["/v1/messages/user?limit=5"] = () => ({messages: []});
             responses["/v1/state/caf.hosts"] = () => [];
@@ -447,15 +417,17 @@ class PageTest(unittest.TestCase):
               messages_failed: 2, requests_failed: 1, messages_refused: 0, connections_lost: 0}];""")
         self.go("type", type="user")
         self.wait_for_rows("#hosts tbody tr", lambda rows: rows == [
-            ["b", "", "512", "9 out, 9 stalled", "1", "2", "3", "4", "5", "1 conflict, 6 unsaved"],
+            ["b", "", "512", "9 out, 9 stalled", "1", "2", "3", "4", "5", "7 failures, 1 conflict, 6 unsaved"],
             ["a", "", "512", "9 in", "0", "0", "0", "0", "0", "none"]])
         self.wait_for_text("#hosts .problems", "b: <b>disk full</b>")
+        self.assertEqual([], self.texts("#hosts td:last-child mark"), "old errors are not marked")
         self.go("cluster")
         self.wait_for_rows("#actors tr", lambda rows: rows == [
             ["clock", "singleton", "not running", "a"], ["news", "topic", "b", ""], ["worker", "actor", "a, b \u00d72", ""]])
         self.go("network")
         [peer] = self.wait_for_rows("#peers tr", lambda rows: rows and 950 < float(rows[0][2].replace(",", "")) < 1050)
         self.assertEqual(["b", "relayed", "0", "2 undelivered messages, 1 unanswered request"], peer[:2] + peer[3:])
+        self.check_fits("traffic")
         self.browser.execute_script("""
             responses["/v1/actors?after="] = () => ({next: "2", entries: Array.from({length: 500}, (_, i) => ({name: `n${i}`, member: "a"}))});
             responses["/v1/actors?after=2"] = () => ({next: null, entries: [{name: "last", member: "a"}]});""")
@@ -492,16 +464,77 @@ class PageTest(unittest.TestCase):
         self.browser.get(self.start("a").url + "#cluster")
         self.wait("the suspects are drawn", "document.querySelectorAll('#ring .suspect').length >= 8")
         self.wait("the suspects are listed", "document.querySelectorAll('#members .suspect').length >= 8")
-        self.assertRegex(self.browser.find_element(By.ID, "others-count").text, "^others: 29[12] up$")
+        self.assertRegex(" ".join(self.texts("#members td:nth-child(2)")), "^(suspect ){8,9}(up ?){291,292}$")
         self.assertGreater(self.browser.execute_script(LEAST_GAP), 0)
         self.assertLess(self.browser.execute_script(TAB_STOPS), 15)
-        self.browser.find_element(By.ID, "others-count").click()
-        self.wait("the others are listed", "document.querySelectorAll('#other-members .up').length > 290")
         before = self.browser.execute_script("return window.drawn")
         longest = self.browser.execute_async_script(LONGEST_FRAME)
         self.wait("the members are drawn again", f"window.drawn > {before}")
         print(f"the longest frame with 300 members took {longest:.0f} ms")
         self.check_console()
+
+    def test_shows_members_with_the_names_of_pods(self):
+        names = ["shop-backend-7d9f8c6b5-x2k4p", "shop-backend-7d9f8c6b5-q8w7z", "shop-backend-7d9f8c6b5-zm5tv"]
+        options = (*ANY_PORTS, '--gossip.labels=["app.kubernetes.io/name=shop-backend"]')
+        nodes = [self.start(names[0], options=options)]
+        nodes += [self.start(name, nodes[0], options=options) for name in names[1:]]
+        self.browser.get(nodes[0].url + "#cluster")
+        self.wait_for_text("#summary", "3 of 3 members up")
+        self.assertEqual(["app.kubernetes.io/name=shop-backend"], self.texts("#common-labels .tag"))
+        self.assertCountEqual([f"\u2068…{name[-15:]}\u2069" for name in names], self.texts("#ring g text"))
+        self.check_fits("members")
+        self.assertLess(self.find("#members tr").size["height"], 35)
+
+        self.press("#members button", names[2])
+        self.browser.refresh()
+        self.wait_for_text("#fields", names[2])
+        self.find("#members button", names[2]).send_keys("")
+        nodes[2].process.kill()
+        self.wait_for_rows("#members tr", lambda rows: rows[0][:2] == [names[2], "dead"])
+        self.assertEqual(names[2], self.browser.switch_to.active_element.text)
+        self.browser.switch_to.active_element.send_keys(Keys.DOWN)
+        self.assertEqual(names[1], self.browser.switch_to.active_element.text)
+        self.check_console()
+
+    def test_finds_a_member_among_100_also_on_a_phone(self):
+        self.browser.get(self.start("a").url + "#cluster")
+        self.browser.execute_script(CANNED_RESPONSES + PODS, 30)
+        self.wait_for_rows("#members tr", lambda rows: len(rows) == 30)
+        for width in (390, 1280):
+            self.resize(width, 800)
+            self.assertTrue(self.browser.execute_script(RING_IS_LEGIBLE))
+        self.save_screenshot("members-30")
+        self.browser.execute_script(PODS + """dead.push(77);
+            responses["/v1/members/shop-backend-7d9f8c6b5-x1077"] = () => ({cause: "suspicion timed out", history: []});""", 100)
+        self.wait_for_rows("#members tr", lambda rows: len(rows) == 100 and rows[0][1] == "dead")
+        self.check_fits("members-100")
+        self.assertLess(self.find("#members tr").size["height"], 35)
+
+        self.resize(390, 600)
+        self.find("#members tr").click()
+        self.wait_for_text("#fields", "ip-10-0-77-17.eu-central-1.compute.internal")
+        self.wait("the details are on the screen", "document.getElementById('fields').getBoundingClientRect().bottom <= innerHeight")
+        self.save_screenshot("member-390")
+        self.find("#member-filter").send_keys("IP-10-0-42-")
+        self.assertEqual(["shop-backend-7d9f8c6b5-x1042"], self.texts("#members button"))
+        self.browser.refresh()
+        self.wait_for_text("#members-note", "No member matches")
+
+    def test_pauses_for_a_slow_node_but_not_after_a_hang(self):
+        self.browser.get(self.start("a").url + "#none")
+        durations = [10, 15_000, 10, -20_000, -20_000, 15_000, 3000, 9000, 10]
+        self.assertEqual([2000] * 6 + [9000, 9000, 2000], self.browser.execute_async_script(PAUSES, durations))
+
+    def test_shows_the_tabs_of_a_program_that_takes_over_the_port(self):
+        member = ClusterMember(ARGUMENTS.members, "a", "", self.folder)
+        self.addCleanup(member.stop)
+        self.browser.get(member.url)
+        self.wait_for_text("#cluster-tile", "1 of 1 up")
+        self.assertFalse(self.find("#tabs a", "Services").is_displayed())
+        member.stop()
+        self.start("a", options=("--gossip.port=0", f"--gossip.admin-address={member.url.removeprefix('http://')}"))
+        self.wait_for_text("#types", "No member hosts an entity type")
+        self.assertTrue(self.find("#tabs a", "Services").is_displayed())
 
     def test_goes_on_after_text_of_any_kind(self):
         node = self.start("a\u202e\u05d0")  # turns round what follows
@@ -641,6 +674,8 @@ class PageTest(unittest.TestCase):
             self.assertEqual(401, self.browser.execute_script("return fetch(arguments[0]).then(({status}) => status)", path))
         self.wait("the token is asked for", "!document.getElementById('login').hidden")
         field = self.browser.find_element(By.ID, "token")
+        field.send_keys("  ", Keys.ENTER)
+        self.wait_for_text("#refused", "The token is empty")
         for wrong in ("wrong", "b\u0142\u0119dny"):
             field.clear()
             field.send_keys(wrong, Keys.ENTER)
@@ -652,6 +687,9 @@ class PageTest(unittest.TestCase):
         self.assertFalse(field.is_displayed())
         self.browser.refresh()
         self.wait("the token is remembered", "document.getElementById('summary').textContent.includes('1 of 1 members up')")
+        self.press("#sign-out")
+        self.wait_for_text("#summary", "requires its admin token")
+        self.assertEqual([True, False], [self.find(selector).is_displayed() for selector in ("#token", "#sign-out")])
 
     def test_keeps_what_somebody_has_selected(self):
         node = self.start("a")

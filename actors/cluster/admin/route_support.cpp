@@ -38,6 +38,11 @@ unsigned status_of(errc code) {
   }
 }
 
+http_response problem_with(json body, unsigned status, const std::string& detail) {
+  body.update({{"type", "about:blank"}, {"status", status}, {"detail", detail}});
+  return {status, "application/problem+json", lines::to_text(body) + "\n"};
+}
+
 } // namespace
 
 http_response json_answer(const json& body) {
@@ -45,12 +50,12 @@ http_response json_answer(const json& body) {
 }
 
 http_response problem(unsigned status, const std::string& detail) {
-  const json body{{"type", "about:blank"}, {"status", status}, {"detail", detail}};
-  return {status, "application/problem+json", lines::to_text(body) + "\n"};
+  return problem_with(json::object(), status, detail);
 }
 
 http_response error_response(const error& reason) {
-  return problem(status_of(reason.code), to_string(reason));
+  return problem_with({{"code", to_string(reason.code)}}, status_of(reason.code),
+                      to_string(reason));
 }
 
 http_response done(const expected<void>& result) {

@@ -22,6 +22,7 @@ json entity_hosts_json(const std::vector<entity_census>& hosts) {
         {"states", host.states},      {"slots", host.slots},         {"coming", host.coming.size()},
         {"going", host.going.size()}, {"coming_slots", host.coming}, {"going_slots", host.going},
         {"waiting", host.waiting},    {"refused", host.refused},     {"problem", host.problem}};
+    entry["is_store_problem"] = host.is_store_problem;
     for (const auto& field : health_fields)
       entry[std::string{field.name}] = host.*field.value;
     result.push_back(std::move(entry));

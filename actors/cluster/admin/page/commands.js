@@ -9,6 +9,8 @@ import { refresh_all } from "./source.js";
 const discard_warning = "This cannot be undone. The sender is not notified, except that a durable request is refused.";
 const response_warning = "This cannot be undone. The entity will keep waiting for this response.";
 const event_warning = "The follower will miss this event until it is rebuilt, and continues with the later events of its source.";
+const bulk_warning = `${discard_warning} A follower will miss its discarded events until it is rebuilt, `
+  + "and an entity will keep waiting for a discarded response.";
 const refusal_warning = "The caller will act as if nothing has happened, but an earlier attempt may have taken effect. "
   + "Look the idempotency key up in the outside system first.";
 
@@ -20,20 +22,22 @@ function report(text, is_bad = false) {
 }
 
 // Changes one page after the other. `outcome` is the field of the response that counts the messages.
-async function change_messages(method, path, selection, outcome) {
+async function change_messages(method, route, type, selection, outcome) {
   if (is_running) return report("Wait for the previous command, and try again.", true);
   is_running = true;
   let total = 0;
-  const progress = (count) => `${count_of(count, "message")} ${outcome}`;
+  const are_calls = selection.id ? is_queue(selection.id) : is_service(type);
+  const [noun, verb] = are_calls ? ["call", outcome === "discarded" ? "refused" : outcome] : ["message", outcome];
+  const progress = (count) => `${count_of(count, noun)} ${verb}`;
   try {
     let after = "";
     do {
       report(total > 0 ? `${progress(total)} so far…` : "Working…");
-      const page = await (await send(path, { method, body: query_of({ ...selection, after, limit: 1000 }) })).json();
+      const page = await (await send(`${route}/${encodeURIComponent(type)}`, { method, body: query_of({ ...selection, after, limit: 1000 }) })).json();
       total += page[outcome];
       after = page.next;
     } while (after);
-    report(total > 0 ? `${progress(total)}.` : `No message was ${outcome}: none matches any longer, or the command skips it.`, total === 0);
+    report(total > 0 ? `${progress(total)}.` : `No ${noun} was ${verb}: none matches any longer, or the command skips it.`, total === 0);
   } catch (failure) {
     report(`The command has failed${total > 0 ? ` after ${progress(total)}` : ""}: ${failure.message}. Check the list before you repeat it.`, true);
   }
@@ -41,8 +45,8 @@ async function change_messages(method, path, selection, outcome) {
   refresh_all();
 }
 
-const retry = (type, selection) => change_messages("POST", `/v1/retry-messages/${encodeURIComponent(type)}`, selection, "retried");
-const discard = (type, selection) => change_messages("DELETE", `/v1/messages/${encodeURIComponent(type)}`, selection, "discarded");
+const retry = (type, selection) => change_messages("POST", "/v1/retry-messages", type, selection, "retried");
+const discard = (type, selection) => change_messages("DELETE", "/v1/messages", type, selection, "discarded");
 
 // Opens the dialog. `run` gets the reason.
 function confirm_command({ verb, subject, warning, has_reason }, run) {
@@ -52,7 +56,8 @@ function confirm_command({ verb, subject, warning, has_reason }, run) {
   at("reason").value = "";
   at("reason").hidden = !has_reason;
   at("cancel").onclick = () => at("dialog").close();
-  at("confirm").onclick = () => {
+  at("confirmation").onsubmit = (event) => {
+    event.preventDefault();
     at("dialog").close();
     run(at("reason").value);
   };
@@ -75,5 +80,5 @@ export function bulk_buttons({ type }) {
   const subject = `all dead letters of ${isolated(type)}`;
   const ask = (verb, warning, command) => () => confirm_command({ verb, subject, warning }, () => command(type, selection));
   return [button("Retry all", ask("Retry", "Fix the cause first. A message that has crashed its host can do so again.", retry)),
-    button("Discard all", ask("Discard", is_service(type) ? refusal_warning : discard_warning, discard), "danger")];
+    button("Discard all", ask("Discard", is_service(type) ? refusal_warning : bulk_warning, discard), "danger")];
 }

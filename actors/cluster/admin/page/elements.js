@@ -2,7 +2,7 @@
 
 export const at = (id) => document.getElementById(id);
 
-const of_svg = ["svg", "polyline", "g", "circle", "line", "text", "title"];
+const of_svg = ["svg", "polyline", "g", "circle", "ellipse", "line", "text", "title"];
 
 // Control characters other than tabs and line feeds, and the bidirectional controls that reorder later text.
 export const controls = /[^\P{Cc}\t\n]|[\u202a-\u202e\u2066-\u2069]/gu;
@@ -25,6 +25,7 @@ export function draw_list(parent, name, items, key_of, fill) {
   const old = new Map([...parent.children].map((element) => [element.item_key, element]));
   const wanted = items.map((item) => [key_of(item), item]);
   const keys = new Set(wanted.map(([key]) => key));
+  const focused = document.activeElement;
   for (const [key, element] of old) if (!keys.has(key)) element.remove();
   let next = parent.firstElementChild;
   for (const [key, item] of wanted) {
@@ -37,6 +38,7 @@ export function draw_list(parent, name, items, key_of, fill) {
     if (element === next) next = next.nextElementSibling;
     else parent.insertBefore(element, next);
   }
+  if (focused !== document.activeElement) focused.focus({ preventScroll: true }); // Its row has moved.
 }
 
 export function set_text(element, text) {
@@ -71,17 +73,26 @@ export const cell = (...children) => make("td", {}, ...children);
 export const number_cell = (value, is_bad = false) =>
   make("td", { class: `number ${is_bad ? "bad" : value === 0 ? "muted" : ""}` }, value.toLocaleString("en"));
 
-// Shows the first rows of a table, and returns a note if it has more. `cells_of` must depend only on its row.
-export function draw_rows(body, rows, key_of, cells_of) {
+// Shows the first rows of a table, and returns a note if it has more. `fill(element, row)` must depend only on its row.
+export function fill_rows(body, rows, key_of, fill) {
   const rows_max = 500;
-  draw_list(body, "tr", rows.slice(0, rows_max), key_of, (element, row) => element.replaceChildren(...cells_of(row)));
+  const headings = body.parentElement.tHead.rows[0].cells;
+  draw_list(body, "tr", rows.slice(0, rows_max), key_of, (element, row) => {
+    fill(element, row);
+    for (const { dataset, cellIndex } of element.cells) dataset.heading = headings[cellIndex].textContent; // for narrow screens
+  });
   return rows.length > rows_max ? `Showing the first ${rows_max} of ${rows.length}.` : "";
 }
 
-// Fills a description list with the non-empty values of an object.
+export const draw_rows = (body, rows, key_of, cells_of) => fill_rows(body, rows, key_of, (element, row) => element.replaceChildren(...cells_of(row)));
+
+// Texts that may contain any separator each get a frame.
+export const tags = (texts) => texts.map((text) => make("span", { class: "tag" }, name_of(text)));
+
+// Fills a description list with the non-empty values of an object, which are texts or arrays of texts.
 export const draw_fields = (list, fields) =>
-  draw_list(list, "div", Object.entries(fields).filter(([, value]) => value), ([name]) => name,
-    (element, [name, value]) => element.replaceChildren(make("dt", {}, name), make("dd", {}, name_of(value))));
+  draw_list(list, "div", Object.entries(fields).filter(([, value]) => value?.length), ([name]) => name, (element, [name, value]) =>
+    element.replaceChildren(make("dt", {}, name), make("dd", {}, ...(Array.isArray(value) ? tags(value) : [name_of(value)]))));
 
 // Sorts "node2" before "node10".
 export const compare_names = new Intl.Collator(undefined, { numeric: true }).compare;

@@ -13,7 +13,13 @@ const events_max = 50;
 
 const by_index = (_, index) => index;
 
-const draw_status = (entity) => fields(!entity.exists && !entity.active ? { status: "does not exist", problem: entity.problem } : {
+// White space around an id belongs to it, but is invisible, and often comes from pasting.
+const visible_id = (id) => (id === id.trim() ? id : JSON.stringify(id));
+
+const absence_text = (type, id) => ["does not exist",
+  id !== id.trim() && id.trim() && ["; its id begins or ends with white space, so try ", entity_link(type, { id: id.trim() })]];
+
+const draw_status = (type, id, entity) => fields(!entity.exists && !entity.active ? { status: absence_text(type, id), problem: entity.problem } : {
   status: entity.active ? "active" : "passivated",
   id: entity.id.startsWith("hex:") && name_of(entity.label),
   owner: name_of(entity.owner),
@@ -82,10 +88,10 @@ export function entity_view(signal, { type = "", id = "", after, events_after })
   const entity = new source((request) => get_contents(`/v1/entity/${encodeURIComponent(type)}?${query_of({ id })}`, request, false));
   const half = (name, title, sources, draw) => panel(signal, { id: name, title, sources, style: "" }, draw);
   return {
-    trail: [type_link(type), id],
+    trail: [type_link(type), visible_id(id)],
     panels: [
       findings_panel(signal, (finding) => finding.types.includes(type) && mentions(finding.what, id)),
-      element("div", "column", half("entity", "Entity", [entity], draw_status), half("entity-state", "State", [entity], draw_state)),
+      element("div", "column", half("entity", "Entity", [entity], (found) => draw_status(type, id, found)), half("entity-state", "State", [entity], draw_state)),
       element("div", "column",
         half("activity", "Activity", [load_source({ type, limit: 100 })], ({ types }) => draw_activity(id, types)),
         half("requests", "Open requests", [entity, backlogs], draw_requests),

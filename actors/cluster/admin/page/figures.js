@@ -82,13 +82,19 @@ export const missing_hosts = ({ missing = [] } = {}) => missing.length > 0 && hi
   listed(...missing.slice(0, 5).map(({ host, reason }) => `${isolated(host)} (${isolated(reason)})`)));
 
 export const has_store_problem = (host) =>
-  Boolean(host.store_failing || host.store_delay_ms || host.unreadable || host.has_new_store_errors || (host.problem && host.store_failures));
+  Boolean(host.store_failing || host.store_delay_ms || host.unreadable || host.has_new_store_errors || host.is_store_problem);
 
 export const host_problem = (host) => (has_store_problem(host) || host.scan_failing ? "store"
   : host.lost_shards ? "lost shards"
   : host.stalled_shards ? "stalled" : host.overdue_reminders ? "reminders" : host.problem ? "problem" : "");
 
 export const is_queue_bad = (queue) => queue.overdue + queue.parked > 0 || queue.oldest_seconds >= (queue.failing > 0 ? delay_seconds : old_seconds);
+
+// Returns the followers of all feeds. A stopped follower has a `problem`, and no figures.
+export const followers_of = (databases = []) => databases.flatMap(({ followers, stopped_followers }) =>
+  [...stopped_followers, ...followers.filter(({ name }) => !stopped_followers.some((stopped) => stopped.name === name))]);
+
+export const is_follower_bad = ({ problem, lagging, parked }) => Boolean(problem || lagging || parked);
 
 // The highest rate first. A failed durable message or timer is no request, so the failures can exceed the `rate`.
 export function failures_of(load) {

@@ -1,90 +1,68 @@
-// The members: a ring, a table, their zones, and the history of the selected member.
+// The members: a table, their zones, and the history of the selected member.
 
-import { at, beginning, cell, compare_names, draw_fields, draw_list, group_by, isolated, make, name_of, set_text } from "./elements.js";
+import { at, cell, compare_names, draw_fields, draw_list, fill_rows, group_by, isolated, make, name_of, set_text, tags } from "./elements.js";
 import { draw_events, read_events } from "./events.js";
+import { replace_url } from "./panels.js";
 import { get_json } from "./requests.js";
+import { count_by_status, draw_ring, is_healthy } from "./ring.js";
 import { source } from "./source.js";
 
 const recent_milliseconds = 60_000;
-const drawn_max = 30; // the names of more would overlap
-const unfolded_max = 20;
-const labels_length_max = 60; // in the table; the selected member shows all
 const urgency = ["dead", "suspect", "leaving", "joining", "up"];
 
 let members = []; // by zone and id, with the dead ones
 let zones = new Map(); // by member id
-let chosen = null;
-let drawn = null;
+let chosen = "";
 let links = []; // who has reported whom, and when
 
 const is_recent = (what) => Date.now() - what.at < recent_milliseconds;
-const is_healthy = (member) => member.status === "up";
-const labels_text = (member) => Object.entries(member?.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(", ");
+const labels_of = (member) => Object.entries(member?.labels ?? {}).map(([key, value]) => `${key}=${value}`);
 
 export const zone_of = (id) => zones.get(id) ?? "";
-
-// Returns "3 suspect, 297 up".
-function count_by_status(all) {
-  const counts = new Map();
-  for (const { status } of all) counts.set(status, (counts.get(status) ?? 0) + 1);
-  return [...counts].map(([status, count]) => `${count} ${status}`);
-}
-
-// -- the picture ------------------------------------------------------------------------------------
-
-// Returns all members, or of many those that need attention and those that have reported them.
-function members_to_draw(by_urgency) {
-  if (members.length <= drawn_max) return members;
-  const reporters = new Set(links.map((link) => link.from));
-  const wanted = [...by_urgency.filter((one) => !is_healthy(one)), ...by_urgency.filter((one) => is_healthy(one) && reporters.has(one.id))];
-  const chosen_ids = new Set(wanted.slice(0, drawn_max).map((one) => one.id));
-  return members.filter((one) => chosen_ids.has(one.id));
-}
-
-function draw_node(member, [x, y]) {
-  const anchor = x > 1 ? "start" : x < -1 ? "end" : "middle";
-  const node = make("g", { "data-id": member.id },
-    make("title", {}, `${isolated(member.id)}: ${member.status}`),
-    make("circle", { cx: x, cy: y, r: is_healthy(member) ? 4 : 6, class: member.status }),
-    make("text", { x: x * 1.12, y: y * 1.17 + 3.5, "text-anchor": anchor }, isolated(beginning(member.id, 12))));
-  node.classList.toggle("chosen", member.id === chosen);
-  return node;
-}
-
-function draw_ring(by_urgency) {
-  const shown = members_to_draw(by_urgency);
-  const picture = JSON.stringify([shown, links, chosen, members.length]);
-  if (picture === drawn) return;
-  drawn = picture;
-  const place = new Map(shown.map((member, i) => {
-    const angle = (2 * Math.PI * i) / shown.length - Math.PI / 2;
-    return [member.id, [80 * Math.cos(angle), 80 * Math.sin(angle)]];
-  }));
-  const lines = links.filter((link) => place.has(link.from) && place.has(link.to)).map(({ from, to }) => {
-    const [[x1, y1], [x2, y2]] = [place.get(from), place.get(to)];
-    return make("line", { x1, y1, x2, y2 }, make("title", {}, `${isolated(from)} has reported ${isolated(to)}`));
-  });
-  const counts = count_by_status(by_urgency).map((text, i, all) =>
-    make("text", { class: "count", x: 0, y: 17 * (i - (all.length - 1) / 2) + 3 }, text));
-  at("ring").replaceChildren(...lines, ...shown.map((member) => draw_node(member, place.get(member.id))), ...counts);
-}
 
 // -- the list ---------------------------------------------------------------------------------------
 
 // The button stays, so that it keeps the focus.
-function fill_row(row, [member, is_chosen]) {
-  if (!row.firstElementChild) row.append(cell(make("button", { type: "button" }, name_of(member.id)), make("span", { class: "muted" })));
+function fill_row(row, { member, labels, is_chosen, is_tab_stop }) {
+  if (!row.firstElementChild) row.append(make("td", { class: "name" }, make("button", { type: "button" }, name_of(member.id)), make("span", { class: "muted" })));
   const [first, ...others] = row.children;
   row.dataset.id = member.id;
   first.firstElementChild.setAttribute("aria-pressed", is_chosen);
+  first.firstElementChild.tabIndex = is_tab_stop ? 0 : -1;
   set_text(first.lastElementChild, member.oldest ? "oldest" : "");
   for (const outdated of others) outdated.remove();
-  row.append(cell(make("i", { class: `dot ${member.status}` }), member.status), cell(name_of(member.zone)), cell(member.address),
-    cell(name_of(member.roles.join(", "))), cell(name_of(beginning(labels_text(member), labels_length_max))));
+  row.append(cell(make("i", { class: `dot ${member.status}` }), member.status), member.zone ? cell(name_of(member.zone)) : cell(), cell(member.address),
+    member.roles.length > 0 ? cell(make("div", {}, ...tags(member.roles))) : cell(), cell(...tags(labels)));
 }
 
-const draw_items = (body, all) =>
-  draw_list(body, "tr", all.map((member) => [member, member.id === chosen]), ([member]) => member.id, fill_row);
+// The rows omit these labels, so that they have room for the labels that tell members apart.
+function draw_common_labels() {
+  const [first, ...others] = members.map(labels_of);
+  const common = others.length > 0 ? first.filter((label) => others.every((labels) => labels.includes(label))) : [];
+  draw_list(at("common-labels"), "span", common.length > 0 ? [common] : [], () => "", (element) => element.replaceChildren("All members: ", ...tags(common)));
+  return common;
+}
+
+// The list is one stop for the Tab key, and the arrow keys move within it.
+function draw_table(by_urgency) {
+  const common = draw_common_labels();
+  const wanted = at("member-filter").value.trim().toLowerCase();
+  const matches = by_urgency.filter((member) => [member.id, member.status, member.zone, member.address, ...member.roles, ...labels_of(member)]
+    .some((text) => text.toLowerCase().includes(wanted)));
+  const tab_stop = matches.find(({ id }) => id === chosen) ?? matches[0];
+  const rows = matches.map((member) => (
+    { member, labels: labels_of(member).filter((label) => !common.includes(label)), is_chosen: member.id === chosen, is_tab_stop: member === tab_stop }));
+  const note = fill_rows(at("members"), rows, ({ member }) => member.id, fill_row);
+  set_text(at("members-note"), wanted && rows.length === 0 ? "No member matches the filter." : note);
+}
+
+function move_focus(event) {
+  const row = event.target.closest("tr");
+  const next = { ArrowUp: row.previousElementSibling, ArrowDown: row.nextElementSibling }[event.key];
+  if (!next) return;
+  event.preventDefault();
+  next.querySelector("button").focus();
+}
 
 // A cluster without zones shows none.
 function draw_zones() {
@@ -97,14 +75,8 @@ function draw_zones() {
 
 function draw_members() {
   const by_urgency = [...members].sort((a, b) => urgency.indexOf(a.status) - urgency.indexOf(b.status));
-  const is_small = members.length <= unfolded_max;
-  const first = is_small ? by_urgency : by_urgency.filter((one) => !is_healthy(one)).slice(0, unfolded_max);
-  const others = by_urgency.slice(first.length);
-  draw_items(at("members"), first);
-  at("others").hidden = others.length === 0;
-  set_text(at("others-count"), `${first.length > 0 ? "others: " : ""}${count_by_status(others).join(", ")}`);
-  draw_items(at("other-members"), at("others").open ? others : []);
-  draw_ring(by_urgency);
+  draw_table(by_urgency);
+  draw_ring(members, by_urgency, links, chosen);
   draw_zones();
 }
 
@@ -112,7 +84,6 @@ function draw_members() {
 
 async function refresh_member() {
   const id = chosen;
-  if (id === null) return;
   const show = (fields, history = []) => {
     if (id !== chosen) return; // another one was chosen meanwhile
     draw_fields(at("fields"), fields);
@@ -120,19 +91,32 @@ async function refresh_member() {
   };
   if (at("member").dataset.id !== id) show({ id });
   at("member").dataset.id = id;
+  if (!id) return;
   try {
     const { status, cause, informant, history } = await get_json(`/v1/members/${encodeURIComponent(id)}`);
     const listed = members.find((member) => member.id === id);
-    show({ id, status: listed?.status ?? status, cause, informant, labels: labels_text(listed) }, history.reverse());
+    show({ id, status: listed?.status ?? status, cause, informant, roles: listed?.roles, labels: labels_of(listed) }, history.reverse());
   } catch (failure) {
     show({ id, problem: failure.message });
   }
 }
 
-function choose(event) {
+const save_selection = () => replace_url("cluster", { member: chosen, filter: at("member-filter").value });
+
+async function choose(event) {
   const node = event.target.closest("[data-id]");
   if (!node) return;
   chosen = node.dataset.id;
+  save_selection();
+  draw_members();
+  await refresh_member();
+  at("member").scrollIntoView({ block: "nearest" });
+}
+
+// Takes the selection from the parameters of the URL.
+export function select_members({ member = "", filter = "" }) {
+  chosen = member;
+  at("member-filter").value = filter;
   draw_members();
   refresh_member();
 }
@@ -151,7 +135,7 @@ export const membership = new source(async () => {
   const up = members.filter(is_healthy).length;
   const counts = [`${up} of ${members.length} members up`, ...not_up].join(", ");
   const summary = `Node ${isolated(node.id)} at ${node.address} is ${node.ready ? "ready" : `not ready (${node.why_not_ready})`}: ${counts}`;
-  return { summary, is_ready: node.ready, up, total: members.length, not_up: not_up.join(", ") };
+  return { summary, process: JSON.stringify([node.id, node.incarnation]), is_ready: node.ready, up, total: members.length, not_up: not_up.join(", ") };
 });
 
 function take_events(events) {
@@ -160,5 +144,9 @@ function take_events(events) {
   }
 }
 
-for (const id of ["ring", "members", "other-members"]) at(id).addEventListener("click", choose);
-at("others").addEventListener("toggle", draw_members);
+for (const id of ["ring", "members"]) at(id).addEventListener("click", choose);
+at("members").addEventListener("keydown", move_focus);
+at("member-filter").addEventListener("input", () => {
+  save_selection();
+  draw_members();
+});

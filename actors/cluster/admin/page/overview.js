@@ -2,10 +2,13 @@
 
 import { headlines_panel } from "./doctor.js";
 import { count_of, make } from "./elements.js";
-import { backlogs, calls, feeds, findings, has_full_library, hosts, if_full_library, is_queue_bad, loads, missing_hosts, type_link, type_summaries, type_url } from "./figures.js";
+import {
+  backlogs, calls, feeds, findings, followers_of, has_full_library, hosts, if_full_library, is_follower_bad, is_queue_bad, loads, missing_hosts, type_link,
+  type_summaries, type_url,
+} from "./figures.js";
 import { duration_text, rounded, sum } from "./format.js";
 import { membership } from "./members.js";
-import { bad_first, bind, element, link, marked, muted, panel, short_name, table, url_of } from "./panels.js";
+import { bad_first, bind, element, link, marked, muted, panel, replace_url, short_name, table, url_of } from "./panels.js";
 import { queue_table } from "./services.js";
 import { type_columns } from "./type.js";
 
@@ -20,8 +23,9 @@ function tile(signal, title, view, sources, describe) {
   return target;
 }
 
-function health(all_findings, open = { calls: [] }, ...figures) {
-  const bad_rows = type_summaries(...figures).filter(({ is_bad }) => is_bad).length + open.calls.filter(is_queue_bad).length;
+function health(all_findings, open = { calls: [] }, databases, ...figures) {
+  const bad_rows = type_summaries(...figures).filter(({ is_bad }) => is_bad).length + open.calls.filter(is_queue_bad).length
+    + followers_of(databases).filter(is_follower_bad).length;
   const is_bad = all_findings.length + bad_rows > 0;
   return [is_bad ? "Needs attention" : "Healthy", `${count_of(all_findings.length, "finding")}, ${count_of(bad_rows, "marked row")}`, is_bad];
 }
@@ -35,7 +39,7 @@ function service_health({ calls: queues, missing }) {
 }
 
 const tiles = (signal) => element("div", "tiles wide",
-  tile(signal, "Health", "findings", [findings, ...if_full_library(calls, hosts, loads, backlogs)], health),
+  tile(signal, "Health", "findings", [findings, ...if_full_library(calls, feeds, hosts, loads, backlogs)], health),
   tile(signal, "Members", "cluster", [membership], ({ up, total, not_up }) => [`${up} of ${total} up`, not_up || "none missing", up < total]),
   has_full_library() && tile(signal, "Services", "services", [calls], service_health),
   has_full_library() && tile(signal, "Dead letters", "dead-letters", [backlogs],
@@ -43,7 +47,7 @@ const tiles = (signal) => element("div", "tiles wide",
 
 function types_panel(signal, filter_text) {
   const filter = make("input", { type: "search", "aria-label": "Filter the types", placeholder: "Filter", value: filter_text });
-  filter.oninput = () => history.replaceState(null, "", url_of("overview", { filter: filter.value }));
+  filter.oninput = () => replace_url("overview", { filter: filter.value });
   return panel(signal, { id: "types", title: "Entity types", sources: [hosts, loads, backlogs], controls: filter }, (...figures) => {
     const types = type_summaries(...figures);
     const matches = types.filter(({ type }) => type.toLowerCase().includes(filter.value.toLowerCase()));
@@ -53,12 +57,19 @@ function types_panel(signal, filter_text) {
   });
 }
 
-const follower_table = (databases) => table(bad_first(databases.flatMap(({ followers }) => followers), ({ lagging, parked }) => lagging || parked),
-  ({ name }) => name, [
-  ["Follower", ({ name, target_type }) => (target_type ? link(type_url(target_type), short_name(name)) : short_name(name)), "name"],
-  ["Lag", ({ lag, lag_seconds, lagging }) => marked(lagging, rounded(lag), lag > 0 && `, ${duration_text(lag_seconds)}`), "number"],
-  ["Waiting", ({ waiting }) => rounded(waiting), "number"],
-  ["Parked", ({ parked }) => marked(parked > 0, rounded(parked)), "number"]]);
+// An SQL consumer has no inbox.
+const inbox_column = (heading, field, is_fault) => [heading, (follower) =>
+  (follower.problem || !follower.target_type ? muted("–") : marked(is_fault && follower[field] > 0, rounded(follower[field]))), `number ${field}`];
+
+const oldest_event = ({ problem, lag, waiting, lagging, lag_seconds }) => (problem ? link(url_of("findings"), marked(true, "stopped"))
+  : lag + waiting > 0 ? marked(lagging, duration_text(lag_seconds)) : muted("–"));
+
+const follower_table = (databases) => table(bad_first(followers_of(databases), is_follower_bad), ({ name, target_type }) => [name, target_type], [
+  ["Follower", ({ name, target_type }) => (target_type ? link(type_url(target_type), short_name(name)) : [short_name(name), muted(" (SQL)")]), "name"],
+  ["Lag", ({ problem, lag }) => (problem ? muted("–") : rounded(lag)), "number"],
+  inbox_column("Waiting", "waiting", false),
+  inbox_column("Parked", "parked", true),
+  ["Oldest", oldest_event, "number oldest"]]);
 
 export const overview_view = (signal, { filter = "" }) => ({
   panels: !has_full_library() ? [tiles(signal), headlines_panel(signal)] : [tiles(signal), headlines_panel(signal), types_panel(signal, filter), element("div", "row wide",

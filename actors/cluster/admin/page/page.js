@@ -7,7 +7,7 @@ import { at, set_text } from "./elements.js";
 import { entity_view } from "./entity.js";
 import { on_news } from "./events.js";
 import { api, has_full_library } from "./figures.js";
-import { membership } from "./members.js";
+import { membership, select_members } from "./members.js";
 import { dead_letters_view, messages_view } from "./messages.js";
 import { overview_view } from "./overview.js";
 import { element, hint, link, short_name, show_status, url_of } from "./panels.js";
@@ -15,12 +15,13 @@ import { refresh_peers } from "./peers.js";
 import { on_login } from "./requests.js";
 import { calls_view, services_view } from "./services.js";
 import { refresh_all, source } from "./source.js";
-import { refresh_state } from "./state.js";
+import { refresh_state, select_state } from "./state.js";
 import { refresh_traffic } from "./traffic.js";
 import { entities_view, type_view } from "./type.js";
 
 // For the sections of index.html, which their sources draw. The keys are ids in these sections.
-const fixed_view = (sources) => (signal) => {
+const fixed_view = (sources, select = () => {}) => (signal, parameters) => {
+  select(parameters);
   for (const [id, input] of Object.entries(sources)) {
     if (!at(id).closest(".cluster-only .full-library")) show_status(at(id).closest("section"), [input], signal);
   }
@@ -43,9 +44,9 @@ const views = new Map(Object.entries({
   services: full_library_view(services_view),
   calls: full_library_view(calls_view),
   "dead-letters": full_library_view(dead_letters_view),
-  cluster: fixed_view({ members: membership, events: membership, actors: new source(refresh_actors) }),
+  cluster: fixed_view({ members: membership, events: membership, actors: new source(refresh_actors) }, select_members),
   network: fixed_view({ peers: new source(refresh_peers), messages: counters, traffic: counters }),
-  "shared-state": fixed_view({ state: new source(refresh_state) }),
+  "shared-state": fixed_view({ state: new source(refresh_state) }, select_state),
   data: data_view,
 }));
 
@@ -73,12 +74,28 @@ function show_view() {
   for (const section of document.querySelectorAll("[data-view]")) section.hidden = section.dataset.view !== name;
 }
 
+// Finds out which library the node has, and then shows the view.
+function start() {
+  const loading = new AbortController();
+  api.watch(() => {
+    if (api.status()) return;
+    loading.abort();
+    document.body.classList.toggle("cluster-only", !has_full_library());
+    show_view();
+  }, loading.signal);
+}
+
+let process = null; // Another program may take over the node's port.
+
 const listen = on_news(() => document.hidden || membership.refresh());
 membership.watch(() => {
   const status = membership.status();
   set_text(at("summary"), status || membership.value.summary);
   at("summary").classList.toggle("bad", Boolean(status) || !membership.value.is_ready);
-  if (!status) listen();
+  if (status) return;
+  listen();
+  if (process && process !== membership.value.process) start();
+  process = membership.value.process;
 }, new AbortController().signal);
 
 addEventListener("hashchange", () => {
@@ -90,11 +107,4 @@ addEventListener("hashchange", () => {
 });
 document.addEventListener("visibilitychange", () => document.hidden || refresh_all());
 on_login(refresh_all);
-
-const startup = new AbortController();
-api.watch(() => {
-  if (!api.value) return;
-  startup.abort();
-  document.body.classList.toggle("cluster-only", !has_full_library());
-  show_view();
-}, startup.signal);
+start();

@@ -80,6 +80,9 @@ export const query_of = (parameters) => String(new URLSearchParams(Object.entrie
 
 export const url_of = (view, parameters = {}) => [`#${view}`, query_of(parameters)].filter(Boolean).join("?");
 
+// Notes a selection within the current view, for a reload or a bookmark.
+export const replace_url = (view, parameters) => history.replaceState(null, "", url_of(view, parameters));
+
 export const link = (url, ...content) => make("a", { href: url }, ...parts_of(content));
 
 export const short_name = (name) => name_of(beginning(name, 60));

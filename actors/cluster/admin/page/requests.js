@@ -16,19 +16,20 @@ export const authorization = () => (token ? { Authorization: `Bearer ${bytes_of(
 function accepted() {
   at("login").hidden = true;
   at("content").hidden = false;
+  at("sign-out").hidden = !token;
   if (token) sessionStorage.setItem("token", token);
 }
 
 // Forgets the token, so that it is not sent again and again.
 function refused() {
   at("login").hidden = false;
-  at("content").hidden = true;
+  at("content").hidden = at("sign-out").hidden = true;
   if (token) set_text(at("refused"), "Invalid token.");
   token = "";
   sessionStorage.removeItem("token");
 }
 
-// Throws an error with a text for people. If the node has refused the request, the error also has its `code` and `text`.
+// Throws an error with a text for people. The error also has `is_unanswered`, or the `code` with which the node has refused the request.
 export async function send(path, { headers, signal, ...options } = {}) {
   const request = new AbortController();
   for (const cause of [signal, AbortSignal.timeout(patience_milliseconds)]) cause?.addEventListener("abort", () => request.abort());
@@ -38,15 +39,14 @@ export async function send(path, { headers, signal, ...options } = {}) {
   try {
     answer = await fetch(path, { ...options, headers: { ...headers, ...authorization() }, signal: request.signal });
   } catch {
-    throw new Error("the node does not respond");
+    throw Object.assign(new Error("the node does not respond"), { is_unanswered: true });
   }
   if (sent === token && answer.ok) accepted();
   if (sent === token && answer.status === 401) refused();
   if (answer.ok) return answer;
   if (answer.status === 401) throw new Error("the node requires its admin token");
   const problem = await answer.json().catch(() => ({}));
-  const [, code, text] = /^(\w+): (.*)$/s.exec(problem.detail) ?? [];
-  throw Object.assign(new Error(problem.detail ?? `${path} failed with status ${answer.status}`), { code, text });
+  throw Object.assign(new Error(problem.detail ?? `${path} failed with status ${answer.status}`), { code: problem.code });
 }
 
 export const get_json = async (path, signal) => (await send(path, { signal })).json();
@@ -72,7 +72,7 @@ export async function get_contents(path, signal, is_optional = true) {
   try {
     return parse_exactly(await (await send(path, { signal })).text());
   } catch (failure) {
-    if (is_optional && failure.code === "disabled") return { unsupported: `Not available: ${failure.text}` };
+    if (is_optional && failure.code === "disabled") return { unsupported: `Not available: ${failure.message.replace(/^disabled: /, "")}` };
     throw failure;
   }
 }
@@ -83,7 +83,14 @@ export function on_login(then) {
     event.preventDefault();
     // What is copied often has spaces, line ends or invisible characters around it.
     token = at("token").value.replace(/^[\s\p{C}]+|[\s\p{C}]+$/gu, "");
-    set_text(at("refused"), "");
+    set_text(at("refused"), token ? "" : "The token is empty.");
     then();
   });
 }
+
+// The reload also removes the node's data from the page.
+at("sign-out").addEventListener("click", () => {
+  token = "";
+  sessionStorage.removeItem("token");
+  location.reload();
+});

@@ -4,7 +4,8 @@ const pause_ms = 2000;
 const pause_ms_max = 20000;
 const late_ms = 3000;
 
-// Loads never overlap. A slow load lengthens the pause, so that the page does not add to an overload.
+// Loads never overlap. Two slow responses in a row lengthen the pause, so that the page does not add to an overload.
+// A node that hangs gives at most one, so the page recovers as soon as the node does.
 export class source {
   // `load(signal)` returns a promise of the value.
   constructor(load) {
@@ -17,6 +18,7 @@ export class source {
     this.request = null;
     this.is_outdated = false;
     this.timer = null;
+    this.response_ms = 0; // of the previous load
   }
 
   // Calls `listener` after each change, until `signal` aborts.
@@ -52,11 +54,13 @@ export class source {
     const begun = performance.now();
     clearTimeout(this.timer);
     this.timer = setTimeout(() => this.publish({ is_late: true }), late_ms);
-    const outcome = await this.load(request.signal).then(
-      (value) => ({ value, loaded_at: Date.now(), problem: "" }), (failure) => ({ problem: failure.message }));
+    const { is_unanswered, ...outcome } = await this.load(request.signal).then((value) => ({ value, loaded_at: Date.now(), problem: "" }),
+      (failure) => ({ problem: failure.message, is_unanswered: failure.is_unanswered }));
     if (request.signal.aborted) return;
     this.request = null;
-    const pause = Math.min(Math.max(pause_ms, 3 * (performance.now() - begun)), pause_ms_max);
+    const response_ms = is_unanswered ? 0 : performance.now() - begun;
+    const pause = Math.min(Math.max(pause_ms, 3 * Math.min(response_ms, this.response_ms)), pause_ms_max);
+    this.response_ms = response_ms;
     clearTimeout(this.timer);
     this.timer = setTimeout(() => this.refresh(), this.is_outdated ? 0 : document.hidden ? 10 * pause : pause);
     this.publish({ ...outcome, is_late: false });
