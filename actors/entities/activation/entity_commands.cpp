@@ -18,9 +18,10 @@ json_response print_entity_state(shard_region& region, const std::string& key,
   if (active == nullptr && turn.committed().empty())
     return {};
   const auto& type = region.type();
+  constexpr auto reader = detail::json_reader::person;
   auto printed = active != nullptr
-                     ? detail::state_to_json(type, active->state_address())
-                     : detail::record_to_json(region.system(), type, key, turn.committed());
+                     ? detail::state_to_json(type, active->state_address(), reader)
+                     : detail::record_to_json(region.system(), type, key, turn.committed(), reader);
   return printed ? json_response{std::move(*printed), {}} : json_response{{}, printed.error().text};
 }
 

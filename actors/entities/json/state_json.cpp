@@ -38,15 +38,16 @@ private:
 };
 
 expected<std::string> load_as_json(const entity_kind_type& type, void* state,
-                                   const entity_record& record, field_pass* pass) {
+                                   const entity_record& record, json_reader reader,
+                                   field_pass* pass) {
   return type.schema->load(state, record.type, record.state).and_then([&] {
-    return state_to_json(type, state, pass);
+    return state_to_json(type, state, reader, pass);
   });
 }
 
 expected<std::string> load_in_temporary_actor(caf::actor_system& sys, const entity_kind_type& type,
                                               const std::string& key, const entity_record& record,
-                                              field_pass* pass) {
+                                              json_reader reader, field_pass* pass) {
   const auto home = std::make_shared<temporary_home>(key);
   caf::strong_actor_ptr actor;
   std::unique_lock guard{home->in_use};
@@ -55,8 +56,8 @@ expected<std::string> load_in_temporary_actor(caf::actor_system& sys, const enti
     return fail(errc::invalid_argument, "the constructor of the state has thrown: " + *thrown);
   if (!actor)
     return fail(errc::invalid_argument, "its id has another key type");
-  auto json =
-      load_as_json(type, dynamic_cast<entity_body&>(*actor->get()).state_address(), record, pass);
+  auto json = load_as_json(type, dynamic_cast<entity_body&>(*actor->get()).state_address(), record,
+                           reader, pass);
   guard.unlock();
   if (actor->strong_refs > 1) // The constructor has kept or passed on a handle.
     compat::send_exit(actor);
@@ -65,7 +66,8 @@ expected<std::string> load_in_temporary_actor(caf::actor_system& sys, const enti
 
 } // namespace
 
-expected<std::string> state_to_json(const entity_kind_type& type, void* state, field_pass* pass) {
+expected<std::string> state_to_json(const entity_kind_type& type, void* state, json_reader reader,
+                                    field_pass* pass) {
   if (!type.schema)
     return fail(errc::invalid_argument, "the state is transient");
   expected<std::string> json;
@@ -73,22 +75,24 @@ expected<std::string> state_to_json(const entity_kind_type& type, void* state, f
     const field_pass_scope scope{&sink, pass};
     return type.schema->write(sink, state);
   };
-  if (const auto thrown = thrown_by([&] { json = write_json(write); }))
+  if (const auto thrown = thrown_by([&] {
+        json = reader == json_reader::person ? write_named_json(write) : write_json(write);
+      }))
     return fail(errc::invalid_argument, "its `inspect` has thrown: " + *thrown);
   return json;
 }
 
 expected<std::string> record_to_json(caf::actor_system& sys, const entity_kind_type& type,
                                      const std::string& key, std::string_view record,
-                                     field_pass* pass) {
+                                     json_reader reader, field_pass* pass) {
   if (!type.schema)
-    return state_to_json(type, nullptr);
+    return state_to_json(type, nullptr, reader);
   return decode_record(record).and_then([&](const entity_record& decoded) {
     if (type.state_needs_actor)
-      return load_in_temporary_actor(sys, type, key, decoded, pass);
+      return load_in_temporary_actor(sys, type, key, decoded, reader, pass);
     return type.schema->format().construct().and_then([&](const std::shared_ptr<void>& state) {
-      return state ? load_as_json(type, state.get(), decoded, pass)
-                   : load_in_temporary_actor(sys, type, key, decoded, pass);
+      return state ? load_as_json(type, state.get(), decoded, reader, pass)
+                   : load_in_temporary_actor(sys, type, key, decoded, reader, pass);
     });
   });
 }

@@ -2,6 +2,7 @@
 /// errors are invalid_argument. Docs: guide/readable-state.md.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -13,14 +14,17 @@
 
 namespace caf_gossip::detail {
 
+/// They differ only with CAF 0.17; see `write_named_json`.
+enum class json_reader : std::uint8_t { store, person };
+
 /// `pass` learns the versions of the fields that `added_in` declares.
 [[nodiscard]] expected<std::string> state_to_json(const entity_kind_type& type, void* state,
-                                                  field_pass* pass = nullptr);
+                                                  json_reader reader, field_pass* pass = nullptr);
 
 /// Loads the record into a temporary state, with any upgrades. The entity's factory does not run.
 [[nodiscard]] expected<std::string> record_to_json(caf::actor_system& sys,
                                                    const entity_kind_type& type,
                                                    const std::string& key, std::string_view record,
-                                                   field_pass* pass = nullptr);
+                                                   json_reader reader, field_pass* pass = nullptr);
 
 } // namespace caf_gossip::detail

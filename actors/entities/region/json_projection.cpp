@@ -39,7 +39,8 @@ json_row render_json_row(shard_region& region, std::atomic<std::uint32_t>& versi
   const auto& type = region.type();
   json_row row{format_entity_id(type.key_type, key), {}, {}};
   field_pass all_fields{.version = UINT32_MAX};
-  if (auto json = record_to_json(region.system(), type, key, record, &all_fields))
+  if (auto json =
+          record_to_json(region.system(), type, key, record, json_reader::store, &all_fields))
     row.state = std::move(*json);
   else
     row.problem = detail::escape_invalid_utf8(json.error().text);

@@ -5,9 +5,11 @@
 #include <charconv>
 #include <cmath>
 #include <limits>
+#include <set>
 #include <utility>
 
 #include <boost/algorithm/hex.hpp>
+#include <boost/algorithm/string/join.hpp>
 #include <nlohmann/json.hpp>
 
 #include "caf_gossip/base/text/printable.hpp"
@@ -114,7 +116,30 @@ std::string_view json_builder::value_at(std::size_t index) const {
   return std::string_view{text_}.substr(items_[index].value, end - items_[index].value);
 }
 
+std::string json_builder::join_as_objects(std::size_t first, std::size_t end) const {
+  std::vector<std::string> values;
+  std::set<std::string_view> names; // of the last value, if that is an object
+  for (auto index = first; index < end; ++index) {
+    const auto name = name_at(index);
+    if (name.empty() || names.contains(name))
+      names.clear();
+    if (name.empty()) {
+      values.emplace_back(value_at(index));
+      continue;
+    }
+    if (names.empty())
+      values.emplace_back("{");
+    else
+      values.back().back() = ',';
+    values.back().append(name).append(":").append(value_at(index)) += '}';
+    names.insert(name);
+  }
+  return values.size() == 1 ? values.front() : '[' + boost::algorithm::join(values, ",") + ']';
+}
+
 std::string json_builder::join(std::size_t first, std::size_t end) const {
+  if (infers_objects_ && first < end)
+    return join_as_objects(first, end);
   if (end - first <= 1)
     return std::string{first == end ? "null" : value_at(first)};
   std::string json;
@@ -131,14 +156,18 @@ bool json_builder::begin() {
   return !has_failed();
 }
 
-bool json_builder::end_with(const std::string& value, const std::string& name) {
+bool json_builder::drop_scope() {
   if (scopes_.size() == 1)
     return refuse(unbalanced_scopes_text);
   if (scopes_.back() < items_.size())
     text_.resize(items_[scopes_.back()].name);
   items_.resize(scopes_.back());
   scopes_.pop_back();
-  return add_json(value, name);
+  return !has_failed();
+}
+
+bool json_builder::end_with(const std::string& value, const std::string& name) {
+  return drop_scope() && add_json(value, name);
 }
 
 bool json_builder::end_value() {
@@ -152,6 +181,10 @@ bool json_builder::end_member() {
   const auto name = value_at(first);
   return end_with(join(first + 1, items_.size()),
                   name.starts_with('"') ? std::string{name} : json_string(name));
+}
+
+bool json_builder::end_member_unless_empty() {
+  return items_.size() - scopes_.back() > 1 ? end_member() : drop_scope();
 }
 
 bool json_builder::end_object() {

@@ -20,8 +20,12 @@ namespace caf_gossip::detail {
 [[nodiscard]] expected<std::string> write_json(const value_writer& write,
                                                bool marks_flat_lists = false);
 
-/// The same for one value of a message. A number, a `bool` or a string is a JSON scalar with both
-/// versions of CAF, and an atom of CAF 0.17 is its name.
+/// For people. With CAF 0.17, it also has the names that `compat::fields` was given. Stored JSON
+/// must not use it, because queries rely on the positions.
+[[nodiscard]] expected<std::string> write_named_json(const value_writer& write);
+
+/// Like `write_json`, for one value of a message. A number, a `bool` or a string is a JSON scalar
+/// with both versions of CAF, and an atom of CAF 0.17 is its name.
 [[nodiscard]] expected<std::string> write_json_at(const caf::message& values, std::size_t index);
 
 } // namespace caf_gossip::detail

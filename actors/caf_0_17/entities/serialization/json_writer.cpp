@@ -16,6 +16,7 @@
 #include "actors/entities/serialization/state_codec.hpp"
 #include "actors/entities/serialization/unordered_hash.hpp"
 #include "caf_gossip/detail/for_each_value.hpp"
+#include "caf_gossip/detail/inspect_observer.hpp"
 #include "caf_gossip/detail/std_optional.hpp"
 #include "seam/errors.hpp"
 #include "seam/messages.hpp"
@@ -68,18 +69,34 @@ public:
   bit_vector_finder finder;
 };
 
+struct json_style {
+  bool marks_flat_lists = false;
+  /// While `compat::fields` reports names, it ignores the errors of its fields.
+  bool has_names = false;
+};
+
 /// Fails for a value with a bit vector that it was not given.
-class positional_writer final : public for_each_value<json_sink, positional_writer> {
+class value_json_writer final : public for_each_value<json_sink, value_json_writer>,
+                                inspect_observer {
 public:
-  explicit positional_writer(bool marks_flat_lists,
-                             bit_vector_finder::list_numbers bit_vectors = {})
-      : marks_flat_lists_(marks_flat_lists), bit_vectors_(std::move(bit_vectors)) {}
+  explicit value_json_writer(json_style style, bit_vector_finder::list_numbers bit_vectors = {})
+      : marks_flat_lists_(style.marks_flat_lists),
+        bit_vectors_(std::move(bit_vectors)),
+        json_(style.has_names),
+        outer_observer_(current_observer) {
+    if (style.has_names)
+      current_observer = this;
+  }
+  ~value_json_writer() override { current_observer = outer_observer_; }
 
   expected<std::string> run(const value_writer& write) {
     json_.begin();
     if (const auto failure = write(*this); failure && !json_.has_failed())
       return fail(errc::invalid_argument, "its `inspect` has failed: " + compat::render(failure));
-    json_.end_array();
+    if (json_.begins_with_member())
+      json_.end_value();
+    else
+      json_.end_array();
     return json_.finish();
   }
 
@@ -127,6 +144,14 @@ public:
   }
 
 private:
+  void begin_field(std::string_view name) override {
+    (void)end_call(json_.begin() && json_.add(name));
+  }
+  /// An `inspect` may serialize a struct to bytes of its own, whose values do not come here.
+  void end_field() override { (void)end_call(json_.end_member_unless_empty()); }
+  void mark(const std::type_info&, std::size_t) override {}
+  void list_class(class_listing) override {}
+
   caf::error end_call(bool is_done) {
     is_at_list_start_ = false;
     return is_done ? caf::error{} : caf::error{caf::sec::end_of_stream};
@@ -135,6 +160,7 @@ private:
   const bool marks_flat_lists_;
   const bit_vector_finder::list_numbers bit_vectors_;
   json_builder json_;
+  inspect_observer* const outer_observer_;
   /// Of the open lists.
   std::vector<std::size_t> sizes_;
   std::size_t lists_ = 0;
@@ -142,6 +168,24 @@ private:
   std::size_t bits_ = 0;
   bool is_at_list_start_ = false;
 };
+
+expected<std::string> write_in_style(const value_writer& write, json_style style) {
+  auto json = value_json_writer{style}.run(write);
+  if (json)
+    return json;
+  // The recorder has no limits of its own for the size and the depth.
+  if (const auto saved = save_state(write); !saved || saved->bytes.size() > json_builder::bytes_max)
+    return json;
+  structure_recorder recorder;
+  if (write(recorder))
+    return json;
+  if (auto bit_vectors = recorder.finder.find())
+    return bit_vectors->empty() ? json
+                                : value_json_writer{style, std::move(*bit_vectors)}.run(write);
+  return fail(errc::invalid_argument,
+              "CAF 0.17 does not mark the end of a std::vector<bool>, which makes this state "
+              "ambiguous; use std::vector<std::uint8_t>");
+}
 
 template <class... Types>
 bool is_any_of(const caf::message& values, std::size_t index) {
@@ -159,22 +203,14 @@ bool json_has_names() {
 }
 
 expected<std::string> write_json(const value_writer& write, bool marks_flat_lists) {
-  auto json = positional_writer{marks_flat_lists}.run(write);
-  if (json)
-    return json;
-  // The recorder has no limits of its own for the size and the depth.
-  if (const auto saved = save_state(write); !saved || saved->bytes.size() > json_builder::bytes_max)
-    return json;
-  structure_recorder recorder;
-  if (write(recorder))
-    return json;
-  if (auto bit_vectors = recorder.finder.find())
-    return bit_vectors->empty()
-               ? json
-               : positional_writer{marks_flat_lists, std::move(*bit_vectors)}.run(write);
-  return fail(errc::invalid_argument,
-              "CAF 0.17 does not mark the end of a std::vector<bool>, which makes this state "
-              "ambiguous; use std::vector<std::uint8_t>");
+  return write_in_style(write, {.marks_flat_lists = marks_flat_lists});
+}
+
+/// The first pass finds the errors that the second would ignore. Names can exceed the limits.
+expected<std::string> write_named_json(const value_writer& write) {
+  return write_json(write).map([&](const std::string& positional) {
+    return write_in_style(write, {.has_names = true}).value_or(positional);
+  });
 }
 
 expected<std::string> write_json_at(const caf::message& values, std::size_t index) {

@@ -19,6 +19,10 @@ expected<std::string> write_json(const value_writer& write, bool) {
   return json.finish();
 }
 
+expected<std::string> write_named_json(const value_writer& write) {
+  return write_json(write);
+}
+
 expected<std::string> write_json_at(const caf::message& values, std::size_t index) {
   return write_json([&](caf::serializer& sink) { return compat::save_at(values, index, sink); });
 }

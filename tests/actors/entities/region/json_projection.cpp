@@ -7,6 +7,7 @@
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/json_writer.hpp"
+#include "caf_gossip/portable.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -21,6 +22,15 @@ struct self_made {
 };
 
 CAF_GOSSIP_TEST_FIELDS(self_made, x.total)
+
+struct named_total {
+  int total = 0;
+  std::string note = "new";
+};
+
+auto inspect(auto& f, named_total& x) {
+  return compat::fields(f, x, "total", x.total, "note", x.note);
+}
 
 struct json_bank : bank_nodes {
   json_bank() { options.store_json = true; }
@@ -107,6 +117,19 @@ BOOST_AUTO_TEST_CASE(upgrades_old_rows_without_activating_them) {
   BOOST_TEST(stored("1") == "");
   world.advance(11s);
   BOOST_TEST(stored("1") == json_for(900));
+}
+
+BOOST_AUTO_TEST_CASE(shows_field_names_and_keeps_the_stored_positions) {
+  const auto make = [](caf::stateful_actor<named_total>* self, const std::string&) {
+    return caf::behavior{[self](int amount) { return compat::state_of(self).total += amount; }};
+  };
+  const auto carts = add_node().facade().entities<std::string>("cart", make, options).value();
+  await(nodes[1]->ask<int>(carts, std::string{"anna"}, 5));
+  const std::string named = R"({"total":5,"note":"new"})";
+  BOOST_TEST(shown("anna", "cart") == named);
+  BOOST_TEST(stored("anna") == (detail::json_has_names() ? named : R"([5,"new"])"));
+  restart(1);
+  BOOST_TEST(shown("anna", "cart") == named);
 }
 
 BOOST_AUTO_TEST_CASE(needs_no_default_constructor) {

@@ -15,6 +15,8 @@
 #include "actors/entities/serialization/json_builder.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/detail/std_optional.hpp"
+#include "caf_gossip/portable.hpp"
+#include "caf_gossip/typed_state.hpp"
 #include "test_seam/types.hpp"
 
 namespace caf_gossip::test {
@@ -44,6 +46,53 @@ struct order_line {
 };
 
 CAF_GOSSIP_TEST_FIELDS(order_line, x.note, x.count)
+
+struct point {
+  int x = 0;
+  std::string label;
+};
+
+auto inspect(auto& f, point& value) {
+  return compat::fields(f, value, "x", value.x, "label", value.label);
+}
+
+template <class T>
+struct holder {
+  T held;
+  int last = 9;
+};
+
+template <class T>
+auto inspect(auto& f, holder<T>& value) {
+  return compat::fields(f, value, "held", value.held, "last", value.last);
+}
+
+/// Saves its point as bytes.
+struct packed_point {
+  point unpacked{1, ""};
+};
+
+auto inspect(auto& f, packed_point& value) {
+  auto bytes = to_bytes(value.unpacked).value();
+  return compat::fields(f, value, "bytes", bytes);
+}
+
+template <class T>
+std::string named_json_of(T value) {
+  const auto json =
+      detail::write_named_json([&](caf::serializer& sink) { return detail::apply(sink, value); });
+  return json ? *json : json.error().text;
+}
+
+/// The JSON of `value` as a field.
+template <class T>
+std::string field_json_of(T value) {
+  const auto json = named_json_of(holder<T>{std::move(value)});
+  const std::string before = R"({"held":)";
+  const std::string after = R"(,"last":9})";
+  BOOST_REQUIRE_MESSAGE(json.starts_with(before) && json.ends_with(after), json);
+  return json.substr(before.size(), json.size() - before.size() - after.size());
+}
 
 } // namespace
 
@@ -98,6 +147,31 @@ BOOST_AUTO_TEST_CASE(refuses_ambiguous_bit_vectors) {
   using mixed = std::pair<std::vector<std::uint8_t>, std::vector<bool>>;
   const auto json = json_of(std::vector<mixed>{{{1}, {}}, {{2}, {}}}, 7);
   BOOST_TEST((json == "[[[[1],[]],[[2],[]]],7]" || json.starts_with("CAF 0.17 does not")), json);
+}
+
+BOOST_AUTO_TEST_CASE(names_fields_only_for_people) {
+  BOOST_TEST(named_json_of(point{1, "a"}) == R"({"x":1,"label":"a"})");
+  BOOST_TEST(json_of(point{1, "a"}) == by_version(R"([1,"a"])", R"({"x":1,"label":"a"})"));
+  BOOST_TEST(named_json_of(order_line{"a", 1}) == json_of(order_line{"a", 1}));
+  BOOST_TEST(named_json_of(packed_point{}) == R"({"bytes":[0,0,0,1,0]})");
+}
+
+BOOST_AUTO_TEST_CASE(names_the_fields_of_nested_structs) {
+  const point first{1, "a"};
+  const std::string one = R"({"x":1,"label":"a"})";
+  BOOST_TEST(field_json_of(first) == one);
+  BOOST_TEST(field_json_of(std::vector{first}) == '[' + one + ']');
+  BOOST_TEST(field_json_of(std::vector{first, first}) == '[' + one + ',' + one + ']');
+  BOOST_TEST(field_json_of(std::pair{first, first}) == '[' + one + ',' + one + ']');
+  BOOST_TEST(field_json_of(std::vector<point>{}) == "[]");
+  BOOST_TEST(field_json_of(std::optional{first}) == one);
+  BOOST_TEST(field_json_of(std::optional<point>{}) == "null");
+  BOOST_TEST(field_json_of(std::map<int, point>{{7, first}})
+             == (detail::json_has_names() ? R"({"7":)" + one + '}' : "[[7," + one + "]]"));
+  BOOST_TEST(field_json_of(std::vector<bool>{true, false}) == by_version("[1,0]", "[true,false]"));
+  BOOST_TEST(field_json_of(std::vector<bool>{}) == "[]");
+  BOOST_TEST(named_json_of(point{1, std::string(json_builder::bytes_max, 'x')})
+                 .starts_with("its JSON has more than"));
 }
 
 BOOST_AUTO_TEST_CASE(limits_size_and_depth) {
