@@ -160,6 +160,11 @@ std::size_t guard_run(const record_header& header, std::string_view state) {
 
 } // namespace
 
+std::size_t detail::state_size_of(std::string_view bytes) {
+  const auto body = header_body(bytes);
+  return bytes.size() - (body ? header_size(bytes, *body) : 0);
+}
+
 bool detail::is_record_of(std::string_view bytes, const record_header& header,
                           std::string_view state) {
   if (!bytes.ends_with(state))

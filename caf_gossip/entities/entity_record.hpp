@@ -76,6 +76,9 @@ struct entity_record : record_header {
 
 namespace detail {
 
+/// The size of the state that `decode_record` would return. It decodes no field of the header.
+[[nodiscard]] std::size_t state_size_of(std::string_view bytes);
+
 /// Would `encode_record` return `bytes`? It copies no state.
 [[nodiscard]] bool is_record_of(std::string_view bytes, const record_header& header,
                                 std::string_view state);

@@ -73,6 +73,13 @@ BOOST_AUTO_TEST_CASE(can_lose_its_header_only_if_that_is_plain) {
   BOOST_TEST(encode_record({{0, 7}}, "").empty());
 }
 
+BOOST_AUTO_TEST_CASE(the_size_of_its_state_excludes_the_header) {
+  for (const auto& header :
+       {record_header{}, record_header{{0, 7}}, record_header{{1, 7}, true, {{"r", noon}}}})
+    for (const std::size_t size : {0U, 47U, 1000U})
+      BOOST_TEST(detail::state_size_of(encode_record(header, std::string(size, 'x'))) == size);
+}
+
 BOOST_AUTO_TEST_CASE(tells_when_it_needs_a_wakeup) {
   record_header header{{}, false, {{"late", noon + 5}, {"early", noon}}};
   BOOST_TEST(wake_times_of(encode_record(header, "ab")).stored() == noon);

@@ -466,7 +466,8 @@ BOOST_AUTO_TEST_CASE(are_ranked_paused_and_resumed_from_another_node) {
   }));
   BOOST_TEST((top["types"].size() == 1U && top["types"][0]["busiest"].size() == 1U));
   BOOST_TEST(top["types"][0]["busiest"][0]["id"] == "bert");
-  BOOST_TEST(top["types"][0]["largest"][0]["bytes"] > 0);
+  BOOST_TEST(top["types"][0]["largest"][0]["bytes"]
+             == json::parse(console.run("entities show user bert --json"))["bytes"]);
   BOOST_TEST(mentions(console.run("top"), "busiest  host  messages/s\n7        host  "));
   BOOST_TEST(mentions(console.run("top nothing", 1), "no member hosts the type 'nothing'"));
   BOOST_TEST(mentions(console.run("top --limit 101", 1), "limit must be 1 to 100"));

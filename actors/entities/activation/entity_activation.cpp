@@ -263,7 +263,7 @@ caf::invoke_message_result entity_activation::take_measured_turn(entity_body& bo
     mailbox_.note_consumed(*envelope);
   else if (envelope != nullptr)
     mailbox_.note_skipped(*envelope);
-  sample.state_bytes = turn().committed().size();
+  sample.state_bytes = detail::state_size_of(turn().committed());
   sample.unread = mailbox_.load().messages;
   monitor.end_turn(probe_, sample, region_->now());
   return result;

@@ -46,25 +46,46 @@ json latency_json(const host_type_reports& hosts, std::vector<std::uint64_t> typ
           {"p99", estimate_quantile(bounds, counts, 0.99)}};
 }
 
+/// An entity's turns run on several hosts if it migrates, or takes part in a transaction.
+enum class across_hosts : std::uint8_t { sum, maximum };
+
+/// Leaves one row for each entity, that of the host with the highest value.
+std::vector<json> merge_hosts(std::vector<json> rows, const char* name, across_hosts merge) {
+  const auto is_higher = [name](const json& lhs, const json& rhs) { return lhs[name] > rhs[name]; };
+  std::stable_sort(rows.begin(), rows.end(), is_higher);
+  std::vector<json> entities;
+  std::map<std::string, std::size_t> positions;
+  for (auto& row : rows) {
+    const auto id = row["id"].get<std::string>(); // A host reports a long id as empty.
+    const auto [known, is_new] = positions.emplace(id, entities.size());
+    if (is_new || id.empty())
+      entities.push_back(std::move(row));
+    else if (auto& value = entities[known->second][name]; merge == across_hosts::sum)
+      value = value.get<double>() + row[name].get<double>();
+  }
+  std::stable_sort(entities.begin(), entities.end(), is_higher);
+  return entities;
+}
+
 /// `value_of(report, entity)` ranks the entity, and becomes its field `name`.
 template <class Value>
 json ranking_json(const host_type_reports& hosts, std::vector<reported_entity> type_report::*field,
-                  std::size_t limit, const char* name, const Value& value_of) {
-  std::vector<json> entities;
+                  std::size_t limit, const char* name, const Value& value_of, across_hosts merge) {
+  std::vector<json> rows;
   for (const auto& [host, report] : hosts)
     for (const auto& entity : report->*field) {
-      auto& entry = entities.emplace_back(reported_json(host, entity));
-      entry[name] = value_of(*report, entity);
+      auto& row = rows.emplace_back(reported_json(host, entity));
+      row[name] = value_of(*report, entity);
       if (!entity.detail.empty())
-        entry["message"] = entity.detail;
+        row["message"] = entity.detail;
     }
-  std::stable_sort(entities.begin(), entities.end(),
-                   [name](const json& lhs, const json& rhs) { return lhs[name] > rhs[name]; });
+  auto entities = merge_hosts(std::move(rows), name, merge);
   entities.resize(std::min(entities.size(), limit));
   return entities;
 }
 
 json type_top_json(const std::string& type, const host_type_reports& hosts, std::size_t limit) {
+  using enum across_hosts;
   double requests = 0;
   std::map<std::string, double> failures;
   std::uint64_t stuck = 0;
@@ -84,18 +105,19 @@ json type_top_json(const std::string& type, const host_type_reports& hosts, std:
     return static_cast<double>(entity.value) / 1e9;
   };
   const auto bytes = [](const type_report&, const reported_entity& entity) { return entity.value; };
-  return {{"type", type},
-          {"requests_per_second", requests},
-          {"failures_per_second", failures},
-          {"retries_per_second", retries ? retries.mapped() : 0.0},
-          {"mailbox_seconds", latency_json(hosts, &type_report::mailbox_buckets)},
-          {"handler_seconds", latency_json(hosts, &type_report::handler_buckets)},
-          {"commit_seconds", latency_json(hosts, &type_report::commit_buckets)},
-          {"stuck", stuck},
-          {"parked", parked},
-          {"busiest", ranking_json(hosts, &type_report::busiest, limit, "per_second", rate)},
-          {"slowest", ranking_json(hosts, &type_report::slowest, limit, "seconds", seconds)},
-          {"largest", ranking_json(hosts, &type_report::largest, limit, "bytes", bytes)}};
+  return {
+      {"type", type},
+      {"requests_per_second", requests},
+      {"failures_per_second", failures},
+      {"retries_per_second", retries ? retries.mapped() : 0.0},
+      {"mailbox_seconds", latency_json(hosts, &type_report::mailbox_buckets)},
+      {"handler_seconds", latency_json(hosts, &type_report::handler_buckets)},
+      {"commit_seconds", latency_json(hosts, &type_report::commit_buckets)},
+      {"stuck", stuck},
+      {"parked", parked},
+      {"busiest", ranking_json(hosts, &type_report::busiest, limit, "per_second", rate, sum)},
+      {"slowest", ranking_json(hosts, &type_report::slowest, limit, "seconds", seconds, maximum)},
+      {"largest", ranking_json(hosts, &type_report::largest, limit, "bytes", bytes, maximum)}};
 }
 
 } // namespace

@@ -75,7 +75,7 @@ function load_panels(signal, type, top) {
   const load_panel = (id, title, style, draw) =>
     panel(signal, { id, title, style, sources: [top] }, ({ types: [load] }) => (load ? draw(load) : hint("No host has reported.")));
   const ranking = (name, title, style, columns) => load_panel(name, title, style, (load) => table(load[name], ({ host, id }) => [host, id],
-    [["Entity", (entity) => entity_link(type, entity)], ["Host", ({ host }) => name_of(host)], ...columns], "No recent turns."));
+    [["Entity", (entity) => entity_link(type, entity)], ["Ran on", ({ host }) => name_of(host)], ...columns], "No recent turns."));
   return [
     ranking("slowest", "Slowest turns", "", [["Message", ({ message = "" }) => folded(message)], ["Time", ({ seconds }) => timed(seconds), "number"]]),
     load_panel("latency", "Latency and failures", "", (load) => [
@@ -87,7 +87,7 @@ function load_panels(signal, type, top) {
       refusal_rate(load) > 0 && hint(`The handlers refuse ${rounded(refusal_rate(load))} requests a second, with errors of their own.`),
       load.retries_per_second > 0 && hint(`The library retries ${rounded(load.retries_per_second)} attempts a second.`)]),
     ranking("busiest", "Busiest entities", "", [["Turns/s", ({ per_second }) => rounded(per_second), "number"]]),
-    ranking("largest", "Largest states", "", [["Bytes", ({ bytes }) => rounded(bytes), "number"]])];
+    ranking("largest", "Largest states", "", [["Peak bytes", ({ bytes }) => rounded(bytes), "number"]])];
 }
 
 function lookup_form(type) {

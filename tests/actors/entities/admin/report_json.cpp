@@ -32,7 +32,7 @@ host_report report_with(const std::string& id, std::uint64_t span_ms, double sec
   report.stuck_count = 1;
   report.parked_count = 2;
   report.busiest = {{id, "", 60, ""}, {id + "2", "", 1, ""}};
-  report.slowest = {{"hex:01", id, static_cast<std::uint64_t>(seconds * 1e9), "(int)"}};
+  report.slowest = {{"hex:" + id, id, static_cast<std::uint64_t>(seconds * 1e9), "(int)"}};
   report.parked = {{id, "", 0, "crashed"}};
   return {{report}};
 }
@@ -55,10 +55,31 @@ BOOST_AUTO_TEST_CASE(merges_rates_latencies_and_rankings_of_all_hosts) {
       "stuck": 2, "parked": 4,
       "busiest": [{"id": "bert", "host": "b", "per_second": 30},
                   {"id": "anna", "host": "a", "per_second": 6}],
-      "slowest": [{"id": "hex:01", "label": "bert", "host": "b", "seconds": 60, "message": "(int)"},
-                  {"id": "hex:01", "label": "anna", "host": "a", "seconds": 0.75, "message": "(int)"}],
+      "slowest": [{"id": "hex:bert", "label": "bert", "host": "b", "seconds": 60, "message": "(int)"},
+                  {"id": "hex:anna", "label": "anna", "host": "a", "seconds": 0.75, "message": "(int)"}],
       "largest": []}],
     "missing": [{"host": "c", "reason": "no response"}]})json"));
+}
+
+BOOST_AUTO_TEST_CASE(ranks_an_entity_once_although_several_hosts_have_run_it) {
+  auto reports = two_of_three_hosts();
+  auto& first = reports.responses.at("a").types.front();
+  auto& second = reports.responses.at("b").types.front();
+  first.busiest = {{"other", "", 50, ""}, {"order", "", 40, ""}};
+  second.busiest = {{"order", "", 4, ""}};
+  first.slowest = {{"order", "", 1'000'000'000, "(add)"}};
+  second.slowest = {{"order", "", 2'000'000'000, "(checkout)"}};
+  first.largest = {{"order", "", 47, ""}, {"", "(a long id)", 9, ""}};
+  second.largest = {{"order", "", 30, ""}, {"", "(a long id)", 8, ""}};
+  const auto top = top_json(reports, 3)["types"][0];
+  BOOST_TEST(top["busiest"] == json::parse(R"([{"id": "order", "host": "a", "per_second": 6},
+                                               {"id": "other", "host": "a", "per_second": 5}])"));
+  BOOST_TEST(top["slowest"] == json::parse(R"json([
+    {"id": "order", "host": "b", "seconds": 2, "message": "(checkout)"}])json"));
+  BOOST_TEST(top["largest"] == json::parse(R"json([
+    {"id": "order", "host": "a", "bytes": 47},
+    {"id": "", "label": "(a long id)", "host": "a", "bytes": 9},
+    {"id": "", "label": "(a long id)", "host": "b", "bytes": 8}])json"));
 }
 
 BOOST_AUTO_TEST_CASE(lists_parked_entities_and_counts_those_that_were_left_out) {
