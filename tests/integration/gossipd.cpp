@@ -159,6 +159,33 @@ BOOST_AUTO_TEST_CASE(gives_each_event_to_its_hook) {
       eventually([&] { return read_file(file).find("\"event\":\"alive\"") != std::string::npos; }));
 }
 
+BOOST_AUTO_TEST_CASE(gives_roles_and_labels_to_its_hook_and_its_log) {
+  const auto file = folder.file("hook");
+  node_process service{CAF_GOSSIP_SERVICE_PROGRAM,
+                       as_json() + words{"--gossipd.hook=cat >>" + file}};
+  const auto started = service.wait_for(is("started"), process_patience);
+  BOOST_REQUIRE(started.has_value());
+  const std::string note = "$(echo run); `echo run`, role=primary";
+  node_process cache{CAF_GOSSIP_SERVICE_PROGRAM,
+                     on_any_port
+                         + words{"--gossip.node-id=b", "--gossip.zone=west",
+                                 R"(--gossip.roles=["cache"])",
+                                 "--gossip.labels=[\"note=" + note + "\"]",
+                                 "--gossip.seeds=" + started->at("address").get<std::string>()}};
+  const auto check = [&](const std::string& event) {
+    const auto logged = service.wait_for(is(event, "b"), process_patience);
+    BOOST_REQUIRE(logged.has_value());
+    BOOST_TEST(logged->at("zone") == "west");
+    BOOST_TEST(logged->at("roles").dump() == R"(["cache"])");
+    BOOST_TEST(logged->at("labels").dump() == R"({"note":")" + note + "\"}");
+    BOOST_TEST(
+        eventually([&] { return read_file(file).find(logged->dump()) != std::string::npos; }));
+  };
+  check("alive");
+  cache.signal(SIGTERM);
+  check("left");
+}
+
 BOOST_AUTO_TEST_CASE(lets_its_hook_finish_before_it_ends) {
   const auto file = folder.file("hook");
   node_process service{

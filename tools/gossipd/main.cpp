@@ -119,8 +119,9 @@ caf::behavior watcher(caf::event_based_actor* self, pid_t own_process) {
           [own_process](const caf_gossip::shutdown&) { ::kill(own_process, SIGTERM); }};
 }
 
-caf::behavior hook_caller(caf::event_based_actor*, hooks* whom) {
-  return lines::each_event([whom](const cluster_event&, const nlohmann::json& what) {
+caf::behavior hook_caller(caf::event_based_actor* self, hooks* whom) {
+  const auto& view = cluster_module::of(self->home_system())->view();
+  return lines::each_event(view, [whom](const cluster_event&, const nlohmann::json& what) {
     whom->add(lines::to_text(what));
   });
 }

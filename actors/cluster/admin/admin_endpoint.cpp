@@ -580,12 +580,13 @@ http_response answer_by_route(admin_context& at, const net::http_request& what) 
 
 /// Progress of the gossip would push out what has happened to members, so it is not kept.
 caf::behavior event_keeper(caf::event_based_actor*, const std::shared_ptr<event_log>& log,
-                           const std::shared_ptr<event_durations>& durations) {
+                           const std::shared_ptr<event_durations>& durations,
+                           const std::shared_ptr<const shared_view>& view) {
   const caf::message_handler progress{
       [durations](const confirmed& what) { durations->converged(what.stamp.observed_at); },
       [log](const gossip_update& update) { apply_down_notice(*log, update); }};
-  return caf::message_handler{progress}.or_else(
-      lines::each_event([log, durations](const cluster_event& what, const nlohmann::json& line) {
+  return caf::message_handler{progress}.or_else(lines::each_event(
+      view, [log, durations](const cluster_event& what, const nlohmann::json& line) {
         event_log::event kept{line["event"], line.value("member", ""), lines::to_text(line)};
         // Typed, if it is of a type from which conclusions are drawn.
         std::visit(
@@ -679,7 +680,7 @@ open_admin_endpoint(caf::actor_system& sys, const config& cfg, const admin_sourc
     return fail(bound.error().code, "gossip.admin-address: " + bound.error().text);
   if (service_thread)
     at->canary->start(service_thread);
-  auto keeper = sys.spawn<caf::hidden>(event_keeper, at->events, at->durations);
+  auto keeper = sys.spawn<caf::hidden>(event_keeper, at->events, at->durations, at->view);
   return at->node.subscribe_prefix(keeper, std::string{down_notice_prefix}).map([&] {
     return admin_endpoint{std::move(server), std::move(*bound), std::move(keeper), at->routes};
   });

@@ -355,8 +355,8 @@ void cluster_module::open_log(const config& cfg) {
     return report(opened.error());
   }
   // Not on the service thread: a write to a file blocks while its disk hangs.
-  add_listener(
-      spawn_blocking(system_, event_writer, std::make_shared<line_output>(std::move(*opened))));
+  add_listener(spawn_blocking(system_, event_writer,
+                              std::make_shared<line_output>(std::move(*opened)), view_));
 }
 
 void cluster_module::add_listener(const caf::actor& who) {

@@ -10,6 +10,7 @@
 #include "actors/cluster/admin/lines/readable_value.hpp"
 #include "actors/cluster/events/event_stream_actor.hpp"
 #include "actors/cluster/events/operator_action.hpp"
+#include "actors/cluster/membership/shared_view.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/text/type_label.hpp"
@@ -366,14 +367,28 @@ struct sentence_writer {
   }
 };
 
+/// The view changes before an event is published, and remembers departed members.
+void add_member_attributes(json& line, const shared_view& view, const cluster_event& event) {
+  const auto* change = std::get_if<member_status_changed>(&event);
+  if (change == nullptr)
+    return;
+  if (const auto member = view.member(change->member.id, change->member.incarnation)) {
+    line["zone"] = zone_of(member->rec);
+    line["roles"] = roles_of(member->rec);
+    line["labels"] = labels_of(member->rec);
+  }
+}
+
 template <class... Events>
-caf::message_handler handlers(const event_receiver& take, const std::variant<Events...>*) {
+caf::message_handler handlers(const std::shared_ptr<const shared_view>& view,
+                              const event_receiver& take, const std::variant<Events...>*) {
   const auto shared = std::make_shared<const event_receiver>(take);
-  return {[shared](const Events& what) {
+  return {[view, shared](const Events& what) {
     const cluster_event event{what};
     if (!is_kept(event))
       return;
     auto line = to_json(what);
+    add_member_attributes(line, *view, event);
     // Others may have chosen a part of it, and it is shown on terminals.
     if (const auto sentence = to_sentence(what); !sentence.empty())
       line["text"] = without_controls(sentence);
@@ -392,8 +407,9 @@ std::string to_sentence(const cluster_event& event) {
   return std::visit(sentence_writer{}, event);
 }
 
-caf::message_handler each_event(const event_receiver& take) {
-  return handlers(take, static_cast<const cluster_event*>(nullptr));
+caf::message_handler each_event(const std::shared_ptr<const shared_view>& view,
+                                const event_receiver& take) {
+  return handlers(view, take, static_cast<const cluster_event*>(nullptr));
 }
 
 } // namespace caf_gossip::lines

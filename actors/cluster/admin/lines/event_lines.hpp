@@ -2,12 +2,17 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 
 #include <caf/message_handler.hpp>
 #include <nlohmann/json_fwd.hpp>
 
 #include "actors/cluster/messages/messages.hpp"
+
+namespace caf_gossip {
+class shared_view;
+} // namespace caf_gossip
 
 namespace caf_gossip::lines {
 
@@ -23,7 +28,9 @@ using event_receiver = std::function<void(const cluster_event&, const nlohmann::
 
 /// Returns handlers for all events. `take` gets them, and what `to_json` makes of them, with "text"
 /// for people where there is one, and the time "at" in milliseconds since 1970. It does not get the
-/// events that only show the progress of the gossip.
-[[nodiscard]] caf::message_handler each_event(const event_receiver& take);
+/// events that only show the progress of the gossip. A change of a member's status also has the
+/// "zone", "roles" and "labels" that `view` has for that incarnation.
+[[nodiscard]] caf::message_handler each_event(const std::shared_ptr<const shared_view>& view,
+                                              const event_receiver& take);
 
 } // namespace caf_gossip::lines

@@ -91,7 +91,8 @@ std::uint32_t line_quota::take_left_out(const std::string& kind) {
   return std::exchange(kinds_[kind].left_out, 0);
 }
 
-caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<line_output>& to) {
+caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<line_output>& to,
+                           const std::shared_ptr<const shared_view>& view) {
   const auto quota = std::make_shared<line_quota>();
   const auto tell_left_out = [=](const std::string& kind) {
     if (const auto count = quota->take_left_out(kind); count > 0) {
@@ -113,7 +114,7 @@ caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<l
     tell_left_out(kind);
     write_entry(*to, what);
   };
-  return caf::message_handler{tell_left_out}.or_else(lines::each_event(take));
+  return caf::message_handler{tell_left_out}.or_else(lines::each_event(view, take));
 }
 
 } // namespace caf_gossip

@@ -14,6 +14,8 @@
 
 namespace caf_gossip {
 
+class shared_view;
+
 /// Lets so many lines of each kind through in each span of time, and counts the others. So a member
 /// that fails again and again does not hide everything else.
 class line_quota {
@@ -40,6 +42,7 @@ void write_log_line(line_output& log, const std::string& kind, const std::string
 
 /// Writes each event as a sentence for people, or as JSON. Those that people need not see are left
 /// out of the sentences.
-caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<line_output>& to);
+caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<line_output>& to,
+                           const std::shared_ptr<const shared_view>& view);
 
 } // namespace caf_gossip

@@ -12,6 +12,7 @@
 #include <caf/actor_system_config.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/cluster/membership/shared_view.hpp"
 #include "actors/cluster/messages/type_ids.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/virtual_system.hpp"
@@ -59,9 +60,10 @@ private:
       std::filesystem::temp_directory_path() / ("caf_gossip_log_" + std::to_string(::getpid()));
   caf::actor_system_config cfg_;
   virtual_system sys_{cfg_};
-  caf::actor writer_ = sys_.spawn<caf::hidden>(
-      caf_gossip::event_writer,
-      std::make_shared<line_output>(line_output::open(path_, true).value()));
+  caf::actor writer_ =
+      sys_.spawn<caf::hidden>(caf_gossip::event_writer,
+                              std::make_shared<line_output>(line_output::open(path_, true).value()),
+                              std::make_shared<shared_view>());
   std::ifstream log_{path_};
 };
 
