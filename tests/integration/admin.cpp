@@ -519,7 +519,7 @@ BOOST_AUTO_TEST_CASE(lets_each_layer_describe_its_values) {
   published_actor actor;
   actor.name = "greeter";
   BOOST_TEST(text_of(actors_key, to_bytes(actor).value()) == "greeter");
-  BOOST_TEST(text_of(actors_key, {0, 1}) == "1"); // This is no published actor.
+  BOOST_TEST(text_of(actors_key, {0, 0, 1}) == "0x000001"); // This is no published actor.
   entity_census stats;
   stats.running = 7;
   BOOST_TEST(text_of(entity_stats_key, to_bytes(stats).value()) == "7 active entities");

@@ -54,7 +54,7 @@ BOOST_AUTO_TEST_CASE(are_shown_by_name_also_where_none_can_be_reached) {
   std::map<std::string, std::string> shown;
   for (const auto& entry : ask(watcher, "/v1/state"))
     shown[entry["key"]] += entry["text"].get<std::string>() + " ";
-  BOOST_TEST(shown["load"] == "7 ");
+  BOOST_TEST(shown["load"] == "0x00000007 (as int32 7) ");
   BOOST_TEST(shown["caf.actors"].find("sorter ") != std::string::npos, shown["caf.actors"]);
 }
 

@@ -294,12 +294,15 @@ BOOST_AUTO_TEST_CASE(lists_all_pages_of_the_state_and_pads_no_row_to_a_large_val
     BOOST_REQUIRE(control(a, "state set large" + std::to_string(i) + " " + large).first == 0);
   BOOST_REQUIRE(control(a, "state set small 7").first == 0);
   const auto listed = control(a, "state list").second;
-  BOOST_TEST((has(listed, "large0 ") && has(listed, "large9 ") && has(listed, large + "  ")));
+  BOOST_TEST((has(listed, "large0 ") && has(listed, "large9 ")
+              && has(listed, "x\" ... (60000 bytes in all)  ")));
+  BOOST_TEST(listed.size() < 2 * large.size());
   BOOST_TEST(has(listed, "small "));
   BOOST_TEST(!has(listed, std::string(83, ' ')));
   const auto entries = nlohmann::json::parse(control(a, "--json state list").second);
   BOOST_TEST(entries.back().at("key") == "small");
-  BOOST_TEST(control(a, "state get large3").second.size() < large.size() + 100);
+  const auto whole = control(a, "state get large3").second;
+  BOOST_TEST((has(whole, large + "  ") && whole.size() < large.size() + 100));
   BOOST_TEST(control(a, "state get missing").first == 1);
   BOOST_TEST(control(a, "actors").first == 0);
 }

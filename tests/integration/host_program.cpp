@@ -90,7 +90,7 @@ BOOST_AUTO_TEST_CASE(does_not_change_the_numbers_of_the_node_with_its_locale) {
   entity_info info;
   info.fingerprint = 0x1234'5678;
   BOOST_TEST(entity_info_json({}, info).dump().find("0000000012345678") != std::string::npos);
-  BOOST_TEST(lines::readable_bytes(to_bytes(0.5).value()) == "0.5");
+  BOOST_TEST(lines::readable_bytes(to_bytes(0.5).value()).ends_with("as double 0.5)"));
 }
 
 BOOST_AUTO_TEST_CASE(exchanges_long_doubles_with_a_program_in_another_locale) {

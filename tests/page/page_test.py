@@ -694,15 +694,15 @@ class PageTest(BrowserTest):
     def test_keeps_what_somebody_has_selected(self):
         node = self.start("a")
         node.ask("/v1/state/long", "PUT", b"word " * 400)
-        node.ask("/v1/state/kept", "PUT", b"selected")
+        node.ask("/v1/state/kept", "PUT", b"selection")
         self.browser.get(node.url + "#shared-state")
         self.wait("the state is shown", "document.querySelectorAll('#state tr').length === 2")
         self.browser.execute_script("getSelection().selectAllChildren(document.querySelector('#state tr td:last-child'))")
-        self.assertEqual("selected", self.browser.execute_script("return getSelection().toString()"))
+        self.assertEqual("selection", self.browser.execute_script("return getSelection().toString()"))
         self.assertLess(self.browser.execute_script("return document.querySelector('#state tr:last-child').offsetHeight"), 150)
         node.ask("/v1/state/another", "PUT", b"1")
         self.wait("the new value is shown", "document.querySelectorAll('#state tr').length === 3")
-        self.assertEqual("selected", self.browser.execute_script("return getSelection().toString()"))
+        self.assertEqual("selection", self.browser.execute_script("return getSelection().toString()"))
 
     def test_loads_the_first_pages_of_a_large_state(self):
         node = self.start("a")

@@ -113,21 +113,23 @@ json describe(const member_view& what) {
   return describe(ref_of(what.rec), what.rec.status, what.since, what.why, what.rec);
 }
 
-std::string readable_value(const admin_context& at, const gossip_update& update) {
+std::string readable_value(const admin_context& at, const gossip_update& update,
+                           std::size_t shown_max) {
   for (const auto& layer : at.extensions)
     if (auto text = layer->describe(update))
       return std::move(*text);
-  return lines::readable_bytes(update.value);
+  return lines::readable_bytes(update.value, shown_max);
 }
 
-json entries(const admin_context& at, const std::vector<gossip_update>& all) {
+json entries(const admin_context& at, const std::vector<gossip_update>& all,
+             std::size_t shown_max) {
   json result = json::array();
   for (const auto& one : all)
     if (!is_reserved_key(one.key)) {
       auto entry = lines::to_json(one);
       entry.erase("event");
       entry.erase("removed");
-      entry["text"] = readable_value(at, one);
+      entry["text"] = readable_value(at, one, shown_max);
       result.push_back(std::move(entry));
     }
   return result;
@@ -249,14 +251,14 @@ http_response ping(admin_context& at, const admin_request& what) {
 
 // -- state ----------------------------------------------------------------------------------------
 
-/// Without a name it lists all keys.
+/// Without a name it lists all keys, and shortens the `text` of large values.
 http_response get_state(admin_context& at, const admin_request& request) {
   const auto& key = request.name;
   const auto listing =
       read_listing(*at.state, {.key = key, .is_prefix = key.empty()}, request.request);
   if (!listing)
     return error_response(listing.error());
-  auto rows = entries(at, listing->entries);
+  auto rows = entries(at, listing->entries, key.empty() ? lines::listed_value_bytes_max : SIZE_MAX);
   if (rows.empty() && !key.empty() && listing->after.value_or("").empty())
     return problem(404, "no member has the key '" + key + "'");
   return listing_response(*listing, std::move(rows));

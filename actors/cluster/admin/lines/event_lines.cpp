@@ -330,7 +330,7 @@ struct sentence_writer {
       key.append("[").append(*what.map_key).append("]");
     if (what.removed)
       return what.member_id + " removed " + key;
-    return what.member_id + " set " + key + " = " + to_text(value_to_json(what.value));
+    return what.member_id + " set " + key + " = " + readable_bytes(what.value);
   }
   std::string operator()(const member_blocked& what) const {
     return what.id + " is blocked: " + std::string{to_string(what.reason)};

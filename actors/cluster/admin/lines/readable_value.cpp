@@ -1,15 +1,19 @@
 #include "actors/cluster/admin/lines/readable_value.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
+#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <optional>
+#include <string_view>
+#include <vector>
 
 #include <boost/algorithm/hex.hpp>
+#include <boost/algorithm/string/join.hpp>
 #include <nlohmann/json.hpp>
 
-#include "caf_gossip/base/text/decimal_text.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
 
@@ -21,60 +25,118 @@ namespace {
 
 constexpr std::uint8_t first_printable = 0x20;
 
-void append_hex(std::string& text, const std::uint8_t* first, const std::uint8_t* last) {
-  const auto start = text.size();
-  text.resize(start + 2 * static_cast<std::size_t>(last - first));
-  boost::algorithm::hex_lower(first, last, &text[start]);
+std::string_view chars_of(const byte_buffer& value) {
+  return {reinterpret_cast<const char*>(value.data()), value.size()};
 }
 
-std::string hex(const byte_buffer& value) {
-  std::string result = "0x";
-  append_hex(result, value.data(), value.data() + value.size());
-  return result;
+std::string hex_digits(std::string_view bytes) {
+  return "0x" + boost::algorithm::hex_lower(std::string{bytes});
 }
 
-/// CAF writes numbers with the greatest byte first.
-std::optional<std::string> as_number(const byte_buffer& value) {
-  constexpr auto exact_integers_max = std::int64_t{1} << 53U;
+/// UTF-8 whose only ASCII control characters are tabs and line breaks.
+bool is_multiline_text(std::string_view bytes) {
+  const auto is_binary = [](char c) {
+    return is_control(c) && c != '\t' && c != '\n' && c != '\r';
+  };
+  return std::ranges::none_of(bytes, is_binary) && is_utf8(bytes);
+}
+
+/// Returns the text of a serialized `std::string`, which follows its length as a varint.
+std::optional<std::string_view> text_after_length(std::string_view bytes) {
+  constexpr std::size_t length_bytes_max = 4;
+  std::size_t length = 0;
+  for (std::size_t index = 0; index < std::min(bytes.size(), length_bytes_max); ++index) {
+    const auto byte = static_cast<std::uint8_t>(bytes[index]);
+    length |= std::size_t{byte & 0x7fU} << (7 * index);
+    if (byte >= 0x80)
+      continue;
+    const auto text = bytes.substr(index + 1);
+    const bool is_shortest = index == 0 || byte != 0;
+    if (is_shortest && text.size() == length && is_multiline_text(text))
+      return text;
+    break;
+  }
+  return std::nullopt;
+}
+
+/// The texts that `set` and `set_state` would have stored as these bytes.
+std::vector<std::string_view> text_readings(std::string_view bytes) {
+  std::vector<std::string_view> texts;
+  if (const auto text = text_after_length(bytes))
+    texts.push_back(*text);
+  if ((bytes.empty() || !is_control(bytes.front())) && is_multiline_text(bytes))
+    texts.push_back(bytes);
+  return texts;
+}
+
+/// Omits zero, which the integer shows, and what small integers are as floating-point numbers.
+template <class Float>
+void add_float_reading(std::vector<std::string>& readings, const char* type, Float number) {
+  std::array<char, 32> digits{};
+  auto* const end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
+  if (std::isnormal(number))
+    readings.push_back(std::string{"as "} + type + ' ' + std::string{digits.data(), end});
+}
+
+/// The numbers that `set` would have stored as these bytes. CAF writes them big-endian.
+std::vector<std::string> number_readings(std::string_view bytes) {
+  if (!std::has_single_bit(bytes.size()) || bytes.size() > sizeof(std::uint64_t))
+    return {};
   std::uint64_t bits = 0;
-  for (const auto byte : value)
-    bits = bits << 8U | byte;
-  switch (value.size()) {
-    case 1:
-      return std::to_string(static_cast<std::int8_t>(bits));
-    case 2:
-      return std::to_string(static_cast<std::int16_t>(bits));
-    case 4:
-      return std::to_string(static_cast<std::int32_t>(bits));
-    case 8: {
-      const auto number = static_cast<std::int64_t>(bits);
-      const auto real = std::bit_cast<double>(bits);
-      const bool is_real = (number > exact_integers_max || number < -exact_integers_max)
-                           && std::isfinite(real) && std::abs(real) > 1e-9 && std::abs(real) < 1e18;
-      return is_real ? decimal_text(real) : std::to_string(number);
-    }
-    default:
-      return std::nullopt;
-  }
+  for (const char byte : bytes)
+    bits = bits << 8U | static_cast<std::uint8_t>(byte);
+  const auto width = 8 * bytes.size();
+  const auto integer = "int" + std::to_string(width) + ' ';
+  const auto number = static_cast<std::int64_t>(bits << (64 - width)) >> (64 - width);
+  std::vector<std::string> readings{"as " + integer + std::to_string(number)};
+  if (number < 0)
+    readings.push_back("as u" + integer + std::to_string(bits));
+  if (bytes.size() == 1 && bits <= 1)
+    readings.emplace_back(bits == 1 ? "as bool true" : "as bool false");
+  else if (bytes.size() == sizeof(float))
+    add_float_reading(readings, "float", std::bit_cast<float>(static_cast<std::uint32_t>(bits)));
+  else if (bytes.size() == sizeof(double))
+    add_float_reading(readings, "double", std::bit_cast<double>(bits));
+  return readings;
 }
 
-/// Shows texts within the bytes, such as the strings of a struct.
-std::string with_texts(const byte_buffer& value) {
-  constexpr std::ptrdiff_t text_bytes_min = 3;
-  const auto is_printable = [](auto c) { return c >= first_printable && c < 0x7f; };
-  std::string result;
-  const auto* const end = value.data() + value.size();
-  for (const auto* at = value.data(); at != end;) {
-    const auto* const text =
-        std::search_n(at, end, text_bytes_min, true,
-                      [&](auto byte, bool wanted) { return is_printable(byte) == wanted; });
-    if (text != at)
-      append_hex(result.append(result.empty() ? "0x" : " 0x"), at, text);
-    at = std::find_if_not(text, end, is_printable);
-    if (text != at)
-      result.append(result.empty() ? "\"" : " \"").append(text, at).append("\"");
+/// Takes the characters before the first control character or invalid byte.
+std::string_view take_printable(std::string_view& bytes) {
+  const auto start = bytes;
+  for (auto rest = bytes; !is_control_character(take_character(rest).value_or(0));)
+    bytes = rest;
+  return start.substr(0, start.size() - bytes.size());
+}
+
+/// Shows each byte, and the printable runs in quotes, so that a search finds a struct's strings.
+std::string bytes_with_texts(std::string_view bytes) {
+  constexpr std::size_t text_bytes_min = 3;
+  std::vector<std::string> parts;
+  std::string binary;
+  const auto end_binary = [&] {
+    if (!binary.empty())
+      parts.push_back(hex_digits(binary));
+    binary.clear();
+  };
+  while (!bytes.empty()) {
+    if (const auto text = take_printable(bytes); text.size() >= text_bytes_min) {
+      end_binary();
+      parts.push_back(to_text(text));
+    } else if (!text.empty()) {
+      binary += text;
+    } else {
+      binary += bytes.front();
+      bytes.remove_prefix(1);
+    }
   }
-  return result;
+  end_binary();
+  return boost::algorithm::join(parts, " ");
+}
+
+/// Would a reader miss a part of this text, or take it for another notation?
+bool needs_quotes(std::string_view text) {
+  return text.empty() || text.starts_with("0x") || text.starts_with('"') || text.starts_with(' ')
+         || text.ends_with(' ') || without_controls(text) != text;
 }
 
 } // namespace
@@ -85,7 +147,7 @@ std::string to_text(const json& what) {
 
 bool is_text(const byte_buffer& value) {
   return std::all_of(value.begin(), value.end(), [](auto byte) { return byte >= first_printable; })
-         && is_utf8({reinterpret_cast<const char*>(value.data()), value.size()});
+         && is_utf8(chars_of(value));
 }
 
 json value_to_json(const byte_buffer& value, int depth) {
@@ -95,20 +157,35 @@ json value_to_json(const byte_buffer& value, int depth) {
       result[key] = value_to_json(entry, depth - 1);
     return result;
   }
-  return is_text(value) ? json(std::string{value.begin(), value.end()}) : json(hex(value));
+  return is_text(value) ? json(std::string{value.begin(), value.end()})
+                        : json(hex_digits(chars_of(value)));
 }
 
-std::string readable_bytes(const byte_buffer& value) {
-  if (decode_map(value))
-    return to_text(value_to_json(value));
-  if (is_text(value))
-    return {value.begin(), value.end()};
-  // CAF writes a text behind its length.
-  if (value.size() > 1 && value.front() == value.size() - 1
-      && is_text({value.begin() + 1, value.end()}))
-    return {value.begin() + 1, value.end()};
-  const auto number = as_number(value);
-  return number ? *number : with_texts(value);
+std::string readable_bytes(const byte_buffer& value, std::size_t shown_max) {
+  const auto bytes = chars_of(value);
+  const auto shorten = [&](std::string_view whole, const auto& print) {
+    return whole.size() <= shown_max ? print(whole)
+                                     : print(beginning_of(whole, shown_max)) + " ... ("
+                                           + std::to_string(whole.size()) + " bytes in all)";
+  };
+  const auto quote = [](std::string_view text) { return to_text(text); };
+  const auto texts = text_readings(bytes);
+  const auto numbers = number_readings(bytes);
+  if (texts.empty() && numbers.empty())
+    return shorten(bytes, bytes_with_texts);
+  if (texts.size() == 1 && numbers.empty()) {
+    const auto text = texts.front();
+    return text.size() > shown_max || needs_quotes(text) ? shorten(text, quote) : std::string{text};
+  }
+  std::vector<std::string> readings;
+  readings.reserve(texts.size() + numbers.size());
+  for (const auto text : texts)
+    readings.push_back((text.size() < bytes.size() ? "as string " : "as text ")
+                       + shorten(text, quote));
+  readings.insert(readings.end(), numbers.begin(), numbers.end());
+  constexpr auto hex_bytes_max = sizeof(std::uint64_t);
+  return hex_digits(bytes.substr(0, hex_bytes_max)) + (bytes.size() > hex_bytes_max ? "..." : "")
+         + " (" + boost::algorithm::join(readings, ", ") + ")";
 }
 
 } // namespace caf_gossip::lines

@@ -1,6 +1,7 @@
 /// Published values as JSON, and for people.
 #pragma once
 
+#include <cstddef>
 #include <string>
 
 #include <nlohmann/json_fwd.hpp>
@@ -19,9 +20,19 @@ namespace caf_gossip::lines {
 /// that stand in more than `depth` others.
 [[nodiscard]] nlohmann::json value_to_json(const byte_buffer& value, int depth = 4);
 
-/// Returns a text or map as it is, and of other bytes what they most likely are: "7", "0.5", or
-/// `0x0007 "name" 0x01` for a struct. Nothing in them tells the type with which a program has
-/// written them (typed_state.hpp).
-[[nodiscard]] std::string readable_bytes(const byte_buffer& value);
+/// So many bytes of each value are shown in a list of entries or in an event.
+inline constexpr std::size_t listed_value_bytes_max = 4096;
+
+/// Shows a shared value to people. Nothing records the type with which it was written, so the
+/// result depends on what the bytes can be:
+///
+/// - only a text, bare or as a serialized `std::string`: that text, as a JSON string if necessary;
+/// - a number, or two different texts: the bytes and each reading, as in
+///   `0x6f6b (as text "ok", as int16 28523)`;
+/// - neither: the bytes, as in `0x0000000704 "blue"` for a struct.
+///
+/// A value is cut after `shown_max` bytes, and its size follows.
+[[nodiscard]] std::string readable_bytes(const byte_buffer& value,
+                                         std::size_t shown_max = listed_value_bytes_max);
 
 } // namespace caf_gossip::lines

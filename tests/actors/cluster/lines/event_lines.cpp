@@ -67,11 +67,13 @@ BOOST_AUTO_TEST_CASE(make_a_sentence_of_any_bytes) {
   gossip_update what;
   what.member_id = "b";
   what.key = "k";
-  what.value = {0xff};
-  BOOST_TEST(lines::to_sentence(what) == "b set k = \"0xff\"");
+  what.value = {0xff, 0, 1};
+  BOOST_TEST(lines::to_sentence(what) == "b set k = 0xff0001");
+  what.map_key = "entry";
+  what.value = {2, 'o', 'k'};
+  BOOST_TEST(lines::to_sentence(what) == "b set k[entry] = ok");
   what.value = encode_map({{"\xff", {'v'}}});
-  const auto sentence = lines::to_sentence(what);
-  BOOST_TEST(sentence.starts_with("b set k = {"));
+  BOOST_TEST(lines::to_sentence(what).starts_with("b set k[entry] = 0x01"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
