@@ -20,7 +20,6 @@
 #include "actors/cluster/admin/admin_access.hpp"
 #include "actors/cluster/admin/diagnosis.hpp"
 #include "actors/cluster/admin/doctor_window.hpp"
-#include "actors/cluster/admin/down_notices.hpp"
 #include "actors/cluster/admin/event_log.hpp"
 #include "actors/cluster/admin/lines/event_lines.hpp"
 #include "actors/cluster/admin/lines/readable_value.hpp"
@@ -28,6 +27,8 @@
 #include "actors/cluster/admin/page.hpp"
 #include "actors/cluster/admin/route_support.hpp"
 #include "actors/cluster/admin/state_listing.hpp"
+#include "actors/cluster/deaths/death_tracker.hpp"
+#include "actors/cluster/deaths/down_notices.hpp"
 #include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/threads/worker_canary.hpp"
@@ -60,7 +61,7 @@ struct admin_context : admin_sources {
   /// It holds this context.
   const net::http_server* server = nullptr;
   const std::shared_ptr<event_log> events =
-      std::make_shared<event_log>(event_log::first_of_run(time_of_day()), cfg.tombstone_ttl);
+      std::make_shared<event_log>(event_log::first_of_run(time_of_day()));
   const std::shared_ptr<event_durations> durations = std::make_shared<event_durations>();
   doctor_window<net::transport_stats> network_window = {};
   doctor_window<std::uint64_t> replacement_window = {};
@@ -93,24 +94,30 @@ json describe(const admin_route& what) {
   return result;
 }
 
-json describe(const member_ref& who, member_status status, unix_time since, const cause& why,
-              const record& last_record) {
+json describe(const member_ref& who, member_status status, unix_time since, const cause& why) {
   json result{{"id", who.id},
               {"address", to_string(who.address)},
               {"incarnation", who.incarnation},
               {"status", to_string(status)},
               {"since", since.time_since_epoch().count()},
-              {"cause", to_string(why.kind)},
-              {"zone", zone_of(last_record)},
-              {"roles", roles_of(last_record)},
-              {"labels", labels_of(last_record)}};
+              {"cause", to_string(why.kind)}};
   if (!why.informant.empty())
     result["informant"] = why.informant;
   return result;
 }
 
 json describe(const member_view& what) {
-  return describe(ref_of(what.rec), what.rec.status, what.since, what.why, what.rec);
+  auto result = describe(ref_of(what.rec), what.rec.status, what.since, what.why);
+  result.update({{"zone", zone_of(what.rec)},
+                 {"roles", roles_of(what.rec)},
+                 {"labels", labels_of(what.rec)}});
+  return result;
+}
+
+json describe(const death_record& entry) {
+  auto result = describe(entry.member, member_status::dead, entry.died_at, entry.why);
+  result.update({{"zone", entry.zone}, {"roles", entry.roles}, {"labels", entry.labels}});
+  return result;
 }
 
 std::string readable_value(const admin_context& at, const gossip_update& update,
@@ -158,9 +165,8 @@ http_response members(admin_context& at, const admin_request& what) {
   for (const auto& member : now->members)
     result.emplace_back(describe(member))["oldest"] = ref_of(member.rec) == oldest;
   if (query_value(what.request.target, "dead") == "true")
-    for (const auto& death : at.events->lost(*now, time_of_day()))
-      result.push_back(describe(death.member, death.to, death.stamp.observed_at, death.why,
-                                at.node.member(death.member).value_or(member_view{}).rec));
+    for (const auto& entry : at.deaths->open(*now))
+      result.push_back(describe(entry));
   return json_answer(result);
 }
 
@@ -171,6 +177,9 @@ http_response member(admin_context& at, const admin_request& what) {
   for (const auto& member : now->members)
     if (member.rec.id == what.name)
       result = describe(member);
+  for (const auto& entry : at.deaths->open(*now))
+    if (entry.member.id == what.name)
+      result = describe(entry);
   auto& history = result["history"] = json::array();
   for (const auto& event : at.events->about(what.name))
     history.push_back(json::parse(event));
@@ -200,12 +209,13 @@ http_response node(admin_context& at, const admin_request& request) {
 
 http_response doctor(admin_context& at, const admin_request& request) {
   const bool is_poll = query_value(request.request.target, "poll") == "true";
-  auto findings = diagnose(at.node, at.cfg, *at.events, at.network_window, is_poll);
+  auto findings = diagnose(at.node, at.cfg, *at.events, at.deaths->open(*at.node.snapshot()),
+                           at.network_window, is_poll);
   if (auto blocked = datagram_finding(at.view->stream_only_members()))
     findings.push_back(std::move(*blocked));
-  const auto reported = at.replacement_window.baseline_for(at.events->replacements(), is_poll);
-  for (const auto& death : at.events->replaced_after(reported, time_of_day()))
-    findings.push_back(replacement_finding(death));
+  const auto reported = at.replacement_window.baseline_for(at.deaths->replacements(), is_poll);
+  for (const auto& entry : at.deaths->replaced_after(reported))
+    findings.push_back(replacement_finding(entry));
   const auto keys = at.state->read([](const gossiper& core) { return core.own_keys(); });
   if (auto shortage = state_keys_finding(keys, at.cfg.state_keys_max))
     findings.push_back(std::move(*shortage));
@@ -353,9 +363,9 @@ http_response remove_voter(admin_context& at, const admin_request& request) {
   for (const auto& member : now->members)
     if (member.rec.id == request.name)
       return done(at.node.remove_voter(member.rec.address));
-  for (const auto& death : at.events->lost(*now, time_of_day()))
-    if (death.member.id == request.name)
-      return done(at.node.remove_voter(death.member.address));
+  for (const auto& entry : at.deaths->open(*now))
+    if (entry.member.id == request.name)
+      return done(at.node.remove_voter(entry.member.address));
   return done(parse_authority(request.name).and_then([&](const authority& address) {
     return at.node.remove_voter(address);
   }));
@@ -369,9 +379,10 @@ http_response join(admin_context& at, const admin_request& what) {
 /// A member that is dead already does not come back, so nobody need be told of it any more.
 http_response down(admin_context& at, const admin_request& what) {
   const auto now = at.node.snapshot();
-  const auto spread = [&](std::uint64_t incarnation) -> expected<void> {
+  const auto spread = [&](const member_ref& member) -> expected<void> {
     // A node that cannot publish at all, such as a client, speaks only for itself.
-    const auto published = publish_down_notice(at.node, what.name, incarnation);
+    const auto published = publish_down_notice(at.node, member.id, member.incarnation);
+    at.deaths->dismiss(member);
     if (published || published.error().code != errc::limit_reached)
       return {};
     return fail(errc::limit_reached, "'" + what.name
@@ -380,17 +391,12 @@ http_response down(admin_context& at, const admin_request& what) {
   };
   for (const auto& member : now->members)
     if (member.rec.id == what.name)
-      return done(at.node.down(member.rec.address).and_then([&] {
-        return spread(member.rec.incarnation);
-      }));
-  const auto lost = at.events->lost(*now, time_of_day());
-  if (!at.events->give_up(what.name, time_of_day()))
-    return no_member(what.name);
-  log_given_up(*at.events, what.name);
-  for (const auto& death : lost)
-    if (death.member.id == what.name)
-      return done(spread(death.member.incarnation));
-  return done({});
+      return done(
+          at.node.down(member.rec.address).and_then([&] { return spread(ref_of(member.rec)); }));
+  for (const auto& entry : at.deaths->all())
+    if (entry.member.id == what.name && entry.state < death_state::dismissed)
+      return done(spread(entry.member));
+  return no_member(what.name);
 }
 
 /// Does not wait for the end, because others want answers meanwhile.
@@ -580,13 +586,20 @@ http_response answer_by_route(admin_context& at, const net::http_request& what) 
   return problem(404, "unknown path " + std::string{path} + "; see /v1/openapi.json");
 }
 
+void log_given_up(event_log& log, const node_id& id) {
+  const json line{{"event", "given_up"},
+                  {"member", id},
+                  {"text", id + " is permanently down: confirmed by an operator"},
+                  {"at", time_of_day().time_since_epoch().count()}};
+  log.add({"given_up", id, lines::to_text(line)});
+}
+
 /// Progress of the gossip would push out what has happened to members, so it is not kept.
 caf::behavior event_keeper(caf::event_based_actor*, const std::shared_ptr<event_log>& log,
                            const std::shared_ptr<event_durations>& durations,
                            const std::shared_ptr<const shared_view>& view) {
   const caf::message_handler progress{
-      [durations](const confirmed& what) { durations->converged(what.stamp.observed_at); },
-      [log](const gossip_update& update) { apply_down_notice(*log, update); }};
+      [durations](const confirmed& what) { durations->converged(what.stamp.observed_at); }};
   return caf::message_handler{progress}.or_else(lines::each_event(
       view, [log, durations](const cluster_event& what, const nlohmann::json& line) {
         event_log::event kept{line["event"], line.value("member", ""), lines::to_text(line)};
@@ -683,9 +696,8 @@ open_admin_endpoint(caf::actor_system& sys, const config& cfg, const admin_sourc
   if (service_thread)
     at->canary->start(service_thread);
   auto keeper = sys.spawn<caf::hidden>(event_keeper, at->events, at->durations, at->view);
-  return at->node.subscribe_prefix(keeper, std::string{down_notice_prefix}).map([&] {
-    return admin_endpoint{std::move(server), std::move(*bound), std::move(keeper), at->routes};
-  });
+  at->deaths->on_dismissal([log = at->events](const node_id& id) { log_given_up(*log, id); });
+  return admin_endpoint{std::move(server), std::move(*bound), std::move(keeper), at->routes};
 }
 
 } // namespace caf_gossip

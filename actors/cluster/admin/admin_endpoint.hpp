@@ -21,6 +21,8 @@
 
 namespace caf_gossip {
 
+class death_tracker;
+
 /// Reads the first line of a file that others cannot read. Errors: invalid_config.
 [[nodiscard]] expected<std::string> read_token(const std::string& file);
 
@@ -42,6 +44,7 @@ struct admin_sources {
   std::shared_ptr<const subscription_quota> subscriptions;
   std::shared_ptr<const shared_view> view;
   std::shared_ptr<const supervisor> supervision;
+  std::shared_ptr<death_tracker> deaths;
   /// They must outlive the server.
   const extension_list& extensions;
   /// The node has remote actors and entities.

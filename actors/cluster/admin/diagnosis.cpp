@@ -136,21 +136,26 @@ void check_network(const net::transport_stats& now, const net::transport_stats& 
         "check what connects to this port; members need only a few connections");
 }
 
+std::string death_sentence(const death_record& entry) {
+  return without_controls(lines::to_sentence(
+      member_status_changed{{}, entry.member, std::nullopt, member_status::dead, entry.why}));
+}
+
 /// A member that was declared dead may run, and wait until it is let in again.
-void check_deaths(const member_access& node, const std::vector<member_status_changed>& lost,
+void check_deaths(const member_access& node, const std::vector<death_record>& deaths,
                   findings& to) {
-  if (lost.empty())
+  if (deaths.empty())
     return;
   const auto kept_out = node.quarantined().value_or(std::vector<quarantine_view>{});
-  for (const auto& death : lost) {
-    const auto text = without_controls(lines::to_sentence(death));
+  for (const auto& entry : deaths) {
+    const auto text = death_sentence(entry);
     if (std::any_of(kept_out.begin(), kept_out.end(), [&](const auto& one) {
-          return one.id == death.member.id || one.address == death.member.address;
+          return one.id == entry.member.id || one.address == entry.member.address;
         }))
       to.push_back(
           {text, "the member is quarantined and, if it is running, rejoins afterwards; `gossipctl "
                  "quarantined` shows the expiry, and `gossipctl release` lifts the quarantine"});
-    else if (death.why.kind != cause_kind::downed)
+    else
       to.push_back(
           {text,
            "check whether the process is running; if not, restart or replace it, or run `gossipctl "
@@ -256,8 +261,8 @@ std::optional<finding> datagram_finding(const std::vector<node_id>& members) {
                  "and causes more traffic"};
 }
 
-finding replacement_finding(const member_status_changed& death) {
-  return {without_controls(lines::to_sentence(death)) + "; a new member has joined since",
+finding replacement_finding(const death_record& replaced) {
+  return {death_sentence(replaced) + "; a new member has joined since",
           "if that was a scale-up and no replacement, restart or replace the dead member; doctor "
           "does not report this death again"};
 }
@@ -292,6 +297,7 @@ std::vector<finding> wrong_clocks(const membership_snapshot& now) {
 }
 
 std::vector<finding> diagnose(const member_access& node, const config& cfg, const event_log& events,
+                              const std::vector<death_record>& deaths,
                               doctor_window<net::transport_stats>& window, bool is_poll) {
   findings result;
   const auto now = node.snapshot();
@@ -301,7 +307,7 @@ std::vector<finding> diagnose(const member_access& node, const config& cfg, cons
        {told_by_events(*now, events), wrong_clocks(*now), bootstrap_findings(*now, cfg)})
     result.insert(result.end(), some.begin(), some.end());
   check_seeds(*now, cfg, result);
-  check_deaths(node, events.lost(*now, time_of_day()), result);
+  check_deaths(node, deaths, result);
   check_exclusions(node, result);
   if (const auto counted = node.network())
     check_network(*counted, window.baseline_for(*counted, is_poll), result);

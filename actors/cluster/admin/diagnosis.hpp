@@ -12,6 +12,7 @@
 #include "actors/cluster/extension/finding.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/member_access.hpp"
+#include "caf_gossip/membership/death_record.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
@@ -21,6 +22,7 @@ class gossiper;
 /// Returns nothing when all is well.
 [[nodiscard]] std::vector<finding> diagnose(const member_access& node, const config& cfg,
                                             const event_log& events,
+                                            const std::vector<death_record>& deaths,
                                             doctor_window<net::transport_stats>& window,
                                             bool is_poll);
 
@@ -51,8 +53,8 @@ struct limit_counters {
 /// Reports the members that respond to probes only over TCP.
 [[nodiscard]] std::optional<finding> datagram_finding(const std::vector<node_id>& members);
 
-/// For a death that `lost_members` counts as replaced.
-[[nodiscard]] finding replacement_finding(const member_status_changed& death);
+/// For a death that `death_list` counts as replaced.
+[[nodiscard]] finding replacement_finding(const death_record& replaced);
 
 /// For a node whose `worker_canary` has stopped.
 [[nodiscard]] finding stuck_workers_finding();

@@ -25,8 +25,6 @@ std::uint64_t event_log::first_of_run(unix_time start) {
 
 void event_log::add(event what) {
   const std::lock_guard guard{mutex_};
-  if (const auto* change = std::get_if<member_status_changed>(&what.what))
-    lost_.learn(*change);
   bytes_ += what.text.size();
   events_.push_back(std::move(what));
   while (events_.size() > events_max || (bytes_ > bytes_max && events_.size() > 1)) {
@@ -55,33 +53,6 @@ std::string event_log::after(std::uint64_t& last) const {
         "id: " + std::to_string(last) + "\nevent: " + one.name + "\ndata: " + one.text + "\n\n";
   }
   return result;
-}
-
-std::vector<member_status_changed> event_log::lost(const membership_snapshot& now,
-                                                   unix_time at) const {
-  const std::lock_guard guard{mutex_};
-  return lost_.all(now, at);
-}
-
-std::uint64_t event_log::replacements() const {
-  const std::lock_guard guard{mutex_};
-  return lost_.replacements();
-}
-
-std::vector<member_status_changed> event_log::replaced_after(std::uint64_t count,
-                                                             unix_time at) const {
-  const std::lock_guard guard{mutex_};
-  return lost_.replaced_after(count, at);
-}
-
-bool event_log::give_up(const node_id& who, unix_time at) {
-  const std::lock_guard guard{mutex_};
-  return lost_.give_up(who, at);
-}
-
-bool event_log::give_up_remotely(const node_id& id, std::uint64_t incarnation) {
-  const std::lock_guard guard{mutex_};
-  return lost_.give_up_remotely(id, incarnation);
 }
 
 std::vector<std::string> event_log::about(const std::string& member) const {

@@ -1,7 +1,6 @@
 /// The last events of this node, for operators who follow them.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -12,8 +11,6 @@
 
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/membership/event.hpp"
-#include "caf_gossip/membership/lost_members.hpp"
-#include "caf_gossip/membership/snapshot.hpp"
 
 namespace caf_gossip {
 
@@ -35,9 +32,8 @@ public:
   };
 
   /// The first event has the number behind `before_first`.
-  explicit event_log(std::uint64_t before_first = 0,
-                     std::chrono::milliseconds deaths_told_for = std::chrono::hours{24})
-      : lost_(deaths_told_for), before_first_(before_first), newest_(before_first) {}
+  explicit event_log(std::uint64_t before_first = 0)
+      : before_first_(before_first), newest_(before_first) {}
 
   /// Returns where the numbers of a run begin, so that no two runs share one. They are whole
   /// numbers below 2^53, which programs in any language can read, and grow from run to run.
@@ -64,19 +60,9 @@ public:
     return result;
   }
 
-  /// As `lost_members`, of all events since the start.
-  [[nodiscard]] std::vector<member_status_changed> lost(const membership_snapshot& now,
-                                                        unix_time at) const;
-  [[nodiscard]] std::uint64_t replacements() const;
-  [[nodiscard]] std::vector<member_status_changed> replaced_after(std::uint64_t count,
-                                                                  unix_time at) const;
-  bool give_up(const node_id& who, unix_time at);
-  bool give_up_remotely(const node_id& id, std::uint64_t incarnation);
-
 private:
   mutable std::mutex mutex_;
   std::deque<event> events_;
-  lost_members lost_;
   /// Of all texts.
   std::size_t bytes_ = 0;
   const std::uint64_t before_first_;

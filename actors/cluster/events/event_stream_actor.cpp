@@ -43,12 +43,13 @@ bool is_kept(const cluster_event& event) {
 event_stream_actor::event_stream_actor(caf::actor_config& cfg, compat::event_group events,
                                        std::shared_ptr<shared_gossiper> state,
                                        std::shared_ptr<actor_thread> thread,
-                                       std::shared_ptr<subscription_quota> quota)
+                                       std::shared_ptr<subscription_quota> quota, observer on_event)
     : apart(cfg, std::move(thread)),
       events_(std::move(events)),
       state_(std::move(state)),
       quota_(std::move(quota)),
-      clock_(wall_clock(clock().now())) {
+      clock_(wall_clock(clock().now())),
+      on_event_(std::move(on_event)) {
   // A subscriber that is gone needs no events; its place in the group would keep it in memory.
   compat::set_down_handler(*this, [this](caf::scheduled_actor*, caf::down_msg& msg) {
     remove_state(msg.source);
@@ -68,6 +69,7 @@ void event_stream_actor::on_exit() {
   subscribers_.clear();
   batch_subscriptions_ = {};
   events_ = {};
+  on_event_ = {};
 }
 
 event_stream_actor::behavior_type event_stream_actor::make_behavior() {
@@ -125,6 +127,8 @@ void event_stream_actor::publish(cluster_event event) {
   // sees numbers without gaps.
   if (auto* update = std::get_if<gossip_update>(&event)) {
     update->stamp = {sequence_, observed(update->stamp.observed_at)};
+    if (on_event_)
+      on_event_(event);
     pass_on(*update);
     return;
   }
@@ -133,6 +137,8 @@ void event_stream_actor::publish(cluster_event event) {
         what.stamp = {++sequence_, observed(what.stamp.observed_at)};
       },
       event);
+  if (on_event_)
+    on_event_(event);
   if (const auto* changed = std::get_if<topology_updated>(&event))
     last_topology_ = *changed;
   // These two events promise that all earlier updates have been delivered.

@@ -11,6 +11,7 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 
@@ -42,12 +43,16 @@ using event_stream_actor_handle = event_stream_handle::extend<
 
 class event_stream_actor : public apart<event_stream_actor_handle::base> {
 public:
+  /// Sees each event and each update of the state, before the subscribers. It must not block.
+  using observer = std::function<void(const cluster_event&)>;
+
   /// `state` is read for snapshots of state; without it they are empty.
   event_stream_actor(
       caf::actor_config& cfg, compat::event_group events,
       std::shared_ptr<shared_gossiper> state = nullptr,
       std::shared_ptr<actor_thread> thread = nullptr,
-      std::shared_ptr<subscription_quota> quota = std::make_shared<subscription_quota>());
+      std::shared_ptr<subscription_quota> quota = std::make_shared<subscription_quota>(),
+      observer on_event = {});
 
   void on_exit() override;
 
@@ -131,6 +136,8 @@ private:
   bool is_dismissed_ = false;
   /// A `loop_tick` is scheduled.
   bool is_polling_ = false;
+  /// May be empty.
+  observer on_event_;
 };
 
 /// Tells whether an event is kept for replay. Updates of state and reports on the progress of the

@@ -20,7 +20,6 @@
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/id_conflict_tracker.hpp"
 #include "caf_gossip/membership/key_owners.hpp"
-#include "caf_gossip/membership/lost_members.hpp"
 #include "caf_gossip/membership/member_roster.hpp"
 #include "caf_gossip/membership/readiness.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
@@ -106,11 +105,14 @@ public:
             std::chrono::milliseconds limit) const;
 
 private:
+  /// `member` still finds so many members that are gone.
+  static constexpr std::size_t departed_max = 16'384;
+
   std::vector<std::function<void(node_mode)>> listeners_;
   mutable std::mutex mutex_;
   mutable std::condition_variable changed_;
   membership_snapshot summary_;
-  detail::member_roster members_{lost_members::remembered_max};
+  detail::member_roster members_{departed_max};
   std::atomic<std::uint64_t> labels_revision_ = 0;
   mutable std::atomic<bool> wants_confirmations_ = false;
   std::vector<node_id> stream_only_members_;

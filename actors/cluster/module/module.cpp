@@ -13,6 +13,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/cluster/admin/log/event_writer.hpp"
+#include "actors/cluster/deaths/death_actor.hpp"
 #include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/gossiper/consensus/consensus_actor.hpp"
 #include "actors/cluster/membership/saved_state/voter_file.hpp"
@@ -233,8 +234,13 @@ void cluster_module::start() {
   if (!is_deterministic(system_))
     for (auto* thread : {&node_thread_, &events_thread_, &service_thread_})
       *thread = std::make_shared<actor_thread>(system_);
+  event_stream_actor::observer on_event;
+  if (settings_) {
+    deaths_ = std::make_shared<death_tracker>(*settings_, state_, view_);
+    on_event = [deaths = deaths_](const cluster_event& event) { deaths->learn(event); };
+  }
   stream_ = system_.spawn<event_stream_actor, caf::hidden>(events_, state_, events_thread_,
-                                                           subscriptions_);
+                                                           subscriptions_, std::move(on_event));
   if (!settings_) {
     report(settings_.error());
     return;
@@ -243,6 +249,7 @@ void cluster_module::start() {
     open_log(*settings_);
   admin_certificate_ = make_admin_certificate(*settings_);
   spawn_actors(*settings_);
+  add(spawn_death_actor(system_, {deaths_, settings_->cluster_name, folder(), stream_}));
   if (has_generated_id_)
     add_listener(system_.spawn<caf::hidden>(duplicate_watch, saved_, view_));
   if (!settings_->admin_address.empty())
@@ -296,11 +303,13 @@ void cluster_module::spawn_actors(const config& cfg) {
     add(system_.spawn<caf::hidden>(security_watch, std::move(risks), reload, stream_));
 }
 
+std::shared_ptr<const state_folder> cluster_module::folder() const {
+  return saved_ ? std::shared_ptr<const state_folder>{saved_, &saved_->folder()} : nullptr;
+}
+
 caf::actor cluster_module::add_tables(const config& cfg) {
-  auto folder = saved_ ? std::shared_ptr<const state_folder>{saved_, &saved_->folder()} : nullptr;
   auto tables = std::make_unique<table_extension>(
-      system_,
-      table_extension::node_parts{cfg, network_, view_, state_, membership_, std::move(folder)});
+      system_, table_extension::node_parts{cfg, network_, view_, state_, membership_, folder()});
   const auto actors = tables->take_actors();
   for (const auto& actor : actors)
     add(actor);
@@ -337,10 +346,10 @@ void cluster_module::supervise_core_actors() {
 }
 
 void cluster_module::open_admin(const config& cfg) {
-  admin_ = open_admin_endpoint(
-      system_, cfg,
-      {state_, counter_, subscriptions_, view_, supervisor_, extensions_, has_full_library_},
-      admin_certificate_, service_thread_);
+  admin_ = open_admin_endpoint(system_, cfg,
+                               {state_, counter_, subscriptions_, view_, supervisor_, deaths_,
+                                extensions_, has_full_library_},
+                               admin_certificate_, service_thread_);
   if (!admin_ && cfg.log_file.empty())
     std::cerr << "caf_gossip: running without the admin endpoint: " << admin_.error().text << '\n';
   if (!admin_)

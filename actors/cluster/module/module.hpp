@@ -33,6 +33,7 @@
 namespace caf_gossip {
 
 class cluster_module;
+class death_tracker;
 class exit_watchdog;
 
 /// Makes the network of a node. The default makes an Asio transport.
@@ -165,6 +166,8 @@ private:
   void spawn_actors(const config& cfg);
   /// Returns the table actor.
   caf::actor add_tables(const config& cfg);
+  /// Null without a state directory.
+  [[nodiscard]] std::shared_ptr<const state_folder> folder() const;
   void supervise_core_actors();
   void open_admin(const config& cfg);
   void open_log(const config& cfg);
@@ -222,6 +225,8 @@ private:
   mutable std::mutex mutex_;
   std::vector<caf::strong_actor_ptr> added_;
   std::vector<caf::strong_actor_ptr> added_until_finish_;
+  /// Null when the configuration could not be read.
+  std::shared_ptr<death_tracker> deaths_;
 };
 
 } // namespace caf_gossip
