@@ -33,7 +33,7 @@ async function change_messages(method, route, type, selection, outcome) {
     let after = "";
     do {
       report(total > 0 ? `${progress(total)} so far…` : "Working…");
-      const page = await (await send(`${route}/${encodeURIComponent(type)}`, { method, body: query_of({ ...selection, after, limit: 1000 }) })).json();
+      const page = await (await send(route + encodeURIComponent(type), { method, body: query_of({ ...selection, after, limit: 1000 }) })).json();
       total += page[outcome];
       after = page.next;
     } while (after);
@@ -45,8 +45,8 @@ async function change_messages(method, route, type, selection, outcome) {
   refresh_all();
 }
 
-const retry = (type, selection) => change_messages("POST", "/v1/retry-messages", type, selection, "retried");
-const discard = (type, selection) => change_messages("DELETE", "/v1/messages", type, selection, "discarded");
+const retry = (type, selection) => change_messages("POST", "/v1/retry-messages/", type, selection, "retried");
+const discard = (type, selection) => change_messages("DELETE", "/v1/messages/", type, selection, "discarded");
 
 // Opens the dialog. `run` gets the reason.
 function confirm_command({ verb, subject, warning, has_reason }, run) {
