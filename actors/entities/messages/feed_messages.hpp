@@ -28,7 +28,7 @@ struct follower_report {
   std::string source_type{};
   std::string target_type{};
   std::int64_t position = 0;
-  /// The age of its first unread event.
+  /// The age of its first unread event, or of the oldest waiting message in its inbox.
   std::int64_t lag_seconds = 0;
   /// Among the first messages in the target's inbox.
   std::uint64_t waiting = 0;
