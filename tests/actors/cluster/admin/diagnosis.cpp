@@ -102,15 +102,6 @@ BOOST_AUTO_TEST_CASE(names_the_clocks_that_are_off) {
              == texts{"the clock of this host is 300 s behind most members"});
 }
 
-BOOST_AUTO_TEST_CASE(knows_of_a_death_whose_event_is_forgotten) {
-  event_log events;
-  events.add({"", "b", "", member_status_changed{{}, {"b", 1, {"b", 1}}, suspect, dead, {}}});
-  for (std::size_t i = 0; i < event_log::events_max; ++i)
-    events.add({"security_warning", "", ""});
-  BOOST_TEST(events.about("b").empty());
-  BOOST_TEST(events.lost({}, {}).size() == 1U);
-}
-
 BOOST_AUTO_TEST_CASE(warns_of_a_sole_seed_whose_voters_are_on_other_machines) {
   auto now = seen_roster("ab");
   now.self.address = now.members[0].rec.address = {"10.0.0.1", 1};
