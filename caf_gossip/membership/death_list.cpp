@@ -26,11 +26,18 @@ void death_list::learn(const member_status_changed& change, const record& last_r
   const auto now = change.stamp.observed_at;
   if (is_active(change.to))
     return on_active(change.member, change.to, now);
+  std::optional<unix_time> suspected_at;
   if (const auto found = members_.find(change.member.id);
-      found != members_.end() && found->second.ref.incarnation == change.member.incarnation)
+      found != members_.end() && found->second.ref.incarnation == change.member.incarnation) {
+    suspected_at = found->second.suspected_at;
     members_.erase(found);
-  if (change.to == member_status::dead)
-    return on_death(change, last_record);
+  }
+  if (change.to == member_status::dead) {
+    on_death(change, last_record);
+    if (suspected_at)
+      replace_by_spare(change.member.id, *suspected_at, now);
+    return;
+  }
   if (change.from != member_status::leaving)
     departures_.emplace_back(change.member, now);
   if (departures_.size() > deaths_max)
@@ -57,11 +64,17 @@ void death_list::on_active(const member_ref& member, member_status status, unix_
     });
     known = {member, !resolve_predecessors(member, now) && !is_restart};
   }
+  if (status == member_status::suspect)
+    known.suspected_at = known.suspected_at.value_or(now);
+  else
+    known.suspected_at.reset();
   if (status != member_status::joining && !std::exchange(known.was_up, true) && known.is_new) {
     // A node that joins sees all earlier members arrive.
     const auto self = members_.find(self_);
-    if (self != members_.end() && member.incarnation > self->second.ref.incarnation)
-      replace_one(now);
+    const bool is_later =
+        self != members_.end() && member.incarnation > self->second.ref.incarnation;
+    if (is_later && !replace_one(now))
+      known.spare_since = now;
   }
   enforce_limits();
 }
@@ -117,6 +130,13 @@ void death_list::dismiss(const node_id& id, std::uint64_t incarnation, unix_time
   enforce_limits();
 }
 
+void death_list::drop_unreported(const std::function<bool(const node_id&)>& is_reported) {
+  if (is_client_)
+    std::erase_if(deaths_, [&](const auto& item) {
+      return is_open_death(item.second) && !is_reported(item.first);
+    });
+}
+
 void death_list::expire(unix_time now) {
   std::erase_if(deaths_, [&](const auto& item) {
     return !is_open_death(item.second) && item.second.ended_at < now - retention_;
@@ -136,10 +156,24 @@ bool death_list::resolve_predecessors(const member_ref& member, unix_time now) {
 }
 
 /// If another node has reported this replacement already, the cluster has no member to spare.
-void death_list::replace_one(unix_time now) {
+bool death_list::replace_one(unix_time now) {
   for (const auto& candidate : open())
-    if (cluster_size(candidate.died_at) > candidate.cluster_size)
-      return end(deaths_.at(candidate.member.id), death_state::replaced, now);
+    if (cluster_size(candidate.died_at) > candidate.cluster_size) {
+      end(deaths_.at(candidate.member.id), death_state::replaced, now);
+      return true;
+    }
+  return false;
+}
+
+void death_list::replace_by_spare(const node_id& dead, unix_time suspected_at, unix_time now) {
+  const auto death = deaths_.find(dead);
+  const auto spare = std::ranges::find_if(
+      members_, [&](const auto& item) { return item.second.spare_since > suspected_at; });
+  if (death == deaths_.end() || spare == members_.end() || is_client_)
+    return;
+  spare->second.spare_since.reset();
+  end(death->second, death_state::replaced, now);
+  enforce_limits();
 }
 
 void death_list::end(death_record& entry, death_state state, unix_time now) {

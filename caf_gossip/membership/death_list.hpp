@@ -5,7 +5,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -19,7 +21,8 @@ namespace caf_gossip {
 /// death never expires. An ended one stays for `retention`, so that no node brings it back.
 ///
 /// A new member replaces a death only if it makes the cluster larger than the survivors were, so a
-/// rolling restart replaces none, even under new ids and addresses.
+/// rolling restart that stops each node first replaces none, even under new ids and addresses. It
+/// may also come up while the dead member is still suspected.
 ///
 /// Invariant: there are at most `deaths_max` open and `deaths_max` ended deaths.
 class death_list {
@@ -42,6 +45,8 @@ public:
   void merge(const death_record& reported, unix_time now);
   /// Does nothing unless an open or replaced death has this incarnation or an earlier one.
   void dismiss(const node_id& id, std::uint64_t incarnation, unix_time now);
+  /// A client drops the deaths that no member reports any longer, such as those of a minority.
+  void drop_unreported(const std::function<bool(const node_id&)>& is_reported);
   /// Forgets the deaths that ended more than `retention` ago.
   void expire(unix_time now);
 
@@ -66,13 +71,19 @@ private:
     /// It is no restart of an earlier member.
     bool is_new = false;
     bool was_up = false;
+    /// When it came up, if it is new and has replaced no death.
+    std::optional<unix_time> spare_since{};
+    std::optional<unix_time> suspected_at{};
   };
 
   void on_active(const member_ref& member, member_status status, unix_time now);
   void on_death(const member_status_changed& change, const record& last_record);
   /// Returns whether there was a death of an earlier incarnation with this id or address.
   bool resolve_predecessors(const member_ref& member, unix_time now);
-  void replace_one(unix_time now);
+  /// Returns whether a death was replaced.
+  bool replace_one(unix_time now);
+  /// Lets a member that has come up since `suspected_at` replace the death of `dead`.
+  void replace_by_spare(const node_id& dead, unix_time suspected_at, unix_time now);
   void end(death_record& entry, death_state state, unix_time now);
   void enforce_limits();
 

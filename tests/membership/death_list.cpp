@@ -117,6 +117,20 @@ BOOST_AUTO_TEST_CASE(each_new_member_replaces_one_death) {
   BOOST_TEST(sut.replaced_after(0, now).empty());
 }
 
+BOOST_AUTO_TEST_CASE(a_member_that_comes_up_during_the_suspicion_replaces_one_death) {
+  five_members node;
+  node.start("early");
+  node.report("b", suspect);
+  node.report("c", suspect);
+  node.report("d", suspect);
+  node.start("x");
+  node.report("d", up);
+  for (const auto* id : {"d", "b", "c"})
+    node.report(id, dead);
+  BOOST_TEST(node.listed() == "cd");
+  BOOST_TEST(ids_of(node.sut.replaced_after(0, node.now)) == "b");
+}
+
 BOOST_AUTO_TEST_CASE(a_replacement_that_another_node_reports_first_counts_once) {
   sut.merge(death_of("b", death_state::replaced), now);
   start("x");
@@ -197,6 +211,10 @@ BOOST_AUTO_TEST_CASE(a_client_lists_only_what_the_members_report) {
   client.report("c", dead);
   client.sut.merge(death_of("c"), now);
   BOOST_TEST(client.listed() == "c");
+  const auto nothing = [](const node_id&) { return false; };
+  client.sut.drop_unreported(nothing);
+  sut.drop_unreported(nothing);
+  BOOST_TEST((client.listed().empty() && listed() == "bc"));
 }
 
 BOOST_AUTO_TEST_CASE(drops_the_oldest_open_and_ended_deaths_at_the_limit) {

@@ -51,7 +51,9 @@ void death_tracker::learn(const cluster_event& event) {
     const auto last = status->to == member_status::dead
                           ? view_->member(status->member.id, status->member.incarnation)
                           : std::nullopt;
-    change([&] { list_.learn(*status, last ? last->rec : record{}); });
+    // The list may have ignored this death while the member was alive here.
+    change([&] { list_.learn(*status, last ? last->rec : record{}); },
+           status->to == member_status::dead);
   } else if (std::holds_alternative<state_received>(event)) {
     change([] {}); // Writes may have failed until now.
   } else if (std::holds_alternative<shutdown>(event)) {
@@ -70,12 +72,13 @@ void death_tracker::dismiss(const member_ref& member) {
   change([&] { list_.dismiss(member.id, member.incarnation, now()); });
 }
 
-void death_tracker::change(const std::function<void()>& apply) {
+void death_tracker::change(const std::function<void()>& apply, bool always_synchronizes) {
   std::unique_lock guard{mutex_};
   const bool was_empty = list_.all().empty();
   apply();
   report_dismissals();
-  const auto actor = was_empty && list_.all().empty() ? nullptr : actor_;
+  const bool stays_empty = was_empty && list_.all().empty();
+  const auto actor = stays_empty && !always_synchronizes ? nullptr : actor_;
   guard.unlock();
   if (actor)
     actor->request();
@@ -101,6 +104,10 @@ std::optional<std::chrono::milliseconds> death_tracker::synchronize() {
     if (owner != self_)
       for (const auto& [id, entry] : entries)
         list_.merge(entry, time);
+  list_.drop_unreported([&](const node_id& id) {
+    return std::ranges::any_of(published,
+                               [&](const auto& item) { return item.second.contains(id); });
+  });
   for (const auto& notice : notices)
     if (const auto incarnation = from_bytes<std::uint64_t>(notice.value))
       list_.dismiss(notice.key.substr(down_notice_prefix.size()), *incarnation, time);

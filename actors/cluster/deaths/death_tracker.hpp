@@ -50,7 +50,7 @@ public:
 
 private:
   /// Changes the list under the lock, and requests a `synchronize` unless it stays empty.
-  void change(const std::function<void()>& apply);
+  void change(const std::function<void()>& apply, bool always_synchronizes = false);
   /// Requires the lock.
   void report_dismissals();
   [[nodiscard]] unix_time now() const { return state_->clock().at(state_->now()); }
