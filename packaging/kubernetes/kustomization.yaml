@@ -14,7 +14,7 @@ resources:
 images:
   - name: caf-gossip
     newName: registry.example/caf-gossip
-    newTag: 0.7.0
+    newTag: 0.8.0
 secretGenerator:
   - name: counters
     files:
