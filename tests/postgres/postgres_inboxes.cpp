@@ -265,12 +265,12 @@ BOOST_AUTO_TEST_CASE(a_restore_or_a_lowered_sequence_ends_the_floors) {
 
 BOOST_AUTO_TEST_CASE(a_short_inbox_gives_the_same_pages_as_the_general_statement) {
   const std::vector<inbox_query> queries{{},
-                                         {.with_parked = true},
-                                         {.rows_max = 16},
-                                         {.limits = inbox_limits{2, 1000}},
-                                         {.limits = inbox_limits{100, 25}},
-                                         {.from_position = 3},
-                                         {.with_parked_payloads = true}};
+                                         {.receiver = {}, .with_parked = true},
+                                         {.receiver = {}, .rows_max = 16},
+                                         {.receiver = {}, .limits = inbox_limits{2, 1000}},
+                                         {.receiver = {}, .limits = inbox_limits{100, 25}},
+                                         {.receiver = {}, .from_position = 3},
+                                         {.receiver = {}, .with_parked_payloads = true}};
   for (const std::size_t count : {0U, 1U, 4U, 15U, 16U, 17U})
     for (const std::size_t last_bytes : {0U, 16'384U, 16'385U}) {
       server.sql("TRUNCATE caf_gossip_inbox RESTART IDENTITY");
