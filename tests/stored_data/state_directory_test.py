@@ -18,7 +18,7 @@ from node import Node, wait_for  # noqa: E402
 from skipping import require_programs  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parent
-PORTS = {"a": 7001, "b": 7002, "c": 7003}
+PORTS = {"a": 7001, "b": 7002, "c": 7003, "d": 7004}
 TABLE_ROWS = "anna=[1, -2];token;12"
 
 
@@ -34,26 +34,34 @@ def read_json(path):
 
 
 def pinned_keys(saved_node):
-    return {peer: pin["key"] for peer, pin in saved_node["keys"].items()}
+    """Omits the key of the dead member, which expires."""
+    return {peer: pin["key"] for peer, pin in saved_node["keys"].items() if peer != "d"}
+
+
+def dead_members(node):
+    return [member["id"] for member in node.admin("/v1/members?dead=true") if member["status"] == "dead"]
 
 
 def has_saved_cluster(directory):
     voters = read_json(directory / "voters.json")
-    return (len(read_json(directory / "node.json").get("keys", ())) == 2
+    has_keys = {"a", "b", "c"} - {directory.name} <= set(read_json(directory / "node.json").get("keys", ()))
+    return (has_keys and read_json(directory / "deaths.json").get("deaths")
             and voters and len(voters["committed"]["voters"]) == 3 and not voters["proposals"])
 
 
 def write(program, saved, root):
-    """Copies the directories of running members, which a crash would leave."""
+    """Copies the directories of running members, which a crash would leave. The member d is dead."""
     with contextlib.ExitStack() as nodes:
         members = []
         for name in PORTS:
             members.append(nodes.enter_context(start(program, root, name, '--gossip.seeds=["127.0.0.1:7001"]')))
             members[-1].await_ready()
+        wait_for("all members know each other", lambda: all(node.admin("/v1/node")["members"] == 4 for node in members))
+        members[3].process.kill()
         for member in members[:2]:
             member.run("tables read")
         members[0].run("tables write")
-        wait_for("all members have saved the cluster", lambda: all(has_saved_cluster(root / name) for name in PORTS))
+        wait_for("all members have saved the cluster", lambda: all(has_saved_cluster(root / name) for name in "abc"))
         for name in "ab":
             shutil.copytree(root / name, saved / name)
 
@@ -78,6 +86,8 @@ def check(program, saved, root):
             expect(pinned_keys(read_json(path)), pinned_keys(before))
             expect((root / name / "identity.pub").read_text(), (saved / name / "identity.pub").read_text())
             expect(list((root / name).glob("*.unusable*")), [])
+            if (saved / name / "deaths.json").exists():
+                expect(dead_members(node), ["d"])
         expect(nodes["a"].call("account anna show"), "2;a;b")
         if (saved / "a/limits.table").exists():
             with concurrent.futures.ThreadPoolExecutor() as pool:  # A table loads once both have opened it.
