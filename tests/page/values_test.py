@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Values and sizes on the dashboard, in a real browser: values_test.py MEMBERS FAULTY_NODE [TEST...]."""
 
+import json
 import pathlib
 import shutil
 import struct
@@ -34,11 +35,12 @@ class Greeter(ClusterMember):
     """Shares `greeting` as a std::string."""
 
     def __init__(self, name, greeting, folder, seeds):
-        self.greeting = greeting
+        self.settings = pathlib.Path(folder, f"{name}.json")
+        self.settings.write_text(json.dumps({"greeting": greeting}, ensure_ascii=False), "utf-8")
         super().__init__(MEMBERS, name, "", folder, seeds)
 
     def program_options(self, types):
-        return [f'--greeting="{self.greeting}"']
+        return [f"--config-file={self.settings}"]
 
 
 class ValuesTest(unittest.TestCase):
