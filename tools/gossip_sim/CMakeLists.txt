@@ -38,6 +38,8 @@ if(CAF_GOSSIP_TESTS)
   caf_gossip_scenario(effects.page --seed 500869529)
   # The same, if the activation ends between the mark of isolation and the crash.
   caf_gossip_scenario(effects.inactive --seed 239589481)
+  # A host is killed during the last attempt of a message, which then waits for its return.
+  caf_gossip_scenario(effects.absent --seed 425)
   # Each backlog on the store with slow rows; kills and slow receivers on the store with a varying latency.
   caf_gossip_scenario(backlog --seed 9 --seeds 9)
   caf_gossip_scenario(backlog.latency --seed 24)

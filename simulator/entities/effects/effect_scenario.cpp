@@ -15,6 +15,9 @@ namespace {
 using namespace std::chrono_literals;
 
 /// The schedule has not used these.
+/// Parking waits for minutes if a crashed host never returns.
+constexpr auto parking_limit_without_return = 6min;
+
 row_id fresh_account(std::size_t index) {
   return {effect_world::types.at(index % 2), "fresh " + std::to_string(index)};
 }
@@ -40,7 +43,9 @@ void expect_completion(simulator& nodes, effect_world& all) {
       all.resume_parked();
     return all.history.unfinished().empty() && all.store.receipts.empty();
   };
-  if (nodes.run_until(is_complete, 90s, 500ms))
+  // A message whose host was killed during its last attempt is treated like poison.
+  const auto limit = all.history.killed_in_isolation.empty() ? 90s : parking_limit_without_return;
+  if (nodes.run_until(is_complete, limit, 500ms))
     all.history.check_total();
   else
     all.report("work is stranded, or receipts stay: " + all.history.unfinished());
@@ -125,8 +130,7 @@ void send_poison(simulator& nodes, effect_world& all, bool crashes, partition_po
     nodes.run_for(all.up_to(5s));
     all.send_probe(fresh_account(6), receiver, 500ms, "beside a failing message");
   }
-  // Parking waits for minutes if a host never returns. `oldest` stops until the return if it
-  // loses the oldest member and another.
+  // `oldest` stops until the return of a host if it loses the oldest member and another.
   const bool restarts = nodes.random().below(8) != 0 || policy == partition_policy::oldest;
   const std::size_t crashes_max = all.store.inboxes.has_details ? 4 : 3;
   const inbox_size remainder{all.config().blocks_behind_poison ? 2U : 0U, 1};
@@ -140,7 +144,7 @@ void send_poison(simulator& nodes, effect_world& all, bool crashes, partition_po
     return replaced > crashes_max || all.store.inboxes.size_of(receiver) == remainder;
   };
   auto& message = all.history.operations[poison];
-  if (!nodes.run_until(is_parked, crashes && !restarts ? 6min : 3min, 100ms)
+  if (!nodes.run_until(is_parked, crashes && !restarts ? parking_limit_without_return : 3min, 100ms)
       || replaced > crashes_max
       || (!crashes && always - message.failures != all.config().message_attempts))
     all.history.report(poison, "is poison, and is not parked in time");
