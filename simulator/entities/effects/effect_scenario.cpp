@@ -1,5 +1,6 @@
 #include "simulator/entities/effects/effect_scenario.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <string>
@@ -14,10 +15,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The schedule has not used these.
 /// Parking waits for minutes if a crashed host never returns.
 constexpr auto parking_limit_without_return = 6min;
 
+/// The schedule has not used these.
 row_id fresh_account(std::size_t index) {
   return {effect_world::types.at(index % 2), "fresh " + std::to_string(index)};
 }
@@ -37,15 +38,25 @@ void expect_responses(simulator& nodes, effect_world& all, const std::vector<std
       all.history.report(id, "is late or has failed " + situation);
 }
 
+/// A host was killed during the last attempt of a message, which still has that attempt's mark.
+bool awaits_killed_host(const effect_world& all) {
+  return std::ranges::any_of(all.store.inboxes.all(), [&](const inbox_message& message) {
+    return message.mark == message_mark::isolated
+           && all.history.killed_in_isolation.contains(ledger::number_in(message.payload));
+  });
+}
+
 void expect_completion(simulator& nodes, effect_world& all) {
   const auto is_complete = [&] {
     if (all.history.poison != 0 || all.history.has_parked())
       all.resume_parked();
     return all.history.unfinished().empty() && all.store.receipts.empty();
   };
-  // A message whose host was killed during its last attempt is treated like poison.
-  const auto limit = all.history.killed_in_isolation.empty() ? 90s : parking_limit_without_return;
-  if (nodes.run_until(is_complete, limit, 500ms))
+  constexpr auto limit = 90s;
+  bool has_completed = nodes.run_until(is_complete, limit, 500ms);
+  if (!has_completed && awaits_killed_host(all))
+    has_completed = nodes.run_until(is_complete, parking_limit_without_return - limit, 500ms);
+  if (has_completed)
     all.history.check_total();
   else
     all.report("work is stranded, or receipts stay: " + all.history.unfinished());
