@@ -118,14 +118,16 @@ step_sanitize() {
   if is_nightly; then
     CAF_GOSSIP_ALL_ROUNDS=1 test_preset sanitize
   else
-    test_preset sanitize -L '^(unit|actors)$'
+    build sanitize test_{core,data,threads,wire,fuzz,cluster,actors,allocations}
+    run_tests sanitize -L '^(unit|actors)$'
   fi
 }
 
+# The tests below CAF are the same programs as in the step `test`.
 step_caf_1() {
-  test_preset caf-1
+  test_preset caf-1 -LE '^(unit|simulation|transport)$'
   configure caf-1 -DCAF_GOSSIP_PACKAGE_TESTS=ON
-  run_tests caf-1 -R '^install\.(snippets|tutorial)$'
+  run_tests caf-1 -R '^(install\.(snippets|tutorial)|manual\.message_table)$'
 }
 
 step_mixed_caf() {
