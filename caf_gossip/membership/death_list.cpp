@@ -8,12 +8,13 @@ namespace caf_gossip {
 
 namespace {
 
-bool shares_id_or_address(const member_ref& lhs, const member_ref& rhs) {
-  return lhs.id == rhs.id || lhs.address == rhs.address;
+bool is_successor_of(const member_ref& member, const member_ref& earlier) {
+  const bool shares_id_or_address = member.id == earlier.id || member.address == earlier.address;
+  return member.incarnation > earlier.incarnation && shares_id_or_address;
 }
 
-bool is_successor_of(const member_ref& member, const member_ref& earlier) {
-  return member.incarnation > earlier.incarnation && shares_id_or_address(member, earlier);
+bool are_same_roles(const std::vector<std::string>& lhs, const std::vector<std::string>& rhs) {
+  return std::ranges::is_permutation(lhs, rhs);
 }
 
 bool is_open_death(const death_record& entry) {
@@ -24,12 +25,16 @@ bool is_open_death(const death_record& entry) {
 
 void death_list::learn(const member_status_changed& change, const record& last_record) {
   const auto now = change.stamp.observed_at;
+  while (!vacancies_.empty() && now - vacancies_.front().since > restart_time_max)
+    vacancies_.pop_front();
   if (is_active(change.to))
-    return on_active(change.member, change.to, now);
+    return on_active(change, last_record);
   std::optional<unix_time> suspected_at;
   if (const auto found = members_.find(change.member.id);
       found != members_.end() && found->second.ref.incarnation == change.member.incarnation) {
     suspected_at = found->second.suspected_at;
+    if (found->second.was_up && change.to != member_status::dead)
+      vacancies_.push_back({std::move(found->second.roles), now});
     members_.erase(found);
   }
   if (change.to == member_status::dead) {
@@ -39,16 +44,25 @@ void death_list::learn(const member_status_changed& change, const record& last_r
     return;
   }
   if (change.from != member_status::leaving)
-    departures_.emplace_back(change.member, now);
+    departures_.push_back(change.member);
   if (departures_.size() > deaths_max)
     departures_.pop_front();
+  if (vacancies_.size() > deaths_max)
+    vacancies_.pop_front();
   if (const auto found = deaths_.find(change.member.id);
       found != deaths_.end() && found->second.member.incarnation <= change.member.incarnation)
     end(found->second, death_state::resolved, now);
   enforce_limits();
 }
 
-void death_list::on_active(const member_ref& member, member_status status, unix_time now) {
+void death_list::forget_members() {
+  members_.clear();
+  vacancies_.clear();
+}
+
+void death_list::on_active(const member_status_changed& change, const record& last_record) {
+  const auto& member = change.member;
+  const auto now = change.stamp.observed_at;
   is_declared_dead_ = is_declared_dead_ && member.id != self_;
   auto& known = members_[member.id];
   if (known.ref != member) {
@@ -58,22 +72,19 @@ void death_list::on_active(const member_ref& member, member_status status, unix_
       deaths_.erase(found);
       replacement_numbers_.erase(member.id);
     }
-    const bool is_restart = std::ranges::any_of(departures_, [&](const auto& departure) {
-      return now - departure.second <= restart_time_max
-             && shares_id_or_address(departure.first, member);
-    });
-    known = {member, !resolve_predecessors(member, now) && !is_restart};
+    known = {member, roles_of(last_record), !resolve_predecessors(member, now)};
   }
-  if (status == member_status::suspect)
+  if (change.to == member_status::suspect)
     known.suspected_at = known.suspected_at.value_or(now);
   else
     known.suspected_at.reset();
-  if (status != member_status::joining && !std::exchange(known.was_up, true) && known.is_new) {
+  const bool comes_up = change.to != member_status::joining && !std::exchange(known.was_up, true);
+  if (comes_up && known.is_new && !fill_vacancy(known.roles)) {
     // A node that joins sees all earlier members arrive.
     const auto self = members_.find(self_);
     const bool is_later =
         self != members_.end() && member.incarnation > self->second.ref.incarnation;
-    if (is_later && !replace_one(now))
+    if (is_later && !replace_one(known.roles, zone_of(last_record), now))
       known.spare_since = now;
   }
   enforce_limits();
@@ -87,12 +98,15 @@ void death_list::on_death(const member_status_changed& change, const record& las
     deaths_.clear();
     replacement_numbers_.clear();
   } else if (!is_client_) {
+    const auto roles = roles_of(last_record);
+    const auto vacancies = static_cast<std::uint64_t>(std::ranges::count_if(
+        vacancies_, [&](const vacancy& place) { return are_same_roles(place.roles, roles); }));
     merge({.member = change.member,
-           .cluster_size = cluster_size(now) + 1,
+           .cluster_size = group_size(roles, now) + vacancies + 1,
            .died_at = now,
            .why = change.why,
            .zone = std::string{zone_of(last_record)},
-           .roles = roles_of(last_record),
+           .roles = roles,
            .labels = labels_of(last_record)},
           now);
   }
@@ -155,10 +169,23 @@ bool death_list::resolve_predecessors(const member_ref& member, unix_time now) {
   return has_predecessor;
 }
 
+bool death_list::fill_vacancy(const role_list& roles) {
+  const auto found = std::ranges::find_if(
+      vacancies_, [&](const vacancy& place) { return are_same_roles(place.roles, roles); });
+  if (found == vacancies_.end())
+    return false;
+  vacancies_.erase(found);
+  return true;
+}
+
 /// If another node has reported this replacement already, the cluster has no member to spare.
-bool death_list::replace_one(unix_time now) {
-  for (const auto& candidate : open())
-    if (cluster_size(candidate.died_at) > candidate.cluster_size) {
+bool death_list::replace_one(const role_list& roles, std::string_view zone, unix_time now) {
+  auto candidates = open();
+  std::stable_partition(candidates.begin(), candidates.end(),
+                        [&](const death_record& entry) { return entry.zone == zone; });
+  for (const auto& candidate : candidates)
+    if (are_same_roles(candidate.roles, roles)
+        && group_size(roles, candidate.died_at) > candidate.cluster_size) {
       end(deaths_.at(candidate.member.id), death_state::replaced, now);
       return true;
     }
@@ -167,9 +194,13 @@ bool death_list::replace_one(unix_time now) {
 
 void death_list::replace_by_spare(const node_id& dead, unix_time suspected_at, unix_time now) {
   const auto death = deaths_.find(dead);
-  const auto spare = std::ranges::find_if(
-      members_, [&](const auto& item) { return item.second.spare_since > suspected_at; });
-  if (death == deaths_.end() || spare == members_.end() || is_client_)
+  if (death == deaths_.end() || is_client_)
+    return;
+  const auto spare = std::ranges::find_if(members_, [&](const auto& item) {
+    return item.second.spare_since > suspected_at
+           && are_same_roles(item.second.roles, death->second.roles);
+  });
+  if (spare == members_.end())
     return;
   spare->second.spare_since.reset();
   end(death->second, death_state::replaced, now);
@@ -185,7 +216,7 @@ void death_list::end(death_record& entry, death_state state, unix_time now) {
     replacement_numbers_.erase(entry.member.id);
   if (state == death_state::dismissed && dismissed_.size() < deaths_max)
     dismissed_.push_back(entry.member.id);
-  entry = {entry.member, state, 0, entry.died_at, now, entry.why};
+  entry = {entry.member, state, 0, entry.died_at, now, entry.why, {}, entry.roles};
 }
 
 void death_list::enforce_limits() {
@@ -208,8 +239,8 @@ void death_list::enforce_limits() {
 }
 
 bool death_list::is_resolved(const member_ref& dead) const {
-  const auto has_left = [&](const auto& departure) {
-    return departure.first.id == dead.id && departure.first.incarnation >= dead.incarnation;
+  const auto has_left = [&](const member_ref& departed) {
+    return departed.id == dead.id && departed.incarnation >= dead.incarnation;
   };
   const auto is_successor = [&](const auto& item) {
     return is_successor_of(item.second.ref, dead);
@@ -217,13 +248,14 @@ bool death_list::is_resolved(const member_ref& dead) const {
   return std::ranges::any_of(departures_, has_left) || std::ranges::any_of(members_, is_successor);
 }
 
-std::uint64_t death_list::cluster_size(unix_time since) const {
+std::uint64_t death_list::group_size(const role_list& roles, unix_time since) const {
   std::uint64_t size = 0;
   for (const auto& [id, member] : members_)
-    size += member.was_up ? 1 : 0;
+    size += member.was_up && are_same_roles(member.roles, roles) ? 1 : 0;
   for (const auto& [id, entry] : deaths_) {
     const bool is_dismissed = entry.state == death_state::dismissed && entry.ended_at > since;
-    size += (is_open_death(entry) || is_dismissed) && !members_.contains(id) ? 1 : 0;
+    const bool is_missing = (is_open_death(entry) || is_dismissed) && !members_.contains(id);
+    size += is_missing && are_same_roles(entry.roles, roles) ? 1 : 0;
   }
   return size;
 }

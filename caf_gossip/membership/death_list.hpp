@@ -8,6 +8,8 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -20,27 +22,26 @@ namespace caf_gossip {
 /// Each node derives deaths from its membership events, and merges those of other nodes. An open
 /// death never expires. An ended one stays for `retention`, so that no node brings it back.
 ///
-/// A new member replaces a death only if it makes the cluster larger than the survivors were, so a
-/// rolling restart that stops each node first replaces none, even under new ids and addresses. It
-/// may also come up while the dead member is still suspected.
+/// A new member replaces a death with the same roles, and only if it makes their group larger than
+/// the survivors were. So a rolling restart that stops each node first replaces none, even under
+/// new ids and addresses. It may also come up while the dead member is still suspected.
 ///
 /// Invariant: there are at most `deaths_max` open and `deaths_max` ended deaths.
 class death_list {
 public:
-  /// The oldest make room. The same limit holds for the remembered departures.
+  /// The oldest make room. The same limit holds for the remembered departures and vacancies.
   static constexpr std::size_t deaths_max = 1024;
-  /// A process that takes the id or address of a member within this time is its restart. After
-  /// that it is a new member, because container platforms reuse addresses.
+  /// For this time, the next member with the same roles is the restart of one that has left.
   static constexpr std::chrono::minutes restart_time_max{10};
 
   /// A client cannot tell a death from a leave, so it only merges what the members report.
   death_list(node_id self, bool is_client, std::chrono::milliseconds retention)
       : self_(std::move(self)), is_client_(is_client), retention_(retention) {}
 
-  /// `last_record` has the zone, roles and labels of a member that has died.
+  /// `last_record` has the member's zone, roles and labels.
   void learn(const member_status_changed& change, const record& last_record = {});
   /// This node has stopped. It keeps the deaths for its next start.
-  void forget_members() { members_.clear(); }
+  void forget_members();
   /// Ignores the death of an incarnation that is a member here, so repeat the call when that ends.
   void merge(const death_record& reported, unix_time now);
   /// Does nothing unless an open or replaced death has this incarnation or an earlier one.
@@ -66,9 +67,12 @@ public:
   [[nodiscard]] std::vector<node_id> take_dismissed() { return std::exchange(dismissed_, {}); }
 
 private:
+  using role_list = std::vector<std::string>;
+
   struct active_member {
     member_ref ref;
-    /// It is no restart of an earlier member.
+    role_list roles{};
+    /// It is no later incarnation of a dead member.
     bool is_new = false;
     bool was_up = false;
     /// When it came up, if it is new and has replaced no death.
@@ -76,28 +80,38 @@ private:
     std::optional<unix_time> suspected_at{};
   };
 
-  void on_active(const member_ref& member, member_status status, unix_time now);
+  /// The place of a member that has left, until another member takes it.
+  struct vacancy {
+    role_list roles;
+    unix_time since;
+  };
+
+  void on_active(const member_status_changed& change, const record& last_record);
   void on_death(const member_status_changed& change, const record& last_record);
   /// Returns whether there was a death of an earlier incarnation with this id or address.
   bool resolve_predecessors(const member_ref& member, unix_time now);
-  /// Returns whether a death was replaced.
-  bool replace_one(unix_time now);
+  /// Returns whether there was a vacancy for these roles.
+  bool fill_vacancy(const role_list& roles);
+  /// Prefers a death in `zone`. Returns whether a death was replaced.
+  bool replace_one(const role_list& roles, std::string_view zone, unix_time now);
   /// Lets a member that has come up since `suspected_at` replace the death of `dead`.
   void replace_by_spare(const node_id& dead, unix_time suspected_at, unix_time now);
   void end(death_record& entry, death_state state, unix_time now);
   void enforce_limits();
 
   [[nodiscard]] bool is_resolved(const member_ref& dead) const;
-  /// Counts the members, the open deaths, and the deaths dismissed after `since`. A dismissal thus
-  /// does not change how many new members the other deaths need.
-  [[nodiscard]] std::uint64_t cluster_size(unix_time since) const;
+  /// Counts the members, open deaths and deaths dismissed after `since` that have these roles. A
+  /// dismissal thus does not change how many new members the other deaths need.
+  [[nodiscard]] std::uint64_t group_size(const role_list& roles, unix_time since) const;
 
   const node_id self_;
   const bool is_client_;
   const std::chrono::milliseconds retention_;
   std::map<node_id, active_member> members_;
-  /// The members that have left or were removed, and when.
-  std::deque<std::pair<member_ref, unix_time>> departures_;
+  /// The members that have left or were removed.
+  std::deque<member_ref> departures_;
+  /// The oldest first. `learn` drops those older than `restart_time_max`.
+  std::deque<vacancy> vacancies_;
   std::map<node_id, death_record> deaths_;
   /// From the news of this node's own death until it rejoins.
   bool is_declared_dead_ = false;

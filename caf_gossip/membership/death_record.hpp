@@ -16,7 +16,7 @@ namespace caf_gossip {
 /// A death only moves to a later state. It has ended in each state but the first.
 enum class death_state : std::uint8_t {
   open,
-  /// A new member has restored the size of the cluster. That may have been a scale-up instead.
+  /// A new member with the same roles has taken its place. That may have been a scale-up instead.
   replaced,
   /// An operator has confirmed that the member is permanently down.
   dismissed,
@@ -27,7 +27,8 @@ enum class death_state : std::uint8_t {
 struct death_record {
   member_ref member;
   death_state state = death_state::open;
-  /// The members and the open deaths at that time, including this one. 0 once it has ended.
+  /// The members, vacancies and open deaths with the same roles at that time, including this one.
+  /// 0 once it has ended.
   std::uint64_t cluster_size = 0;
 
   // Each node keeps its own observation of the other fields.
@@ -35,7 +36,7 @@ struct death_record {
   unix_time died_at{};
   unix_time ended_at{};
   cause why{};
-  /// These three are empty once the death has ended.
+  /// The zone and the labels are empty once the death has ended.
   std::string zone{};
   std::vector<std::string> roles{};
   label_map labels{};

@@ -33,13 +33,18 @@ struct five_members {
   }
 
   void report(const node_id& id, member_status status) {
-    sut.learn({{0, now += 1ms}, latest.at(id), {}, status, {}});
+    sut.learn({{0, now += 1ms}, latest.at(id), {}, status, {}}, records[id]);
   }
 
   void start(const node_id& id, const std::string& host = "") {
     latest[id] = {id, ++incarnation, {host.empty() ? id : host, 1}};
     report(id, joining);
     report(id, up);
+  }
+
+  void start_with(const node_id& id, const std::string& roles, const std::string& zone = "") {
+    records[id].attrs = {{roles_attribute, roles}, {zone_attribute, zone}};
+    start(id);
   }
 
   [[nodiscard]] death_record death_of(const node_id& id,
@@ -52,6 +57,7 @@ struct five_members {
 
   caf_gossip::death_list sut;
   std::map<node_id, member_ref> latest;
+  std::map<node_id, record> records;
   std::uint64_t incarnation = 0;
   unix_time now{1s};
 };
@@ -156,14 +162,73 @@ BOOST_AUTO_TEST_CASE(a_rolling_restart_under_new_ids_and_addresses_replaces_noth
 }
 
 BOOST_AUTO_TEST_CASE(a_restart_that_began_before_the_death_replaces_nothing) {
-  for (const bool is_late : {false, true}) {
+  for (const auto pause : {9min, 11min}) {
     five_members node;
     node.report("d", leaving);
     node.report("c", dead);
-    node.now += is_late ? 11min : 9min;
-    node.start("x", "d");
-    BOOST_TEST(node.listed() == (is_late ? "" : "c"), "later, it is a reused address");
+    node.now += pause;
+    node.start("x");
+    BOOST_TEST(node.listed() == "c");
+    node.start("y");
+    BOOST_TEST(node.listed() == "");
   }
+}
+
+BOOST_AUTO_TEST_CASE(a_restart_during_the_suspicion_replaces_nothing) {
+  five_members node;
+  node.report("c", suspect);
+  node.report("d", leaving);
+  node.start("x");
+  node.report("c", dead);
+  BOOST_TEST(node.listed() == "c");
+}
+
+BOOST_AUTO_TEST_CASE(a_node_that_has_missed_the_leave_takes_no_restart_for_a_replacement) {
+  five_members node;
+  node.report("d", leaving);
+  node.report("c", dead);
+  node.sut.forget_members();
+  for (const auto* id : {"a", "b", "e", "d"})
+    node.start(id);
+  BOOST_TEST(node.listed() == "c");
+}
+
+BOOST_AUTO_TEST_CASE(an_old_scale_down_does_not_delay_a_replacement) {
+  five_members node;
+  node.report("d", leaving);
+  node.now += 11min;
+  node.report("c", dead);
+  node.start("x");
+  BOOST_TEST(node.listed() == "");
+}
+
+BOOST_AUTO_TEST_CASE(a_new_member_replaces_only_a_death_with_its_roles) {
+  five_members node;
+  node.start_with("p", "db");
+  node.start_with("q", "db");
+  node.start_with("w", "web,cache");
+  node.report("p", dead);
+  node.report("w", dead);
+  node.report("q", suspect);
+  node.start_with("x", "cache,web");
+  node.start_with("y", "web,cache");
+  node.report("q", dead);
+  BOOST_TEST(node.listed() == "pq");
+  node.sut.merge(node.death_of("p", death_state::replaced), node.now);
+  node.start_with("z", "db");
+  BOOST_TEST(node.listed() == "q", "the growth of other roles is no second replacement");
+}
+
+BOOST_AUTO_TEST_CASE(a_new_member_prefers_the_death_in_its_zone) {
+  five_members node;
+  node.start_with("p", "web", "east");
+  node.start_with("q", "web", "west");
+  node.report("p", dead);
+  node.report("q", dead);
+  node.start_with("x", "web", "west");
+  BOOST_TEST(node.listed() == "p");
+  node.start_with("y", "web", "west");
+  BOOST_TEST(node.listed() == "");
 }
 
 BOOST_AUTO_TEST_CASE(the_members_that_a_joining_node_finds_replace_nothing) {

@@ -48,9 +48,7 @@ void death_tracker::learn(const cluster_event& event) {
         list_.merge(*entry, now());
     });
   } else if (const auto* status = std::get_if<member_status_changed>(&event)) {
-    const auto last = status->to == member_status::dead
-                          ? view_->member(status->member.id, status->member.incarnation)
-                          : std::nullopt;
+    const auto last = view_->member(status->member.id, status->member.incarnation);
     // The list may have ignored this death while the member was alive here.
     change([&] { list_.learn(*status, last ? last->rec : record{}); },
            status->to == member_status::dead);

@@ -13,6 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/cluster/deaths/death_format.hpp"
+#include "actors/cluster/deaths/death_tracker.hpp"
 #include "actors/cluster/deaths/down_notices.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -213,6 +214,34 @@ BOOST_AUTO_TEST_CASE(a_healed_partition_leaves_only_the_real_deaths) {
   expect_dead("f");
   crash(0);
   expect_dead("af");
+}
+
+BOOST_AUTO_TEST_CASE(a_client_drops_the_deaths_that_no_member_publishes) {
+  start_all("abc");
+  crash(2);
+  expect_dead("c");
+  config client_config;
+  client_config.node_id = "z";
+  client_config.mode = "client";
+  death_tracker client{client_config, nodes.at(0)->owner().state(), nullptr};
+  client.restore({{.member = {"x", 7, {"::1", 80}}}});
+  BOOST_REQUIRE(client.all().size() == 1U);
+  (void)client.synchronize();
+  BOOST_REQUIRE(client.all().size() == 1U);
+  BOOST_TEST(client.all().front().member.id == "c");
+}
+
+BOOST_AUTO_TEST_CASE(a_new_member_replaces_the_death_with_its_role) {
+  const auto with_role = [](const std::string& role) {
+    return settings{{"roles", caf::config_value{std::vector<std::string>{role}}}};
+  };
+  start_all("a");
+  start(1, "d", with_role("db"));
+  start(2, "w", with_role("web"));
+  crash(1);
+  crash(2);
+  start(10, "x", with_role("web"));
+  expect_dead("d");
 }
 
 BOOST_AUTO_TEST_CASE(three_members_publish_a_death_once) {
