@@ -31,7 +31,8 @@ register plain main decoders
 register plain,release,nightly main test
 register plain,release main format scripts layers seam links site recipes api-listing api-docs
 
-register release $waiting faults transactions saga-faults upgrade
+register release $waiting upgrade
+register release main faults transactions saga-faults
 register release,nightly main release install purity chaos discovery entities effects sagas sanitize
 register release main released-samples caf-1
 
@@ -309,7 +310,8 @@ step_durability() {
   tests/durability/saga_test.py build/release/tests/durability/durability_node --rate 20
 }
 
-# These four assert no promise about time, so they can run beside other steps.
+# These four assert no promise about time. But beside the test suite, the hosts of the first three get too little CPU
+# for their scenarios.
 step_faults() {
   build release durability_node
   tests/durability/durability_test.py build/release/tests/durability/durability_node --rotate "$seed"
