@@ -120,8 +120,8 @@ BOOST_AUTO_TEST_CASE(passes_commands_on_to_the_node) {
   BOOST_TEST(n.ask("PUT", "/v1/config/port", "1").status == 409);
   BOOST_TEST(n.ask("POST", "/v1/reload-keys").status == 204);
   BOOST_TEST(n.ask("POST", "/v1/join/no-port").status == 400);
-  BOOST_TEST(n.ask("DELETE", "/v1/blocked/nobody").body.find("unknown_authority")
-             != std::string::npos);
+  BOOST_TEST(json::parse(n.ask("DELETE", "/v1/blocked/nobody").body).at("code")
+             == "unknown_authority");
   for (const auto* none : {"/v1/blocked", "/v1/entities"})
     BOOST_TEST(n.ask("GET", none).body == "[]\n", none);
 }

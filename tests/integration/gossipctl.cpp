@@ -172,7 +172,7 @@ BOOST_AUTO_TEST_CASE(shows_and_changes_labels) {
   BOOST_TEST(control(b, "labels").second == "");
   BOOST_TEST(control(a, "labels set 'note=a b&c=d+[e,f]' version=2").first == 0);
   BOOST_TEST(control(a, "labels remove rack absent").first == 0);
-  const std::string shown = "note=a b&c=d+[e,f], version=2\n";
+  const std::string shown = "\"note=a b&c=d+[e,f]\", version=2\n";
   BOOST_TEST(eventually([&] { return has(control(b, "members").second, "yes     " + shown); }));
   BOOST_TEST(has(control(b, "member a").second, shown));
   BOOST_TEST(nlohmann::json::parse(control(a, "labels --json").second).at("version") == "2");

@@ -405,7 +405,7 @@ class PageTest(BrowserTest):
         self.browser.execute_script("""
             const host = {kind: "user", running: 0, states: 0, slots: 512, coming: 0, going: 0, waiting: 0, refused: 0, problem: "", dropped: 0,
                           unsaved: 0, unreadable: 0, overdue_reminders: 0, stalled_shards: 0, store_conflicts: 0, store_failures: 0, store_delay_ms: 0};
-            responses["/v1/entities"] = () => [{...host, member: "a", coming: 9, unsaved: 1},
+            responses["/v1/entities"] = () => [{...host, member: "a", coming: 9, unsaved: 1, is_store_problem: window.has_store_problem},
               {...host, member: "b", going: 9, stalled_shards: 9, running: 1, waiting: 2, refused: 3, dropped: 4, overdue_reminders: 5,
                store_conflicts: 1, store_failures: 7, unsaved: 6, problem: "<b>disk full</b>"}];
             responses["/v1/top?type=user&limit=5"] = () => ({types: []});
@@ -421,6 +421,8 @@ class PageTest(BrowserTest):
             ["a", "", "512", "9 in", "0", "0", "0", "0", "0", "none"]])
         self.wait_for_text("#hosts .problems", "b: <b>disk full</b>")
         self.assertEqual([], self.texts("#hosts td:last-child mark"), "old errors are not marked")
+        self.browser.execute_script("window.has_store_problem = true")
+        self.wait("a's store is marked", "document.querySelectorAll('#hosts td:last-child mark').length === 1")
         self.go("cluster")
         self.wait_for_rows("#actors tr", lambda rows: rows == [
             ["clock", "singleton", "not running", "a"], ["news", "topic", "b", ""], ["worker", "actor", "a, b \u00d72", ""]])

@@ -62,8 +62,11 @@ std::string text_of(const json& what) {
   auto result = what.is_string() ? what.get<std::string>() : what.dump();
   if (what.is_array()) {
     result.clear();
-    for (const auto& one : what)
-      result += (result.empty() ? "" : ", ") + text_of(one);
+    for (const auto& element : what) {
+      const auto text = text_of(element);
+      const bool looks_like_several = element.is_string() && text.find(',') != std::string::npos;
+      result += (result.empty() ? "" : ", ") + (looks_like_several ? element.dump() : text);
+    }
   }
   return without_controls(result);
 }

@@ -41,8 +41,8 @@ bool is_multiline_text(std::string_view bytes) {
   return std::ranges::none_of(bytes, is_binary) && is_utf8(bytes);
 }
 
-/// Returns the text of a serialized `std::string`, which follows its length as a varint.
-std::optional<std::string_view> text_after_length(std::string_view bytes) {
+/// Takes a serialized `std::string`, whose text follows its length as a varint.
+std::optional<std::string_view> take_string(std::string_view& bytes) {
   constexpr std::size_t length_bytes_max = 4;
   std::size_t length = 0;
   for (std::size_t index = 0; index < std::min(bytes.size(), length_bytes_max); ++index) {
@@ -50,20 +50,30 @@ std::optional<std::string_view> text_after_length(std::string_view bytes) {
     length |= std::size_t{byte & 0x7fU} << (7 * index);
     if (byte >= 0x80)
       continue;
-    const auto text = bytes.substr(index + 1);
+    const auto text = bytes.substr(index + 1, length);
     const bool is_shortest = index == 0 || byte != 0;
-    if (is_shortest && text.size() == length && is_multiline_text(text))
-      return text;
-    break;
+    if (!is_shortest || text.size() != length || !is_multiline_text(text))
+      break;
+    bytes.remove_prefix(index + 1 + length);
+    return text;
   }
   return std::nullopt;
 }
 
+/// Returns nothing unless the bytes consist of serialized strings only.
+std::vector<std::string_view> serialized_strings(std::string_view bytes) {
+  std::vector<std::string_view> strings;
+  while (const auto text = take_string(bytes))
+    strings.push_back(*text);
+  return bytes.empty() ? strings : std::vector<std::string_view>{};
+}
+
 /// The texts that `set` and `set_state` would have stored as these bytes.
-std::vector<std::string_view> text_readings(std::string_view bytes) {
+std::vector<std::string_view> text_readings(std::string_view bytes,
+                                            const std::vector<std::string_view>& strings) {
   std::vector<std::string_view> texts;
-  if (const auto text = text_after_length(bytes))
-    texts.push_back(*text);
+  if (strings.size() == 1)
+    texts.push_back(strings.front());
   if ((bytes.empty() || !is_control(bytes.front())) && is_multiline_text(bytes))
     texts.push_back(bytes);
   return texts;
@@ -169,16 +179,21 @@ std::string readable_bytes(const byte_buffer& value, std::size_t shown_max) {
                                            + std::to_string(whole.size()) + " bytes in all)";
   };
   const auto quote = [](std::string_view text) { return to_text(text); };
-  const auto texts = text_readings(bytes);
+  const auto strings = serialized_strings(bytes);
+  const auto texts = text_readings(bytes, strings);
+  const bool may_be_struct = strings.size() > 1 && !texts.empty();
   const auto numbers = number_readings(bytes);
   if (texts.empty() && numbers.empty())
     return shorten(bytes, bytes_with_texts);
-  if (texts.size() == 1 && numbers.empty()) {
+  if (texts.size() == 1 && numbers.empty() && !may_be_struct) {
     const auto text = texts.front();
     return text.size() > shown_max || needs_quotes(text) ? shorten(text, quote) : std::string{text};
   }
   std::vector<std::string> readings;
-  readings.reserve(texts.size() + numbers.size());
+  if (may_be_struct)
+    readings.push_back("as strings " + shorten(to_text(strings), [](std::string_view list) {
+                         return std::string{list};
+                       }));
   for (const auto text : texts)
     readings.push_back((text.size() < bytes.size() ? "as string " : "as text ")
                        + shorten(text, quote));

@@ -27,7 +27,7 @@ inline constexpr std::size_t listed_value_bytes_max = 4096;
 /// result depends on what the bytes can be:
 ///
 /// - only a text, bare or as a serialized `std::string`: that text, as a JSON string if necessary;
-/// - a number, or two different texts: the bytes and each reading, as in
+/// - a number, two different texts, or a struct of strings: the bytes and each reading, as in
 ///   `0x6f6b (as text "ok", as int16 28523)`;
 /// - neither: the bytes, as in `0x0000000704 "blue"` for a struct.
 ///

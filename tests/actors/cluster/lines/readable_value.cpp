@@ -54,6 +54,14 @@ BOOST_AUTO_TEST_CASE(shows_both_texts_if_the_length_is_a_character) {
                 R"(10.20.30.42:9000"))");
 }
 
+BOOST_AUTO_TEST_CASE(takes_no_struct_of_long_strings_for_a_text) {
+  const std::string first(36, 'V');
+  const std::string second(36, 'W');
+  BOOST_TEST(shown(std::pair{first, second})
+             == "0x2456565656565656... (as strings [\"" + first + "\",\"" + second
+                    + "\"], as text \"$" + first + '$' + second + "\")");
+}
+
 BOOST_AUTO_TEST_CASE(shows_the_bytes_and_all_readings_of_what_can_be_a_number) {
   BOOST_TEST(shown(7) == "0x00000007 (as int32 7)");
   BOOST_TEST(shown(std::int64_t{-12})

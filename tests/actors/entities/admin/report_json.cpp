@@ -7,6 +7,7 @@
 #include <boost/test/unit_test.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/entities/admin/entity_json.hpp"
 #include "actors/entities/monitoring/request_counters.hpp"
 #include "actors/entities/services/call_json.hpp"
 
@@ -99,6 +100,14 @@ BOOST_AUTO_TEST_CASE(omits_the_attempts_of_a_previous_owner_from_the_running_cal
   hosts.responses["owner"].queues = {queue};
   const auto row = calls_json(hosts, {})["calls"].at(0);
   BOOST_TEST((row["open"] == 400 && row["running"] == 256 && row["host"] == "owner"), row);
+}
+
+BOOST_AUTO_TEST_CASE(a_host_says_whether_its_problem_is_the_store) {
+  std::vector<entity_census> hosts(2);
+  hosts[1].is_store_problem = true;
+  const auto listed = entity_hosts_json(hosts);
+  BOOST_TEST(!listed.at(0).at("is_store_problem").get<bool>());
+  BOOST_TEST(listed.at(1).at("is_store_problem").get<bool>());
 }
 
 BOOST_AUTO_TEST_SUITE_END()
