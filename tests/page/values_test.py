@@ -89,12 +89,12 @@ class ValuesTest(unittest.TestCase):
     def test_shows_numbers_as_bytes_and_shortens_large_values(self):
         node = self.start_greeters({"a": "hello"})
         node.ask("/v1/state/number", "PUT", struct.pack(">h", 28523))
-        node.ask("/v1/state/large", "PUT", b"word " * 12_000)
+        node.ask("/v1/state/large", "PUT", b"word " * 12_001)
         node.ask("/v1/state/struct", "PUT", b"\0\0\0\7\x0a" + "синий".encode())
         self.browser.get(node.url + "#shared-state")
         shown = {key: value for _, key, value in self.wait_for_rows("#state tr", 4)}
         self.assertEqual('0x6f6b (as text "ok", as int16 28523)', shown["number"])
-        self.assertEqual(f'"{("word " * 820)[:4096]}" ... (60000 bytes in all)', shown["large"])
+        self.assertEqual(f'"{("word " * 820)[:4096]}" ... (60005 bytes in all)', shown["large"])
         self.search("синий")
         self.assertEqual([["a", "struct", '0x000000070a "синий"']], self.wait_for_rows("#state tr", 1))
 
