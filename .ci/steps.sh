@@ -119,7 +119,7 @@ step_sanitize() {
   if is_nightly; then
     CAF_GOSSIP_ALL_ROUNDS=1 test_preset sanitize
   else
-    build sanitize test_{core,data,threads,wire,fuzz,cluster,actors,allocations}
+    build sanitize test_{core,data,threads,wire,fuzz,cluster,actors}
     run_tests sanitize -L '^(unit|actors)$'
   fi
 }
