@@ -223,10 +223,12 @@ def unknown_commit(run):
 
     confirmed, required = 0, 3
     for _ in range(20):
-        run.network.filter(PRIMARY, "tcp sport 5432 tcp flags & psh == psh reject with tcp reset", hook="output")
+        # Statements wait in TCP until the next filter. Otherwise a busy workload loses its connections during `rows`.
+        run.network.filter(PRIMARY, "tcp dport 5432 drop")
         before = rows()
         for key in range(10):
             run.cluster.request(LEFT, "postgres", key, APPEND)
+        run.network.filter(PRIMARY, "tcp sport 5432 tcp flags & psh == psh reject with tcp reset", hook="output")
         time.sleep(backstop(1))
         confirmed += rows() != before
         if confirmed == required:
