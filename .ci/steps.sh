@@ -310,8 +310,8 @@ step_durability() {
   tests/durability/saga_test.py build/release/tests/durability/durability_node --rate 20
 }
 
-# These four assert no promise about time. But beside the test suite, the hosts of the first three get too little CPU
-# for their scenarios.
+# These four assert no promise about time. The first three do not run beside the test suite, where their hosts get too
+# little CPU: a keyed call then outlasts a partition, and gives up after its third lost connection.
 step_faults() {
   build release durability_node
   tests/durability/durability_test.py build/release/tests/durability/durability_node --rotate "$seed"
