@@ -202,6 +202,17 @@ BOOST_AUTO_TEST_CASE(an_old_scale_down_does_not_delay_a_replacement) {
   BOOST_TEST(node.listed() == "");
 }
 
+BOOST_AUTO_TEST_CASE(drops_the_oldest_vacancies_at_the_limit) {
+  constexpr auto limit = caf_gossip::death_list::deaths_max;
+  five_members node;
+  for (std::size_t i = 0; i <= limit; ++i)
+    node.start(std::to_string(i));
+  for (std::size_t i = 0; i <= limit; ++i)
+    node.report(std::to_string(i), leaving);
+  node.report("c", dead);
+  BOOST_TEST(node.sut.all().at("c").cluster_size == 5 + limit);
+}
+
 BOOST_AUTO_TEST_CASE(a_new_member_replaces_only_a_death_with_its_roles) {
   five_members node;
   node.start_with("p", "db");
