@@ -99,11 +99,14 @@ class ValuesTest(unittest.TestCase):
         self.assertEqual([["a", "struct", '0x000000070a "синий"']], self.wait_for_rows("#state tr", 1))
 
     def test_renders_each_space_of_a_value(self):
-        node = self.start_greeters({"a": "one    two  three"})
+        words = "one    two  three"
+        node = self.start_greeters({"a": words, "b": words + "W" * 300})
         self.browser.get(node.url + "#shared-state")
-        self.wait_for_rows("#state tr", 1)
-        rendered = self.browser.execute_script("return document.querySelector('#state td:last-child').innerText")
-        self.assertEqual("one    two  three", rendered)
+        self.wait_for_rows("#state tr", 2)
+        short, folded = self.browser.execute_script(
+            "return [...document.querySelectorAll('#state td:last-child')].map((cell) => cell.innerText)")
+        self.assertEqual(words, short)
+        self.assertEqual(words, folded[:len(words)])
 
     def test_ranks_a_state_by_the_size_on_its_own_page(self):
         host = FaultyHost(FAULTY_NODE, "a", "", self.folder)

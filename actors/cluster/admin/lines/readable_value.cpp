@@ -60,21 +60,23 @@ std::optional<std::string_view> take_string(std::string_view& bytes) {
   return std::nullopt;
 }
 
-/// Returns nothing unless the bytes consist of serialized strings only.
-std::vector<std::string_view> serialized_strings(std::string_view bytes) {
+/// Returns the fields, if this text can also be a struct of several strings.
+std::vector<std::string_view> struct_reading(std::string_view bytes) {
+  if (!is_multiline_text(bytes))
+    return {};
   std::vector<std::string_view> strings;
   while (const auto text = take_string(bytes))
     strings.push_back(*text);
-  return bytes.empty() ? strings : std::vector<std::string_view>{};
+  return bytes.empty() && strings.size() > 1 ? strings : std::vector<std::string_view>{};
 }
 
 /// The texts that `set` and `set_state` would have stored as these bytes.
-std::vector<std::string_view> text_readings(std::string_view bytes,
-                                            const std::vector<std::string_view>& strings) {
+std::vector<std::string_view> text_readings(std::string_view bytes) {
   std::vector<std::string_view> texts;
-  if (strings.size() == 1)
-    texts.push_back(strings.front());
-  if ((bytes.empty() || !is_control(bytes.front())) && is_multiline_text(bytes))
+  auto rest = bytes;
+  if (const auto text = take_string(rest); text && rest.empty())
+    texts.push_back(*text);
+  if (is_multiline_text(bytes))
     texts.push_back(bytes);
   return texts;
 }
@@ -179,19 +181,18 @@ std::string readable_bytes(const byte_buffer& value, std::size_t shown_max) {
                                            + std::to_string(whole.size()) + " bytes in all)";
   };
   const auto quote = [](std::string_view text) { return to_text(text); };
-  const auto strings = serialized_strings(bytes);
-  const auto texts = text_readings(bytes, strings);
-  const bool may_be_struct = strings.size() > 1 && !texts.empty();
+  const auto texts = text_readings(bytes);
+  const auto fields = struct_reading(bytes);
   const auto numbers = number_readings(bytes);
   if (texts.empty() && numbers.empty())
     return shorten(bytes, bytes_with_texts);
-  if (texts.size() == 1 && numbers.empty() && !may_be_struct) {
+  if (texts.size() == 1 && numbers.empty() && fields.empty()) {
     const auto text = texts.front();
     return text.size() > shown_max || needs_quotes(text) ? shorten(text, quote) : std::string{text};
   }
   std::vector<std::string> readings;
-  if (may_be_struct)
-    readings.push_back("as strings " + shorten(to_text(strings), [](std::string_view list) {
+  if (!fields.empty())
+    readings.push_back("as strings " + shorten(to_text(fields), [](std::string_view list) {
                          return std::string{list};
                        }));
   for (const auto text : texts)

@@ -27,7 +27,7 @@ std::string shown_bytes(const std::string& bytes) {
 BOOST_AUTO_TEST_SUITE(readable_value)
 
 BOOST_AUTO_TEST_CASE(shows_a_string_without_its_length) {
-  for (const std::size_t size : {2U, 9U, 10U, 31U, 127U, 128U, 300U, 4096U})
+  for (const std::size_t size : {2U, 8U, 11U, 31U, 127U, 128U, 300U, 4096U})
     BOOST_TEST(shown(std::string(size, 'W')) == std::string(size, 'W'));
   std::string russian = "конец";
   while (russian.size() < 164)
@@ -52,6 +52,14 @@ BOOST_AUTO_TEST_CASE(shows_both_texts_if_the_length_is_a_character) {
              == R"(0x31302e32302e3330... (as string "0.20.30.40:9000,10.20.30.41:9000,)"
                 R"(10.20.30.42:9000", as text "10.20.30.40:9000,10.20.30.41:9000,)"
                 R"(10.20.30.42:9000"))");
+}
+
+BOOST_AUTO_TEST_CASE(drops_no_leading_tab_or_line_break_as_a_length) {
+  BOOST_TEST(
+      shown_bytes("\tindented!").ends_with(R"((as string "indented!", as text "\tindented!"))"));
+  BOOST_TEST(shown_bytes("\nabcdefghij").ends_with(R"(, as text "\nabcdefghij"))"));
+  BOOST_TEST(shown_bytes("\r\nHello, world").ends_with(R"(, as text "\r\nHello, world"))"));
+  BOOST_TEST(shown_bytes("\ta longer text") == R"("\ta longer text")");
 }
 
 BOOST_AUTO_TEST_CASE(takes_no_struct_of_long_strings_for_a_text) {
@@ -85,7 +93,7 @@ BOOST_AUTO_TEST_CASE(quotes_a_text_that_could_be_misread) {
   BOOST_TEST(shown_bytes("0xffe") == R"("0xffe")");
   BOOST_TEST(shown_bytes("\"ab\" 0x00") == R"("\"ab\" 0x00")");
   BOOST_TEST(shown(std::string{"word "}) == R"("word ")");
-  BOOST_TEST(shown(std::string{"two\nlines"}) == R"("two\nlines")");
+  BOOST_TEST(shown(std::string{"three\nlines"}) == R"("three\nlines")");
   BOOST_TEST(shown_bytes(std::string{"abc\xe2\x80"} + '\xae') == R"("abc\u202e")");
 }
 
