@@ -635,6 +635,15 @@ class PageTest(BrowserTest):
         self.go("data", table="other")
         self.wait_for_text("#tables", "This node has not opened this table.")
 
+    def test_renders_each_space_of_a_folded_row(self):
+        node = self.start_table_node("a", [])
+        words = "one    two  three"
+        node.ask("/v1/data/flags?key=spaced", "PUT", (words + "W" * 300).encode())
+        self.browser.get(node.url + "#data?table=flags")
+        self.wait_for_text("#rows", "spaced")
+        rendered = self.browser.execute_script("return document.querySelector('#rows summary').innerText")
+        self.assertEqual(words, rendered[:len(words)])
+
     def test_shows_rows_exactly_and_the_problems_of_tables(self):
         a = self.start_table_node("a", [])
         b = self.start_table_node("b", [a], "--limits=strings")
