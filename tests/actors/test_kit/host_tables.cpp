@@ -9,6 +9,7 @@
 
 #include "caf_gossip/replicated_data.hpp"
 #include "caf_gossip/test_kit.hpp"
+#include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {
 
@@ -31,13 +32,6 @@ struct hosts_with_tables {
   test_cluster nodes{revoked_of, {.hosts = 3, .seed = 1}};
 };
 
-caf::behavior collect_removed_keys(caf::event_based_actor*,
-                                   std::shared_ptr<std::set<std::string>> removed) {
-  return {[removed](const rows_changed& batch) {
-    removed->insert(batch.removed.begin(), batch.removed.end());
-  }};
-}
-
 } // namespace
 
 BOOST_AUTO_TEST_SUITE(host_tables)
@@ -56,7 +50,12 @@ BOOST_FIXTURE_TEST_CASE(tables_are_loaded_after_each_kind_of_start, hosts_with_t
 
 BOOST_FIXTURE_TEST_CASE(a_jump_of_the_clock_reports_all_expiries, hosts_with_tables) {
   const auto removed = std::make_shared<std::set<std::string>>();
-  const auto subscriber = nodes.system("host-2").spawn(collect_removed_keys, removed);
+  const auto collect_removed_keys = [removed](caf::event_based_actor*) -> caf::behavior {
+    return {[removed](const rows_changed& batch) {
+      removed->insert(batch.removed.begin(), batch.removed.end());
+    }};
+  };
+  const auto subscriber = spawn_role(nodes.system("host-2"), collect_removed_keys);
   BOOST_REQUIRE(revoked("host-2").subscribe(subscriber));
   for (int number = 0; number < 100; ++number)
     BOOST_REQUIRE(revoked("host-1").insert(std::to_string(number), 24h));
