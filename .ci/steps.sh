@@ -119,7 +119,7 @@ step_sanitize() {
   if is_nightly; then
     CAF_GOSSIP_ALL_ROUNDS=1 test_preset sanitize
   else
-    build sanitize test_{core,data,threads,wire,fuzz,cluster,actors}
+    build sanitize test_{core,tables,threads,wire,fuzz,cluster,actors}
     run_tests sanitize -L '^(unit|actors)$'
   fi
 }
@@ -181,9 +181,9 @@ step_sagas() {
 }
 
 step_tables() {
-  build release test_data
-  CAF_GOSSIP_SEEDS=2000 build/release/tests/test_data --run_test=table_faults
-  tests/data/planted_faults.py build/release
+  build release test_tables
+  CAF_GOSSIP_SEEDS=2000 build/release/tests/test_tables --run_test=table_faults
+  tests/tables/planted_faults.py build/release
 }
 
 step_fleet() {

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <span>
 
-#include "caf_gossip/data/message.hpp"
+#include "caf_gossip/tables/message.hpp"
 #include "caf_gossip/wire/codec.hpp"
 
 namespace caf_gossip::wire {

@@ -10,7 +10,7 @@
 #include <functional>
 #include <span>
 
-#include "caf_gossip/data/message.hpp"
+#include "caf_gossip/tables/message.hpp"
 #include "caf_gossip/wire/codec.hpp"
 
 namespace caf_gossip::wire {

@@ -3,7 +3,7 @@
 #include <utility>
 #include <variant>
 
-#include "caf_gossip/data/replica.hpp"
+#include "caf_gossip/tables/replica.hpp"
 #include "caf_gossip/wire/data_codec.hpp"
 #include "caf_gossip/wire/data_journal.hpp"
 #include "tests/fuzz/targets.hpp"

@@ -1,4 +1,4 @@
-"""Processes of tests/tables/table_node.cpp, and a test case that runs gossipctl against them."""
+"""Processes of tests/tables/programs/table_node.cpp, and a test case that runs gossipctl against them."""
 
 import json
 import os

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/cluster/membership/saved_state/state_folder.hpp"
-#include "caf_gossip/data/replica.hpp"
+#include "caf_gossip/tables/replica.hpp"
 
 namespace caf_gossip {
 

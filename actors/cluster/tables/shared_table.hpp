@@ -15,8 +15,8 @@
 #include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/cluster/tables/refusal_log.hpp"
 #include "actors/cluster/tables/table_clock.hpp"
-#include "caf_gossip/data/replica.hpp"
 #include "caf_gossip/detail/value_text.hpp"
+#include "caf_gossip/tables/replica.hpp"
 
 namespace caf_gossip {
 

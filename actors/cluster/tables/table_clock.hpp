@@ -8,7 +8,7 @@
 #include "actors/cluster/threads/spawn_blocking.hpp"
 #include "actors/cluster/time/clocks.hpp"
 #include "actors/cluster/time/virtual_time.hpp"
-#include "caf_gossip/data/outcome.hpp"
+#include "caf_gossip/tables/outcome.hpp"
 
 namespace caf_gossip {
 

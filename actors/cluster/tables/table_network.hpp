@@ -11,8 +11,8 @@
 
 #include "actors/cluster/membership/shared_view.hpp"
 #include "caf_gossip/base/config/config.hpp"
-#include "caf_gossip/data/outcome.hpp"
 #include "caf_gossip/net/transport.hpp"
+#include "caf_gossip/tables/outcome.hpp"
 
 namespace caf_gossip {
 

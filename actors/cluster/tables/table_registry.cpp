@@ -9,7 +9,7 @@
 #include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/threads/blocking_request.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/data/loading.hpp"
+#include "caf_gossip/tables/loading.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {

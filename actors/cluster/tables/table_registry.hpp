@@ -19,8 +19,8 @@
 #include "actors/cluster/tables/shared_table.hpp"
 #include "actors/cluster/tables/table_subscribers.hpp"
 #include "caf_gossip/base/config/config.hpp"
-#include "caf_gossip/data/table_catalog.hpp"
 #include "caf_gossip/replicated_data.hpp"
+#include "caf_gossip/tables/table_catalog.hpp"
 
 namespace caf_gossip {
 

@@ -237,7 +237,7 @@ struct config {
   bool admin_insecure = false;
   /// Serve /metrics without the token, to all users, and in plain text.
   bool admin_public_metrics = true;
-  /// The rows of all replicated tables, as data/row.hpp counts them.
+  /// The rows of all replicated tables, as tables/row.hpp counts them.
   std::uint32_t table_bytes_max = 256U << 20U;
 
   friend bool operator==(const config&, const config&) = default;
