@@ -58,7 +58,7 @@ caf_gossip_unity_groups(
   caf_gossip_actors
   "entities/(admission|erasure|inbox|inspection|json|shares)/"
   "(caf_[0-9_]+/)?(entities|remoting)/(admin|module|facade)/"
-  "entities/(activation|calls|spans|services|transactions)/"
+  "entities/(activation|keyed|spans|services|transactions)/"
   "entities/feed/|stores/"
   "entities/(hosts|ids|monitoring|node|region|types)/"
   "(caf_[0-9_]+/)?remoting/")

@@ -4,9 +4,9 @@
 #include <cstddef>
 #include <utility>
 
-#include "actors/entities/calls/keyed_target.hpp"
 #include "actors/entities/feed/event_messages.hpp"
 #include "actors/entities/ids/entity_ref.hpp"
+#include "actors/entities/keyed/keyed_target.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/node/entity_types.hpp"

@@ -1,6 +1,6 @@
 #include "actors/entities/monitoring/request_counters.hpp"
 
-#include "caf_gossip/entities/calls/retry_schedule.hpp"
+#include "caf_gossip/entities/keyed/retry_schedule.hpp"
 
 namespace caf_gossip {
 

@@ -10,7 +10,7 @@
 
 #include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/time/virtual_time.hpp"
-#include "actors/entities/calls/call_retrier.hpp"
+#include "actors/entities/keyed/call_retrier.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/service_provider.hpp"

@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/entities/calls/receipt_table.hpp"
+#include "caf_gossip/entities/keyed/receipt_table.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
 
 namespace caf_gossip::detail {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "caf_gossip/entities/calls/retry_schedule.hpp"
+#include "caf_gossip/entities/keyed/retry_schedule.hpp"
 #include "caf_gossip/entities/transactions/coordinator_choice.hpp"
 #include "simulator/connections.hpp"
 #include "simulator/entities/actor/model_messages.hpp"

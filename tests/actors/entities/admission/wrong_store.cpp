@@ -5,7 +5,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/transaction.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

@@ -4,7 +4,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 #include "tests/support/captured_stderr.hpp"
 
 namespace caf_gossip::test {

@@ -8,7 +8,7 @@
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/serialization/json_writer.hpp"
 #include "caf_gossip/portable.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

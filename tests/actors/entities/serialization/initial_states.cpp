@@ -12,7 +12,7 @@
 #include "seam/runtime.hpp"
 #include "test_seam/inspection.hpp"
 #include "tests/actors/entities/activation/stored_entity_nodes.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

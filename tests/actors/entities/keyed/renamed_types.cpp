@@ -8,7 +8,7 @@
 
 #include "caf_gossip/once.hpp"
 #include "caf_gossip/stored_map.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

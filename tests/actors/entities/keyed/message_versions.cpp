@@ -15,7 +15,7 @@
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "caf_gossip/portable.hpp"
 #include "caf_gossip/reminders.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

@@ -1,5 +1,5 @@
 /// When a caller repeats a keyed request.
-#include "caf_gossip/entities/calls/retry_schedule.hpp"
+#include "caf_gossip/entities/keyed/retry_schedule.hpp"
 
 #include <chrono>
 

@@ -1,5 +1,5 @@
 /// Which keyed requests run, wait, or get a stored response.
-#include "caf_gossip/entities/calls/receipt_table.hpp"
+#include "caf_gossip/entities/keyed/receipt_table.hpp"
 
 #include <cstddef>
 #include <memory>
@@ -9,7 +9,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entities/activation/failed_calls.hpp"
-#include "caf_gossip/entities/calls/retry_schedule.hpp"
+#include "caf_gossip/entities/keyed/retry_schedule.hpp"
 
 namespace caf_gossip::test {
 

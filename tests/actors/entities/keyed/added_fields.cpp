@@ -7,7 +7,7 @@
 #include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/stored_map.hpp"
 #include "test_seam/inspection.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

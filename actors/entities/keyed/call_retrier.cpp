@@ -1,12 +1,12 @@
-#include "actors/entities/calls/call_retrier.hpp"
+#include "actors/entities/keyed/call_retrier.hpp"
 
 #include <random>
 
 #include <caf/sec.hpp>
 
 #include "actors/cluster/time/virtual_time.hpp"
-#include "actors/entities/calls/coordinator_lookup.hpp"
 #include "actors/entities/hosts/host_directory.hpp"
+#include "actors/entities/keyed/coordinator_lookup.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"

@@ -1,4 +1,4 @@
-#include "caf_gossip/entities/calls/receipt_table.hpp"
+#include "caf_gossip/entities/keyed/receipt_table.hpp"
 
 #include <cassert>
 

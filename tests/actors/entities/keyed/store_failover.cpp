@@ -7,7 +7,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/once.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 #include "tests/support/failover_store.hpp"
 
 namespace caf_gossip::test {

@@ -11,7 +11,7 @@
 #include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/read_only.hpp"
 #include "caf_gossip/reminders.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

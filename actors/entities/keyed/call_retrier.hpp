@@ -17,7 +17,7 @@
 #include "actors/entities/node/service_actor.hpp"
 #include "actors/entities/spans/entity_span.hpp"
 #include "caf_gossip/base/random.hpp"
-#include "caf_gossip/entities/calls/retry_schedule.hpp"
+#include "caf_gossip/entities/keyed/retry_schedule.hpp"
 #include "caf_gossip/entities/transactions/coordinator_choice.hpp"
 #include "caf_gossip/entities/turn/nested_call.hpp"
 

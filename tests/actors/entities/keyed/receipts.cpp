@@ -18,7 +18,7 @@
 #include "caf_gossip/erasure.hpp"
 #include "caf_gossip/transactional_store.hpp"
 #include "test_seam/types.hpp"
-#include "tests/actors/entities/calls/scripted_payers.hpp"
+#include "tests/actors/entities/keyed/scripted_payers.hpp"
 
 namespace caf_gossip::test {
 

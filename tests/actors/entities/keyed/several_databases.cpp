@@ -18,7 +18,7 @@
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

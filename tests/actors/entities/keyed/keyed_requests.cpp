@@ -7,10 +7,10 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/calls/call_retrier.hpp"
+#include "actors/entities/keyed/call_retrier.hpp"
 #include "caf_gossip/durable_requests.hpp"
 #include "caf_gossip/entity_context.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

@@ -9,7 +9,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entity_context.hpp"
-#include "tests/actors/entities/calls/scripted_payers.hpp"
+#include "tests/actors/entities/keyed/scripted_payers.hpp"
 
 namespace caf_gossip::test {
 

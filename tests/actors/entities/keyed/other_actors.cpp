@@ -10,7 +10,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "tests/actors/entities/calls/scripted_payers.hpp"
+#include "tests/actors/entities/keyed/scripted_payers.hpp"
 
 namespace caf_gossip::test {
 

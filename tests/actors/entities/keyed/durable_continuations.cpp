@@ -10,7 +10,7 @@
 
 #include "caf_gossip/entities/inbox/message_history.hpp"
 #include "caf_gossip/reminders.hpp"
-#include "tests/actors/entities/calls/bank_nodes.hpp"
+#include "tests/actors/entities/keyed/bank_nodes.hpp"
 
 namespace caf_gossip::test {
 

@@ -1,4 +1,4 @@
-#include "actors/entities/calls/keyed_target.hpp"
+#include "actors/entities/keyed/keyed_target.hpp"
 
 #include <cstddef>
 

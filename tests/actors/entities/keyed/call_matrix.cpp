@@ -17,7 +17,7 @@
 
 #include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/reminders.hpp"
-#include "tests/actors/entities/calls/scripted_payers.hpp"
+#include "tests/actors/entities/keyed/scripted_payers.hpp"
 
 namespace caf_gossip::test {
 

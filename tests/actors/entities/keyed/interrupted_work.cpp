@@ -9,7 +9,7 @@
 
 #include "actors/entities/hosts/published_stats.hpp"
 #include "caf_gossip/transactional_store.hpp"
-#include "tests/actors/entities/calls/scripted_payers.hpp"
+#include "tests/actors/entities/keyed/scripted_payers.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
