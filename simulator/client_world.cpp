@@ -59,7 +59,7 @@ host client_world::add(const std::vector<host>& seeds) {
   const auto of_members = world_.cfg;
   world_.cfg.mode = "client";
   world_.cfg.node_id = simulator::id_of(number);
-  clients_.emplace(number, client{follower{world_.cfg}});
+  clients_.emplace(number, client{client_sync{world_.cfg}});
   world_.start(number, seeds);
   world_.cfg = of_members;
   return number;

@@ -1,7 +1,7 @@
 /// Clients of the nodes of a simulation.
 ///
-/// Each is a node in the mode `client` with the production `follower`, and the members answer it by
-/// `answer_client`. Only their connections are models.
+/// Each is a node in the mode `client` with the production `client_sync`, and the members answer it
+/// by `answer_client`. Only their connections are models.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "caf_gossip/planes/client_notes.hpp"
-#include "caf_gossip/planes/follower.hpp"
+#include "caf_gossip/planes/client_sync.hpp"
 #include "simulator/connections.hpp"
 #include "simulator/simulator.hpp"
 
@@ -43,7 +43,7 @@ private:
   };
 
   struct client {
-    follower core;
+    client_sync core;
     std::map<host, link> links{};
     std::shared_ptr<const membership_snapshot> roster{};
     time_point armed = never;

@@ -12,7 +12,7 @@ namespace caf_gossip {
 struct follow_guide {
   node_id guide;
   std::vector<record> members;
-  /// For `follower::followed`, after that call.
+  /// For `client_sync::followed`, after that call.
   std::uint64_t number = 0;
 };
 

@@ -1,5 +1,5 @@
-/// The shell of the `follower` of a client: tells it of the links to the members, and carries out
-/// what it wants.
+/// The shell of the `client_sync` of a client: tells it of the links to the members, and carries
+/// out what it wants.
 #pragma once
 
 #include <functional>
@@ -13,7 +13,7 @@
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/planes/follower.hpp"
+#include "caf_gossip/planes/client_sync.hpp"
 
 namespace caf_gossip {
 
@@ -37,7 +37,7 @@ public:
   time_point look();
 
 private:
-  follower core_;
+  client_sync core_;
   std::shared_ptr<const shared_view> view_;
   std::shared_ptr<shared_gossiper> state_;
   informer inform_;

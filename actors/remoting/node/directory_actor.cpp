@@ -112,15 +112,16 @@ void directory_actor::observe_links(const actor_directory::executor& post) {
             [](const caf::error&) {});
   };
   if (is_client(context_.cfg))
-    follower_.emplace(context_.cfg, context_.view, context_.state, inform);
+    client_links_.emplace(context_.cfg, context_.view, context_.state, inform);
   else
     guide_.emplace(wire, context_.view, context_.state, wake);
   const auto read = [this, post](const std::shared_ptr<peer_connection>& from,
                                  const remoting::note& what) {
-    post([=, this] { guide_ ? guide_->receive(from, *what) : follower_->receive(from, *what); });
+    post(
+        [=, this] { guide_ ? guide_->receive(from, *what) : client_links_->receive(from, *what); });
   };
   wire->observe(read, wake);
-  if (follower_)
+  if (client_links_)
     observe_topics(post);
   start_relaying(post);
   wire->losses().on_first([this, post] { post([this] { report_losses(); }); });
@@ -169,7 +170,7 @@ void directory_actor::on_exit() {
   shutdown_.reset();
   gate_ = nullptr;
   guide_.reset();
-  follower_.reset();
+  client_links_.reset();
   subscriptions_.reset();
   routes_.reset();
   dials_ = {};
@@ -252,15 +253,15 @@ void directory_actor::follow(const member_status_changed& what) {
   if (!context_.directory->remote().member_changed(what))
     return;
   if (is_final(what.to)) {
-    if (follower_)
-      follower_->remove(who.id);
+    if (client_links_)
+      client_links_->remove(who.id);
     if (guide_ && self_)
       guide_->tell_death(who.id);
     return;
   }
   if (const auto link =
-          follower_ ? context_.directory->remote().add_peer(who.id, who.incarnation) : nullptr)
-    follower_->add(who.id, link);
+          client_links_ ? context_.directory->remote().add_peer(who.id, who.incarnation) : nullptr)
+    client_links_->add(who.id, link);
   if (self_ && who.id == self_->id && who.incarnation > self_->incarnation)
     started(); // this node has come back
 }
@@ -356,9 +357,9 @@ void directory_actor::retry(const std::shared_ptr<peer_connection>& link, time_p
   if (why.code == errc::already_stopped) // the member leaves
     return context_.directory->remote().drain(link->node(), actor_down_cause::withdrawn, {});
   const auto whom = member_at(*link);
-  const bool is_refused = follower_ && whom && is_refusal_of_client(why.code);
+  const bool is_refused = client_links_ && whom && is_refusal_of_client(why.code);
   if (is_refused && why.code == errc::disabled) // as long as it runs
-    follower_->remove(whom->id);
+    client_links_->remove(whom->id);
   if (is_refused)
     compat::tell(context_.membership, client_refused{whom->address, why});
   else if (why.code != errc::not_authentic && clock().now() < give_up_at)
@@ -429,7 +430,7 @@ void directory_actor::tick() {
   names.expire(clock().now());
   if (guide_)
     guide_->look();
-  const auto next_look = follower_ ? follower_->look() : never;
+  const auto next_look = client_links_ ? client_links_->look() : never;
   const auto next_dial = start_dials();
   const auto next_poll = routes_ ? routes_->poll(clock().now()) : never;
   const auto next_retry = subscriptions_ ? subscriptions_->poll(clock().now()) : never;

@@ -94,7 +94,7 @@ private:
   std::optional<shutdown_driver> shutdown_;
   /// A node that reaches the actors of others has one of the two.
   std::optional<client_guide> guide_;
-  std::optional<client_links> follower_;
+  std::optional<client_links> client_links_;
   /// Only on a client.
   std::optional<client_subscriptions> subscriptions_;
   detail::dial_queue<std::shared_ptr<peer_connection>> dials_;

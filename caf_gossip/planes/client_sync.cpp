@@ -1,4 +1,4 @@
-#include "caf_gossip/planes/follower.hpp"
+#include "caf_gossip/planes/client_sync.hpp"
 
 #include <algorithm>
 
@@ -8,9 +8,9 @@
 
 namespace caf_gossip {
 
-follower_outcome follower::tick(const connections& link_to,
-                                const std::shared_ptr<const membership_snapshot>& roster,
-                                gossiper& state, time_point now) {
+client_sync_outcome client_sync::tick(const connections& link_to,
+                                      const std::shared_ptr<const membership_snapshot>& roster,
+                                      gossiper& state, time_point now) {
   if (guide_ && is_guide_gone(link_to, now))
     drop_guide(now);
   for (auto& [id, one] : contacts_)
@@ -30,8 +30,8 @@ follower_outcome follower::tick(const connections& link_to,
 
 // -- connections ----------------------------------------------------------------------------------
 
-void follower::keep_connected(const node_id& who, contact& whom, const connection_view& link,
-                              time_point now) {
+void client_sync::keep_connected(const node_id& who, contact& whom, const connection_view& link,
+                                 time_point now) {
   if (!link.stream && !link.is_connecting) {
     if (whom.is_called)
       rest(whom, now);
@@ -45,7 +45,7 @@ void follower::keep_connected(const node_id& who, contact& whom, const connectio
 }
 
 /// The pause doubles while failures follow each other.
-void follower::rest(contact& who, time_point now) const {
+void client_sync::rest(contact& who, time_point now) const {
   if (now > who.rests_until + cfg_.join_retry_max)
     who.pause = {};
   who.pause = back_off{cfg_.join_retry_min, cfg_.join_retry_max}.after(who.pause);
@@ -54,7 +54,7 @@ void follower::rest(contact& who, time_point now) const {
 
 // -- the guide ------------------------------------------------------------------------------------
 
-bool follower::is_guide_gone(const connections& link_to, time_point now) const {
+bool client_sync::is_guide_gone(const connections& link_to, time_point now) const {
   if (now >= guide_->answers_until || !contacts_.contains(guide_->id))
     return true;
   const auto link = link_to(guide_->id);
@@ -63,7 +63,7 @@ bool follower::is_guide_gone(const connections& link_to, time_point now) const {
 
 /// Whoever has failed last comes last. Each client has an order of its own for the others, so that
 /// the members share the work. It waits for the first one as long as a probe would.
-void follower::choose_guide(const connections& link_to, time_point now) {
+void client_sync::choose_guide(const connections& link_to, time_point now) {
   const auto rank = [this](const auto& one) {
     return std::pair{one.second.rests_until, content_hash{cfg_.node_id}.add(one.first).finish()};
   };
@@ -82,7 +82,7 @@ void follower::choose_guide(const connections& link_to, time_point now) {
   }
 }
 
-void follower::drop_guide(time_point now) {
+void client_sync::drop_guide(time_point now) {
   if (const auto known = contacts_.find(guide_->id); known != contacts_.end())
     rest(known->second, now);
   guide_.reset();
@@ -92,7 +92,7 @@ void follower::drop_guide(time_point now) {
 
 // -- questions and answers ------------------------------------------------------------------------
 
-void follower::ask(const gossiper& state, time_point now) {
+void client_sync::ask(const gossiper& state, time_point now) {
   const auto limit = std::exchange(guide_->ask_within, std::nullopt);
   if (!limit)
     return;
@@ -103,7 +103,7 @@ void follower::ask(const gossiper& state, time_point now) {
   out_.question = {guide_->id, what};
 }
 
-void follower::receive(const node_id& from, std::optional<client_news> news, time_point now) {
+void client_sync::receive(const node_id& from, std::optional<client_news> news, time_point now) {
   if (!guide_)
     return;
   if (news && news->dead == guide_->id && guide_->answers_until == never) {
@@ -122,13 +122,13 @@ void follower::receive(const node_id& from, std::optional<client_news> news, tim
   guide_->answer = std::move(news);
 }
 
-void follower::followed(std::uint64_t number) {
+void client_sync::followed(std::uint64_t number) {
   if (guide_ && number == asked_)
     guide_->is_followed = true;
 }
 
-void follower::feed(state_mirror& mirror,
-                    const std::shared_ptr<const membership_snapshot>& roster) {
+void client_sync::feed(state_mirror& mirror,
+                       const std::shared_ptr<const membership_snapshot>& roster) {
   if (std::exchange(mirrored_, roster) != roster) {
     std::vector<member_ref> members;
     for (const auto& one : roster->members)

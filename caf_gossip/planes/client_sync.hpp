@@ -33,7 +33,7 @@ struct connection_view {
   bool is_parting = false;
 };
 
-struct follower_outcome {
+struct client_sync_outcome {
   /// The shell connects to these members.
   std::vector<node_id> calls;
   std::optional<follow_guide> members;
@@ -43,11 +43,11 @@ struct follower_outcome {
 };
 
 /// `tick` follows each of the other calls, and each change of a connection or of the roster.
-class follower {
+class client_sync {
 public:
   using connections = std::function<connection_view(const node_id&)>;
 
-  explicit follower(config cfg) : cfg_(std::move(cfg)) {}
+  explicit client_sync(config cfg) : cfg_(std::move(cfg)) {}
 
   /// A member, or another run of it, has come into the roster.
   void add(const node_id& who, time_point now) { contacts_[who] = {now + cfg_.probe_timeout}; }
@@ -57,9 +57,9 @@ public:
   void followed(std::uint64_t number);
 
   /// `link_to` is asked for those only that were added.
-  [[nodiscard]] follower_outcome tick(const connections& link_to,
-                                      const std::shared_ptr<const membership_snapshot>& roster,
-                                      gossiper& state, time_point now);
+  [[nodiscard]] client_sync_outcome tick(const connections& link_to,
+                                         const std::shared_ptr<const membership_snapshot>& roster,
+                                         gossiper& state, time_point now);
 
 private:
   struct contact {
@@ -103,7 +103,7 @@ private:
   std::uint64_t asked_ = detail::weighted_questions_from;
   /// The roster whose members the mirror has.
   std::shared_ptr<const membership_snapshot> mirrored_;
-  follower_outcome out_;
+  client_sync_outcome out_;
 };
 
 } // namespace caf_gossip
