@@ -110,7 +110,7 @@ void client_world::look(host number) {
   if (out.members)
     wires_.later(number, {}, [this, &self, number, what = *out.members] {
       (void)world_.call(number, [&](sim_node& who, time_point now) {
-        return who.membership->follow(what.guide, what.members, now);
+        return who.membership->follow(what.upstream, what.members, now);
       });
       self.core.followed(what.number);
     });
@@ -146,16 +146,17 @@ void client_world::disconnect(host number, host member) {
 // -- members --------------------------------------------------------------------------------------
 
 void client_world::answer(host member) {
-  const auto& guide = world_.node(member);
+  const auto& upstream = world_.node(member);
   for (auto& [number, one] : clients_) {
     const auto found = one.links.find(member);
     auto* const asked = found == one.links.end() ? nullptr : &found->second;
     if (asked == nullptr || !asked->is.stream)
       continue;
-    if (asked->incarnation != guide.membership->self().incarnation) {
+    if (asked->incarnation != upstream.membership->self().incarnation) {
       wires_.end(number, member); // That run has ended.
     } else if (asked->question) {
-      const auto news = answer_client(*asked->question, guide.membership->snapshot(), *guide.state);
+      const auto news =
+          answer_client(*asked->question, upstream.membership->snapshot(), *upstream.state);
       if (!news)
         continue;
       asked->question.reset();

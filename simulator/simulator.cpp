@@ -993,7 +993,7 @@ void simulator::observe(sim_node& who, const node_outcome& outcome) {
 void simulator::observe(sim_node& who, const membership_outcome& outcome) {
   counted_.events += outcome.events.size();
   for (const auto& event : outcome.events) {
-    // A client takes deaths from its guide, and may take them back.
+    // A client takes deaths from its upstream, and may take them back.
     if (const auto* changed = std::get_if<member_status_changed>(&event); changed && !who.is_client)
       follow(who, *changed);
     else if (const auto* updated = std::get_if<topology_updated>(&event))

@@ -136,16 +136,16 @@ expected<void> membership_coordinator::start_client(const member_ref& self,
   return {};
 }
 
-expected<void> membership_coordinator::follow(const node_id& guide,
+expected<void> membership_coordinator::follow(const node_id& upstream,
                                               const std::vector<record>& members, time_point now) {
   if (auto running = proceed(now); !running)
     return running;
   if (!node_.is<life::client>())
     return fail(errc::invalid_state, "this node is a member, not a client");
-  if (guide.empty())
-    parts_->following.lose_guide();
+  if (upstream.empty())
+    parts_->following.lose_upstream();
   else
-    parts_->following.follow(guide, members);
+    parts_->following.follow(upstream, members);
   return {};
 }
 
@@ -978,7 +978,7 @@ void membership_coordinator::disseminate(time_point now) {
   advance(now);
   if (node_.is<life::client>()) {
     parts_->following.round();
-    if (!parts_->following.has_guide())
+    if (!parts_->following.has_upstream())
       parts_->joining.poll_roster();
     return;
   }

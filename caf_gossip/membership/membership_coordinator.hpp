@@ -56,10 +56,11 @@ public:
   expected<void> start_client(const member_ref& self, std::vector<authority> seeds, time_point now,
                               seed_answers answers = {});
 
-  /// A member tells this client of all changes, and has these members now. With an empty `guide`
+  /// A member tells this client of all changes, and has these members now. With an empty `upstream`
   /// nobody does, and the client asks for the roster in each round. Errors: not_started,
   /// invalid_state (member).
-  expected<void> follow(const node_id& guide, const std::vector<record>& members, time_point now);
+  expected<void> follow(const node_id& upstream, const std::vector<record>& members,
+                        time_point now);
 
   /// Stops at once without telling anybody, and forgets everything. Errors: not_started.
   expected<void> shut_down(time_point now);

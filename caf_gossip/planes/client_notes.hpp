@@ -39,7 +39,7 @@ struct client_news {
   /// All of them; empty = as before.
   std::vector<record> members;
   mirror_page page;
-  /// Every member tells of a death, because a guide cannot tell of its own.
+  /// Every member tells of a death, because an upstream cannot tell of its own.
   node_id dead;
 };
 

@@ -11,19 +11,19 @@ namespace caf_gossip {
 client_sync_outcome client_sync::tick(const connections& link_to,
                                       const std::shared_ptr<const membership_snapshot>& roster,
                                       gossiper& state, time_point now) {
-  if (guide_ && is_guide_gone(link_to, now))
-    drop_guide(now);
+  if (upstream_ && is_upstream_gone(link_to, now))
+    drop_upstream(now);
   for (auto& [id, one] : contacts_)
     keep_connected(id, one, link_to(id), now);
-  if (!guide_)
-    choose_guide(link_to, now);
+  if (!upstream_)
+    choose_upstream(link_to, now);
   if (state.require_running()) {
     feed(state.mirror(now), roster);
     out_.next_deadline = std::min(out_.next_deadline, state.mirror(now).compare_at());
   }
-  if (guide_) {
+  if (upstream_) {
     ask(state, now);
-    out_.next_deadline = std::min(out_.next_deadline, guide_->answers_until);
+    out_.next_deadline = std::min(out_.next_deadline, upstream_->answers_until);
   }
   return std::exchange(out_, {});
 }
@@ -52,18 +52,18 @@ void client_sync::rest(contact& who, time_point now) const {
   who.rests_until = now + who.pause;
 }
 
-// -- the guide ------------------------------------------------------------------------------------
+// -- the upstream ---------------------------------------------------------------------------------
 
-bool client_sync::is_guide_gone(const connections& link_to, time_point now) const {
-  if (now >= guide_->answers_until || !contacts_.contains(guide_->id))
+bool client_sync::is_upstream_gone(const connections& link_to, time_point now) const {
+  if (now >= upstream_->answers_until || !contacts_.contains(upstream_->id))
     return true;
-  const auto link = link_to(guide_->id);
-  return link.is_parting || link.stream != guide_->stream;
+  const auto link = link_to(upstream_->id);
+  return link.is_parting || link.stream != upstream_->stream;
 }
 
 /// Whoever has failed last comes last. Each client has an order of its own for the others, so that
 /// the members share the work. It waits for the first one as long as a probe would.
-void client_sync::choose_guide(const connections& link_to, time_point now) {
+void client_sync::choose_upstream(const connections& link_to, time_point now) {
   const auto rank = [this](const auto& one) {
     return std::pair{one.second.rests_until, content_hash{cfg_.node_id}.add(one.first).finish()};
   };
@@ -76,55 +76,55 @@ void client_sync::choose_guide(const connections& link_to, time_point now) {
       best = &one;
   }
   if (auto stream = best == nullptr ? nullptr : link_to(best->first).stream) {
-    guide_ = guide{best->first, std::move(stream)};
-    guide_->ask_within = cfg_.gossip_request_timeout;
-    is_guide_new_ = true;
+    upstream_ = upstream{best->first, std::move(stream)};
+    upstream_->ask_within = cfg_.gossip_request_timeout;
+    is_upstream_new_ = true;
   }
 }
 
-void client_sync::drop_guide(time_point now) {
-  if (const auto known = contacts_.find(guide_->id); known != contacts_.end())
+void client_sync::drop_upstream(time_point now) {
+  if (const auto known = contacts_.find(upstream_->id); known != contacts_.end())
     rest(known->second, now);
-  guide_.reset();
-  is_guide_new_ = true;
-  out_.members = follow_guide{};
+  upstream_.reset();
+  is_upstream_new_ = true;
+  out_.members = follow_upstream{};
 }
 
 // -- questions and answers ------------------------------------------------------------------------
 
 void client_sync::ask(const gossiper& state, time_point now) {
-  const auto limit = std::exchange(guide_->ask_within, std::nullopt);
+  const auto limit = std::exchange(upstream_->ask_within, std::nullopt);
   if (!limit)
     return;
-  guide_->answer.reset();
-  const client_question what{++asked_, guide_->roster, state.mirror().position(),
+  upstream_->answer.reset();
+  const client_question what{++asked_, upstream_->roster, state.mirror().position(),
                              state.mirror_hash()};
-  guide_->answers_until = what.roster == 0 || what.position.hash == 0 ? now + *limit : never;
-  out_.question = {guide_->id, what};
+  upstream_->answers_until = what.roster == 0 || what.position.hash == 0 ? now + *limit : never;
+  out_.question = {upstream_->id, what};
 }
 
 void client_sync::receive(const node_id& from, std::optional<client_news> news, time_point now) {
-  if (!guide_)
+  if (!upstream_)
     return;
-  if (news && news->dead == guide_->id && guide_->answers_until == never) {
-    guide_->roster = 0; // It may be the other one that is cut off.
-    guide_->answer.reset();
-    guide_->ask_within = 2 * cfg_.probe_timeout;
+  if (news && news->dead == upstream_->id && upstream_->answers_until == never) {
+    upstream_->roster = 0; // It may be the other one that is cut off.
+    upstream_->answer.reset();
+    upstream_->ask_within = 2 * cfg_.probe_timeout;
     return;
   }
-  if (from != guide_->id || (news && news->number != asked_))
+  if (from != upstream_->id || (news && news->number != asked_))
     return;
   if (!news || news->roster == 0)
-    return drop_guide(now);
-  guide_->is_followed = news->members.empty();
-  if (!guide_->is_followed)
-    out_.members = follow_guide{from, std::move(news->members), asked_};
-  guide_->answer = std::move(news);
+    return drop_upstream(now);
+  upstream_->is_followed = news->members.empty();
+  if (!upstream_->is_followed)
+    out_.members = follow_upstream{from, std::move(news->members), asked_};
+  upstream_->answer = std::move(news);
 }
 
 void client_sync::followed(std::uint64_t number) {
-  if (guide_ && number == asked_)
-    guide_->is_followed = true;
+  if (upstream_ && number == asked_)
+    upstream_->is_followed = true;
 }
 
 void client_sync::feed(state_mirror& mirror,
@@ -136,15 +136,15 @@ void client_sync::feed(state_mirror& mirror,
         members.push_back(ref_of(one.rec));
     mirror.set_members(members);
   }
-  if (std::exchange(is_guide_new_, false))
-    mirror.follow(guide_ ? guide_->id : node_id{});
-  const bool has_answer = guide_ && guide_->answer && guide_->is_followed;
+  if (std::exchange(is_upstream_new_, false))
+    mirror.follow(upstream_ ? upstream_->id : node_id{});
+  const bool has_answer = upstream_ && upstream_->answer && upstream_->is_followed;
   if (has_answer) {
-    guide_->roster = guide_->answer->roster;
-    mirror.take(guide_->answer->page);
+    upstream_->roster = upstream_->answer->roster;
+    mirror.take(upstream_->answer->page);
   }
-  if (const bool begins_again = mirror.tick(); guide_ && (has_answer || begins_again))
-    guide_->ask_within = guide_->ask_within.value_or(cfg_.gossip_request_timeout);
+  if (const bool begins_again = mirror.tick(); upstream_ && (has_answer || begins_again))
+    upstream_->ask_within = upstream_->ask_within.value_or(cfg_.gossip_request_timeout);
 }
 
 } // namespace caf_gossip

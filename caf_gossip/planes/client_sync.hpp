@@ -19,7 +19,7 @@
 #include "caf_gossip/membership/members/record.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 #include "caf_gossip/planes/client_notes.hpp"
-#include "caf_gossip/planes/follow_guide.hpp"
+#include "caf_gossip/planes/follow_upstream.hpp"
 #include "caf_gossip/state/gossiper.hpp"
 
 namespace caf_gossip {
@@ -36,7 +36,7 @@ struct connection_view {
 struct client_sync_outcome {
   /// The shell connects to these members.
   std::vector<node_id> calls;
-  std::optional<follow_guide> members;
+  std::optional<follow_upstream> members;
   /// The shell sends this question to this member.
   std::optional<std::pair<node_id, client_question>> question;
   time_point next_deadline = never;
@@ -71,7 +71,7 @@ private:
     bool is_called = false;
   };
 
-  struct guide {
+  struct upstream {
     node_id id;
     /// The question has ended with it.
     std::shared_ptr<const void> stream;
@@ -88,17 +88,17 @@ private:
   void keep_connected(const node_id& who, contact& whom, const connection_view& link,
                       time_point now);
   void rest(contact& who, time_point now) const;
-  [[nodiscard]] bool is_guide_gone(const connections& link_to, time_point now) const;
-  void choose_guide(const connections& link_to, time_point now);
-  void drop_guide(time_point now);
+  [[nodiscard]] bool is_upstream_gone(const connections& link_to, time_point now) const;
+  void choose_upstream(const connections& link_to, time_point now);
+  void drop_upstream(time_point now);
   void feed(state_mirror& mirror, const std::shared_ptr<const membership_snapshot>& roster);
   void ask(const gossiper& state, time_point now);
 
   const config cfg_;
   std::map<node_id, contact> contacts_;
-  std::optional<guide> guide_;
-  /// The mirror has not heard yet that the guide has come or gone.
-  bool is_guide_new_ = false;
+  std::optional<upstream> upstream_;
+  /// The mirror has not heard yet that the upstream has come or gone.
+  bool is_upstream_new_ = false;
   /// The number of the last question.
   std::uint64_t asked_ = detail::weighted_questions_from;
   /// The roster whose members the mirror has.

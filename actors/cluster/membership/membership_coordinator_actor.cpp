@@ -111,9 +111,10 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       [this](const seeds_looked_up& what) {
         (void)drive([&](auto& core, time_point now) { return core.looked_up(what.answers, now); });
       },
-      [this](const follow_guide& what) {
-        return drive(
-            [&](auto& core, time_point now) { return core.follow(what.guide, what.members, now); });
+      [this](const follow_upstream& what) {
+        return drive([&](auto& core, time_point now) {
+          return core.follow(what.upstream, what.members, now);
+        });
       },
       [this](const client_refused& what) {
         core_.rejected(0, what.by, {what.why.code, what.why.text, 0, {}}, clock().now());

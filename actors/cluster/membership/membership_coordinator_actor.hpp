@@ -30,7 +30,7 @@ namespace caf_gossip {
 using membership_actor_handle = membership_coordinator_handle::extend<
     compat::signature<start_membership>, compat::signature<shut_down_membership>,
     compat::signature<leave_cluster, leave_finished>, compat::signature<seeds_looked_up>,
-    compat::signature<follow_guide>, compat::signature<client_refused>,
+    compat::signature<follow_upstream>, compat::signature<client_refused>,
     compat::signature<frames_arrived>, compat::signature<run_round>, compat::signature<core_tick>,
     compat::signature<enable_voting>, compat::signature<flush_topology>,
     compat::signature<remove_voter>, compat::signature<change_labels>,

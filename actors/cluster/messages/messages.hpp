@@ -21,7 +21,7 @@
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/node/leave_finished.hpp"
 #include "caf_gossip/messages.hpp"
-#include "caf_gossip/planes/follow_guide.hpp"
+#include "caf_gossip/planes/follow_upstream.hpp"
 #include "caf_gossip/planes/start_membership.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/typed_state.hpp"

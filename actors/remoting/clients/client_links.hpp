@@ -21,7 +21,7 @@ namespace caf_gossip {
 class client_links {
 public:
   /// Tells the membership, and calls the function when the view shows it.
-  using informer = std::function<void(follow_guide, std::function<void()>)>;
+  using informer = std::function<void(follow_upstream, std::function<void()>)>;
 
   client_links(config cfg, std::shared_ptr<const shared_view> view,
                std::shared_ptr<shared_gossiper> state, informer inform)

@@ -33,7 +33,7 @@ class client_subscriptions {
 public:
   /// After a refusal the next member is asked this much later.
   static constexpr std::chrono::milliseconds retry_delay{250};
-  /// A topic that has no gateway for this long is reported. So is a client without a guide.
+  /// A topic that has no gateway for this long is reported. So is a client without an upstream.
   static constexpr std::chrono::seconds warning_delay{3};
 
   using response_handler = std::function<void(const expected<void>&)>;

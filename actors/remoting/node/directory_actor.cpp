@@ -41,7 +41,7 @@ bool is_refusal_of_client(errc code) {
          || code == errc::authority_conflict || code == errc::disabled;
 }
 
-expected<void> check_guide(const config& cfg) {
+expected<void> check_can_serve_clients(const config& cfg) {
   if (cfg.actors_message_bytes_max >= note_bytes_max(cfg))
     return {};
   return fail(errc::disabled,
@@ -93,8 +93,8 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
         });
       },
       [weak = std::weak_ptr{context_.directory},
-       guides = check_guide(context_.cfg)](const net::caller& guest) {
-        return guest.is_client && !guides ? guides : admit_if_alive(weak, guest);
+       can_serve = check_can_serve_clients(context_.cfg)](const net::caller& guest) {
+        return guest.is_client && !can_serve ? can_serve : admit_if_alive(weak, guest);
       });
 }
 
@@ -102,7 +102,7 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
 void directory_actor::observe_links(const actor_directory::executor& post) {
   const auto& wire = context_.directory->wire();
   const auto wake = [post] { post([] {}); };
-  const auto inform = [this](follow_guide what, const std::function<void()>& then) {
+  const auto inform = [this](follow_upstream what, const std::function<void()>& then) {
     compat::request(this, context_.membership, caf::infinite, std::move(what))
         .then(
             [this, then] {
@@ -114,11 +114,12 @@ void directory_actor::observe_links(const actor_directory::executor& post) {
   if (is_client(context_.cfg))
     client_links_.emplace(context_.cfg, context_.view, context_.state, inform);
   else
-    guide_.emplace(wire, context_.view, context_.state, wake);
+    upstream_.emplace(wire, context_.view, context_.state, wake);
   const auto read = [this, post](const std::shared_ptr<peer_connection>& from,
                                  const remoting::note& what) {
-    post(
-        [=, this] { guide_ ? guide_->receive(from, *what) : client_links_->receive(from, *what); });
+    post([=, this] {
+      upstream_ ? upstream_->receive(from, *what) : client_links_->receive(from, *what);
+    });
   };
   wire->observe(read, wake);
   if (client_links_)
@@ -169,7 +170,7 @@ void directory_actor::on_exit() {
     compat::send_exit(gate_);
   shutdown_.reset();
   gate_ = nullptr;
-  guide_.reset();
+  upstream_.reset();
   client_links_.reset();
   subscriptions_.reset();
   routes_.reset();
@@ -255,8 +256,8 @@ void directory_actor::follow(const member_status_changed& what) {
   if (is_final(what.to)) {
     if (client_links_)
       client_links_->remove(who.id);
-    if (guide_ && self_)
-      guide_->tell_death(who.id);
+    if (upstream_ && self_)
+      upstream_->tell_death(who.id);
     return;
   }
   if (const auto link =
@@ -428,8 +429,8 @@ void directory_actor::tick() {
   const auto next_step = shutdown_ ? shutdown_->poll() : never;
   auto& names = context_.directory->index();
   names.expire(clock().now());
-  if (guide_)
-    guide_->look();
+  if (upstream_)
+    upstream_->look();
   const auto next_look = client_links_ ? client_links_->look() : never;
   const auto next_dial = start_dials();
   const auto next_poll = routes_ ? routes_->poll(clock().now()) : never;

@@ -12,9 +12,9 @@
 #include "actors/cluster/membership/shared_view.hpp"
 #include "actors/cluster/state/shared_gossiper.hpp"
 #include "actors/cluster/threads/actor_thread.hpp"
-#include "actors/remoting/clients/client_guide.hpp"
 #include "actors/remoting/clients/client_links.hpp"
 #include "actors/remoting/clients/client_subscriptions.hpp"
+#include "actors/remoting/clients/client_upstream.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/extension/upper_layer.hpp"
 #include "actors/remoting/flow/dial_queue.hpp"
@@ -93,7 +93,7 @@ private:
   std::shared_ptr<remote_spawner> spawner_;
   std::optional<shutdown_driver> shutdown_;
   /// A node that reaches the actors of others has one of the two.
-  std::optional<client_guide> guide_;
+  std::optional<client_upstream> upstream_;
   std::optional<client_links> client_links_;
   /// Only on a client.
   std::optional<client_subscriptions> subscriptions_;

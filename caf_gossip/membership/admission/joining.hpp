@@ -93,8 +93,8 @@ public:
 
   // -- the roster -------------------------------------------------------------------------------
 
-  /// For clients without a guide: asks a random member or seed for the roster, unless it is being
-  /// sent.
+  /// For clients without an upstream: asks a random member or seed for the roster, unless it is
+  /// being sent.
   void poll_roster();
   /// Is the page awaited? Ends the request. Errors: invalid_state.
   expected<void> take_page(const envelope& head);

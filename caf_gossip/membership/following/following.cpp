@@ -2,13 +2,13 @@
 
 #include <utility>
 
-#include "caf_gossip/base/guide_lag.hpp"
+#include "caf_gossip/base/upstream_lag.hpp"
 
 namespace caf_gossip {
 
-void following::follow(const node_id& guide, const std::vector<record>& members) {
-  if (std::exchange(guide_, guide) != guide) {
-    guided_since_ = node_.now;
+void following::follow(const node_id& upstream, const std::vector<record>& members) {
+  if (std::exchange(upstream_, upstream) != upstream) {
+    upstream_since_ = node_.now;
     listed_.clear();
   }
   informed_until_ = never;
@@ -25,27 +25,27 @@ void following::follow(const node_id& guide, const std::vector<record>& members)
   }
 }
 
-void following::lose_guide() {
-  if (has_guide())
-    informed_until_ = node_.now + guide_lag_max;
-  guide_.clear();
+void following::lose_upstream() {
+  if (has_upstream())
+    informed_until_ = node_.now + upstream_lag_max;
+  upstream_.clear();
   listed_.clear();
 }
 
 void following::round() {
-  if (!has_guide()) {
+  if (!has_upstream()) {
     if (node_.members.table().active_count() == 0) // It may have been this host that was away.
       node_.members.forget_all_tombstones();
     return;
   }
   std::erase_if(listed_, [this](const auto& one) { return !take(one.second); });
-  if (node_.now >= guided_since_ + guide_lag_max)
+  if (node_.now >= upstream_since_ + upstream_lag_max)
     for (const auto& death : unlisted())
       believe(death);
 }
 
 void following::unreachable(const authority& where) {
-  if (const auto* entry = node_.members.table().find(where); entry != nullptr && !has_guide())
+  if (const auto* entry = node_.members.table().find(where); entry != nullptr && !has_upstream())
     deaths_.check(entry->rec->id, with_status(*entry->rec, member_status::dead), why());
 }
 
@@ -54,12 +54,12 @@ bool following::take(const shared_record& said) {
     return false;
   const auto* known = node_.members.table().find(said->id);
   if (known != nullptr && compare(*said, *known->rec) <= 0) {
-    // A member need not refute what only a former guide has suspected.
+    // A member need not refute what only a former upstream has suspected.
     if (is_active(said->status) && said->incarnation == known->rec->incarnation
         && node_.members.mark_heard(said->id, said->status != member_status::suspect, why()))
       return true;
     const bool lives_after_all = is_final(known->rec->status) && is_active(said->status)
-                                 && node_.now >= known->how->since + guide_lag_max;
+                                 && node_.now >= known->how->since + upstream_lag_max;
     if (!lives_after_all)
       return true;
     node_.members.forget_all_tombstones();
@@ -70,7 +70,7 @@ bool following::take(const shared_record& said) {
 
 void following::believe(const shared_record& said) {
   if (!deaths_.holds_back(said, why()))
-    node_.members.apply(said, why(), guide_);
+    node_.members.apply(said, why(), upstream_);
 }
 
 shared_records following::unlisted() const {
@@ -87,7 +87,7 @@ bool following::is_informed() const {
 }
 
 void following::clear() {
-  lose_guide();
+  lose_upstream();
   informed_until_ = {};
 }
 

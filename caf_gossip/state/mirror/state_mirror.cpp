@@ -11,7 +11,7 @@ namespace caf_gossip {
 
 namespace {
 
-/// A client with lower limits than its guide never has the same store. It tries this often.
+/// A client with lower limits than its upstream never has the same store. It tries this often.
 constexpr std::chrono::minutes mirror_patience_max{5};
 
 } // namespace
@@ -44,12 +44,12 @@ void state_mirror::set_members(const std::vector<member_ref>& members) {
   compare();
 }
 
-void state_mirror::follow(const node_id& guide) {
-  guide_ = guide;
+void state_mirror::follow(const node_id& upstream) {
+  upstream_ = upstream;
   begun_ = node_.now;
   position_ = {};
   compare_at_ = never;
-  patience_ = guide_lag_max;
+  patience_ = upstream_lag_max;
 }
 
 void state_mirror::take(const mirror_page& page) {
@@ -69,7 +69,7 @@ void state_mirror::take(const mirror_page& page) {
   compare();
   if (position_.hash != 0 && !std::exchange(is_whole_, true))
     node_.emit(state_received{{},
-                              guide_,
+                              upstream_,
                               node_.store.entries(),
                               std::chrono::floor<milliseconds>(node_.now - begun_),
                               node_.self.incarnation});
@@ -80,9 +80,9 @@ void state_mirror::compare() {
     node_.store.end_refusals();
     unconfirmed_.clear();
     compare_at_ = never;
-    patience_ = guide_lag_max;
+    patience_ = upstream_lag_max;
   } else if (position_.hash != 0 && compare_at_ == never) {
-    compare_at_ = node_.now + (unconfirmed_.empty() ? patience_ : duration{guide_lag_max});
+    compare_at_ = node_.now + (unconfirmed_.empty() ? patience_ : duration{upstream_lag_max});
   }
 }
 
@@ -92,7 +92,7 @@ bool state_mirror::tick() {
   compare_at_ = never;
   if (unconfirmed_.empty()) {
     ++node_.counted.repairs;
-    patience_ = back_off{guide_lag_max, mirror_patience_max}.after(patience_);
+    patience_ = back_off{upstream_lag_max, mirror_patience_max}.after(patience_);
     position_ = {};
     return true;
   }

@@ -3,7 +3,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "caf_gossip/base/guide_lag.hpp"
+#include "caf_gossip/base/upstream_lag.hpp"
 #include "tests/support/membership/coordinator_fixture.hpp"
 
 namespace caf_gossip::test {
@@ -11,8 +11,8 @@ namespace caf_gossip::test {
 namespace {
 
 /// A client that follows "a", which lists three members.
-struct guided_client : coordinator_fixture {
-  guided_client() {
+struct upstreamd_client : coordinator_fixture {
+  upstreamd_client() {
     core = std::make_unique<membership_coordinator>(cfg, 7, clock);
     BOOST_REQUIRE(core->start_client(self, {a.address}, now));
     collect();
@@ -21,12 +21,12 @@ struct guided_client : coordinator_fixture {
     forget();
   }
 
-  void lists(const node_id& guide, const std::vector<member_ref>& members) {
+  void lists(const node_id& upstream, const std::vector<member_ref>& members) {
     std::vector<record> records;
     records.reserve(members.size());
     for (const auto& one : members)
       records.push_back(record_of(one, member_status::up));
-    BOOST_REQUIRE(core->follow(guide, records, now));
+    BOOST_REQUIRE(core->follow(upstream, records, now));
     tick();
   }
 
@@ -37,47 +37,47 @@ struct guided_client : coordinator_fixture {
 
 } // namespace
 
-BOOST_FIXTURE_TEST_SUITE(following, guided_client)
+BOOST_FIXTURE_TEST_SUITE(following, upstreamd_client)
 
-BOOST_AUTO_TEST_CASE(asks_for_the_roster_only_without_a_guide) {
+BOOST_AUTO_TEST_CASE(asks_for_the_roster_only_without_an_upstream) {
   round();
   BOOST_TEST(outbounds.empty());
   lists("", {});
   round();
   BOOST_TEST(outbounds.size() == 1U);
   BOOST_TEST(core->is_joined());
-  pass(guide_lag_max);
+  pass(upstream_lag_max);
   round();
   BOOST_TEST(!core->is_joined());
 }
 
-BOOST_AUTO_TEST_CASE(ends_whom_the_guide_lists_no_longer) {
+BOOST_AUTO_TEST_CASE(ends_whom_the_upstream_lists_no_longer) {
   lists("a", {a, b});
   BOOST_TEST(status(c) == member_status::dead);
 }
 
-BOOST_AUTO_TEST_CASE(asks_whom_a_new_guide_does_not_list) {
+BOOST_AUTO_TEST_CASE(asks_whom_a_new_upstream_does_not_list) {
   lists("b", {b});
   fail_stream(a, errc::connection_refused);
   BOOST_REQUIRE(receive(c, roster_response{}, question_to(c)));
   round();
   BOOST_TEST(status(a) == member_status::dead);
   BOOST_TEST(status(c) == member_status::up);
-  pass(guide_lag_max);
+  pass(upstream_lag_max);
   round();
   BOOST_TEST(status(c) == member_status::dead);
 }
 
-BOOST_AUTO_TEST_CASE(takes_a_death_back_unless_the_guide_may_only_be_late) {
+BOOST_AUTO_TEST_CASE(takes_a_death_back_unless_the_upstream_may_only_be_late) {
   lists("a", {a, b});
   lists("b", {a, b, c});
   BOOST_TEST(status(c) == member_status::dead);
-  pass(guide_lag_max);
+  pass(upstream_lag_max);
   round();
   BOOST_TEST(status(c) == member_status::up);
 }
 
-BOOST_AUTO_TEST_CASE(suspects_only_whom_its_present_guide_suspects) {
+BOOST_AUTO_TEST_CASE(suspects_only_whom_its_present_upstream_suspects) {
   const auto shown = [this] { return core->table().find(c.id)->status(); };
   const std::vector doubting{record_of(a, member_status::up), record_of(c, member_status::suspect)};
   BOOST_REQUIRE(core->follow("a", doubting, now));

@@ -194,11 +194,12 @@ BOOST_FIXTURE_TEST_CASE(a_client_believes_a_death_when_it_cannot_reach_the_membe
   BOOST_TEST(status(honest) == dead);
 }
 
-BOOST_FIXTURE_TEST_CASE(a_guide_neither_ends_nor_changes_another_member, signing_client) {
-  const auto guide = signed_by(evil_key, record_of(evil, up));
-  BOOST_REQUIRE(core->follow(evil.id, {guide, signed_by(honest_key, record_of(honest, up))}, now));
+BOOST_FIXTURE_TEST_CASE(an_upstream_neither_ends_nor_changes_another_member, signing_client) {
+  const auto upstream = signed_by(evil_key, record_of(evil, up));
+  BOOST_REQUIRE(
+      core->follow(evil.id, {upstream, signed_by(honest_key, record_of(honest, up))}, now));
   BOOST_REQUIRE(core->follow(
-      evil.id, {guide, signed_by(evil_key, record_of(honest, member_status::leaving, 2))}, now));
+      evil.id, {upstream, signed_by(evil_key, record_of(honest, member_status::leaving, 2))}, now));
   BOOST_TEST(status(honest) == up);
   tick();
   BOOST_TEST(sent<roster_request>(honest).size() == 1U);

@@ -25,19 +25,19 @@ struct mirrored_node : state_context {
 
 struct mirror_fixture {
   mirror_fixture() {
-    client.mirror.set_members({{"guide", 1, {}}});
-    client.mirror.follow("guide");
+    client.mirror.set_members({{"upstream", 1, {}}});
+    client.mirror.follow("upstream");
     write("kept");
     write("removed");
   }
 
   void write(const std::string& key, std::size_t bytes = 1) {
-    BOOST_REQUIRE(guide.store.set_own(key, byte_buffer(bytes), now));
+    BOOST_REQUIRE(upstream.store.set_own(key, byte_buffer(bytes), now));
   }
 
   mirror_page read_page() {
     auto page =
-        guide.mirror.page_after(client.mirror.position().watermark, client.store.wire_hash());
+        upstream.mirror.page_after(client.mirror.position().watermark, client.store.wire_hash());
     client.mirror.take(page);
     return page;
   }
@@ -55,7 +55,7 @@ struct mirror_fixture {
     return result;
   }
 
-  mirrored_node guide{"guide"};
+  mirrored_node upstream{"upstream"};
   mirrored_node client{"client"};
   time_point& now = client.now;
 };
@@ -73,12 +73,12 @@ BOOST_AUTO_TEST_CASE(is_whole_after_the_last_page_and_gets_only_changes_then) {
   }
   BOOST_TEST(client.mirror.is_whole());
   write("new");
-  BOOST_TEST(read_page().state.members.at("guide").entries.size() == 1U);
-  BOOST_TEST(client.store.hash() == guide.store.hash());
+  BOOST_TEST(read_page().state.members.at("upstream").entries.size() == 1U);
+  BOOST_TEST(client.store.hash() == upstream.store.hash());
   BOOST_TEST(pass(1h) == 0);
 }
 
-BOOST_AUTO_TEST_CASE(gets_nothing_from_a_new_guide_that_has_the_same) {
+BOOST_AUTO_TEST_CASE(gets_nothing_from_a_new_upstream_that_has_the_same) {
   read_page();
   client.mirror.follow("next");
   BOOST_TEST(read_page().state.members.empty());
@@ -89,14 +89,14 @@ BOOST_AUTO_TEST_CASE(gets_nothing_from_a_new_guide_that_has_the_same) {
 BOOST_AUTO_TEST_CASE(drops_an_entry_whose_tombstone_it_has_missed) {
   read_page();
   client.outcome = {};
-  guide.store.remove_own("removed", now);
+  upstream.store.remove_own("removed", now);
   now += 1min;
-  guide.store.collect(guide.store.revision(), now);
+  upstream.store.collect(upstream.store.revision(), now);
   read_page();
-  BOOST_TEST(pass(guide_lag_max) == 1);
-  BOOST_TEST(client.store.entries() == 2U, "the guide may only be late");
-  BOOST_TEST(pass(guide_lag_max) == 0);
-  BOOST_TEST(client.store.hash() == guide.store.hash());
+  BOOST_TEST(pass(upstream_lag_max) == 1);
+  BOOST_TEST(client.store.entries() == 2U, "the upstream may only be late");
+  BOOST_TEST(pass(upstream_lag_max) == 0);
+  BOOST_TEST(client.store.hash() == upstream.store.hash());
   const auto& events = client.outcome.events;
   BOOST_REQUIRE(events.size() == 1U);
   const auto& told = std::get<gossip_update>(events[0]);
@@ -104,11 +104,11 @@ BOOST_AUTO_TEST_CASE(drops_an_entry_whose_tombstone_it_has_missed) {
 }
 
 BOOST_AUTO_TEST_CASE(reads_ever_more_rarely_what_it_cannot_keep) {
-  client.mirror.set_members({{"guide", 2, {}}});
+  client.mirror.set_members({{"upstream", 2, {}}});
   read_page();
   BOOST_TEST(pass(1min) == 4);
   BOOST_TEST(client.store.entries() == 0U);
-  client.mirror.set_members({{"guide", 1, {}}});
+  client.mirror.set_members({{"upstream", 1, {}}});
   BOOST_TEST(pass(1h) == 1);
   BOOST_TEST(client.store.entries() == 2U);
 }

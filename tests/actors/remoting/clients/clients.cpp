@@ -9,7 +9,7 @@
 
 #include "actors/cluster/serialization/node_identity.hpp"
 #include "actors/cluster/threads/ending.hpp"
-#include "actors/remoting/clients/client_guide.hpp"
+#include "actors/remoting/clients/client_upstream.hpp"
 #include "actors/remoting/clients/notes.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "caf_gossip/entities.hpp"
@@ -55,8 +55,8 @@ struct served_client : started_nodes {
     client = &add_client("front");
     BOOST_REQUIRE(front().is_joined());
     const auto source = client->subscribed(start_with::replay).told<state_received>().at(0).source;
-    guide = static_cast<std::size_t>(source.at(0) - 'a');
-    other = (guide + 1) % 3;
+    upstream = static_cast<std::size_t>(source.at(0) - 'a');
+    other = (upstream + 1) % 3;
   }
 
   virtual_node& add_client(const std::string& id, settings more = {}) {
@@ -106,7 +106,7 @@ struct served_client : started_nodes {
   }
 
   virtual_node* client = nullptr;
-  std::size_t guide = 0;
+  std::size_t upstream = 0;
   std::size_t other = 0;
   int writes = 0;
 };
@@ -141,12 +141,12 @@ BOOST_AUTO_TEST_CASE(know_the_owners_of_keys_and_own_none) {
 }
 
 BOOST_AUTO_TEST_CASE(learn_of_changes_at_once) {
-  BOOST_REQUIRE(facade(guide).set_state("size", bytes_of("large")));
+  BOOST_REQUIRE(facade(upstream).set_state("size", bytes_of("large")));
   world.settle();
-  BOOST_TEST(read(guide, "size") == "large");
-  BOOST_REQUIRE(facade(guide).remove_state("size"));
+  BOOST_TEST(read(upstream, "size") == "large");
+  BOOST_REQUIRE(facade(upstream).remove_state("size"));
   world.settle();
-  BOOST_TEST(read(guide, "size") == "-");
+  BOOST_TEST(read(upstream, "size") == "-");
   const auto events = client->subscribed();
   add({with_actors});
   BOOST_TEST(hears_of(3));
@@ -213,7 +213,7 @@ BOOST_AUTO_TEST_CASE(talk_to_entities_while_these_move) {
   constexpr std::size_t user_count = 12;
   for (int round = 0; round < 30; ++round) {
     if (round == 5)
-      (void)nodes[guide]->stop();
+      (void)nodes[upstream]->stop();
     if (round == 2)
       BOOST_REQUIRE(add({with_actors}).facade().entities<std::string>("user", count_visits));
     for (std::size_t i = 0; i < user_count; ++i)
@@ -265,10 +265,11 @@ BOOST_AUTO_TEST_CASE(get_the_answer_of_a_member_that_they_have_not_asked) {
   counting_actor counter;
   BOOST_REQUIRE(facade(other).publish("counter", counter.in(*nodes[other])));
   world.advance(1s);
-  const auto pass_on = [to = facade(guide).find("counter").value()](caf::event_based_actor* self) {
-    return caf::behavior{[=](int what) { return compat::delegate(self, to, what); }};
-  };
-  BOOST_REQUIRE(facade(guide).publish("desk", spawn_role(nodes[guide]->sys(), pass_on)));
+  const auto pass_on =
+      [to = facade(upstream).find("counter").value()](caf::event_based_actor* self) {
+        return caf::behavior{[=](int what) { return compat::delegate(self, to, what); }};
+      };
+  BOOST_REQUIRE(facade(upstream).publish("desk", spawn_role(nodes[upstream]->sys(), pass_on)));
   world.wires->cut(nodes[other]->sys().node(), client->sys().node());
   world.settle();
   const auto asked = client->ask<int>(front().find("desk").value(), 1);
@@ -282,7 +283,7 @@ BOOST_AUTO_TEST_CASE(lose_no_request_when_members_leave) {
   std::vector<answer<int>> asked;
   for (int i = 0; i < 100; ++i) {
     if (i == 10 || i == 50)
-      (void)nodes[i == 10 ? guide : other]->stop();
+      (void)nodes[i == 10 ? upstream : other]->stop();
     asked.push_back(client->ask<int>(echoes, 300));
     world.advance(20ms);
     BOOST_TEST(front().is_joined());
@@ -293,7 +294,7 @@ BOOST_AUTO_TEST_CASE(lose_no_request_when_members_leave) {
   for (const auto& one : events.told<member_status_changed>())
     BOOST_TEST(one.to != member_status::dead);
   BOOST_TEST(front().snapshot()->members.size() == 1U);
-  BOOST_TEST(hears_of(3 - guide - other));
+  BOOST_TEST(hears_of(3 - upstream - other));
 }
 
 BOOST_AUTO_TEST_CASE(choose_no_actor_whose_name_comes_after_the_farewell_of_its_member) {
@@ -305,9 +306,9 @@ BOOST_AUTO_TEST_CASE(choose_no_actor_whose_name_comes_after_the_farewell_of_its_
 }
 
 BOOST_AUTO_TEST_CASE(see_requests_fail_at_once_when_a_member_dies) {
-  const auto echo = echo_of(guide);
+  const auto echo = echo_of(upstream);
   const auto asked = client->ask<int>(echo, 1000);
-  kill_process(guide);
+  kill_process(upstream);
   BOOST_TEST((asked.arrived() && asked.code() != errc::none));
   BOOST_TEST(hears_of(other));
   BOOST_TEST(world.advance_until([&] { return facade(other).members().size() == 2; }));
@@ -316,10 +317,10 @@ BOOST_AUTO_TEST_CASE(see_requests_fail_at_once_when_a_member_dies) {
 }
 
 BOOST_AUTO_TEST_CASE(go_on_with_another_member_when_theirs_falls_silent) {
-  const auto asked = client->ask<int>(echo_of(guide), 1000);
-  cut_off(guide);
-  world.network.cut(client->where(), nodes[guide]->where());
-  world.wires->silent.insert(nodes[guide]->sys().node());
+  const auto asked = client->ask<int>(echo_of(upstream), 1000);
+  cut_off(upstream);
+  world.network.cut(client->where(), nodes[upstream]->where());
+  world.wires->silent.insert(nodes[upstream]->sys().node());
   BOOST_REQUIRE(world.advance_until([&] { return facade(other).members().size() == 2; }));
   BOOST_TEST(world.advance_until([&] { return asked.arrived(); }, 2s));
   BOOST_TEST(front().snapshot()->members.size() == 2U);
@@ -327,10 +328,10 @@ BOOST_AUTO_TEST_CASE(go_on_with_another_member_when_theirs_falls_silent) {
 }
 
 BOOST_AUTO_TEST_CASE(see_everything_again_after_a_partition) {
-  cut_off(guide);
+  cut_off(upstream);
   world.advance(1min);
   BOOST_TEST(front().members().size() < 3U);
-  reconnect(guide);
+  reconnect(upstream);
   BOOST_REQUIRE(world.advance_until([&] { return know_each_other(); }));
   world.advance(10s);
   BOOST_TEST((front().members() == facade(0).members()));
@@ -378,14 +379,14 @@ BOOST_AUTO_TEST_CASE(are_bounded_and_counted) {
   BOOST_TEST(world.advance_until([&] { return third.facade().is_joined(); }, 6s));
 }
 
-BOOST_AUTO_TEST_CASE(share_the_members_as_guides) {
-  std::set<node_id> guides;
+BOOST_AUTO_TEST_CASE(share_the_members_as_upstreams) {
+  std::set<node_id> upstreams;
   for (int i = 0; i < 24; ++i) {
     auto& one = add_client("client " + std::to_string(i));
-    guides.insert(one.subscribed(start_with::replay).told<state_received>().at(0).source);
+    upstreams.insert(one.subscribed(start_with::replay).told<state_received>().at(0).source);
     (void)one.stop();
   }
-  BOOST_TEST(guides.size() == 3U);
+  BOOST_TEST(upstreams.size() == 3U);
 }
 
 BOOST_AUTO_TEST_CASE(give_their_name_to_a_newer_client_and_take_none_of_a_member) {

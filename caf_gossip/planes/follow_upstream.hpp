@@ -9,8 +9,8 @@
 
 namespace caf_gossip {
 
-struct follow_guide {
-  node_id guide;
+struct follow_upstream {
+  node_id upstream;
   std::vector<record> members;
   /// For `client_sync::followed`, after that call.
   std::uint64_t number = 0;

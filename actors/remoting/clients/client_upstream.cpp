@@ -1,4 +1,4 @@
-#include "actors/remoting/clients/client_guide.hpp"
+#include "actors/remoting/clients/client_upstream.hpp"
 
 #include <utility>
 
@@ -15,8 +15,9 @@ std::uint64_t hash_of_store(const shared_gossiper& state) {
 
 } // namespace
 
-client_guide::client_guide(std::shared_ptr<remoting> wire, std::shared_ptr<const shared_view> view,
-                           std::shared_ptr<shared_gossiper> state, std::function<void()> wake)
+client_upstream::client_upstream(std::shared_ptr<remoting> wire,
+                                 std::shared_ptr<const shared_view> view,
+                                 std::shared_ptr<shared_gossiper> state, std::function<void()> wake)
     : wire_(std::move(wire)),
       view_(std::move(view)),
       state_(std::move(state)),
@@ -28,7 +29,8 @@ client_guide::client_guide(std::shared_ptr<remoting> wire, std::shared_ptr<const
   state_->on_change(wake_);
 }
 
-void client_guide::receive(const std::shared_ptr<peer_connection>& from, const byte_buffer& note) {
+void client_upstream::receive(const std::shared_ptr<peer_connection>& from,
+                              const byte_buffer& note) {
   const auto question = from_bytes<client_question>(note);
   if (!question || !wire_->is_client(*from)) {
     ++wire_->counters().messages_refused;
@@ -37,7 +39,7 @@ void client_guide::receive(const std::shared_ptr<peer_connection>& from, const b
   waiting_.insert_or_assign(from, *question);
 }
 
-void client_guide::look() {
+void client_upstream::look() {
   wake_->reset();
   std::erase_if(waiting_, [](const auto& one) { return !one.first->is_connected(); });
   *told_ = waiting_.empty() ? 0 : hash_of_store(*state_);
@@ -53,7 +55,7 @@ void client_guide::look() {
   wake_->request(); // if the state has changed meanwhile
 }
 
-void client_guide::tell_death(const node_id& who) const {
+void client_upstream::tell_death(const node_id& who) const {
   client_news news;
   news.dead = who;
   for (const auto& link : wire_->clients())

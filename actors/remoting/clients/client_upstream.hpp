@@ -16,11 +16,11 @@
 namespace caf_gossip {
 
 /// For one thread at a time.
-class client_guide {
+class client_upstream {
 public:
   /// `wake` lets somebody call `look` soon. Any thread may call it.
-  client_guide(std::shared_ptr<remoting> wire, std::shared_ptr<const shared_view> view,
-               std::shared_ptr<shared_gossiper> state, std::function<void()> wake);
+  client_upstream(std::shared_ptr<remoting> wire, std::shared_ptr<const shared_view> view,
+                  std::shared_ptr<shared_gossiper> state, std::function<void()> wake);
 
   /// Takes a note. `look` follows.
   void receive(const std::shared_ptr<peer_connection>& from, const byte_buffer& note);
