@@ -15,7 +15,7 @@ class Content:
     states = {}  # What each "TYPE ID" shows in the end: its cents, history, map entries and distant reminder.
 
     def __init__(self, release, facts):
-        """`facts` has the random values that the writer has seen. It is saved beside the database."""
+        """`facts` has the random values and the texts that the writer has seen. It is saved beside the database."""
         self.release, self.facts = release, facts
 
     def write(self, node):
@@ -98,6 +98,38 @@ class Receipts(Content):
         self.repeat(node)
         for key in ("deposit", "refusal"):
             assert node.attempt(f"call {key} account kim deposit other 1").startswith("error "), f"{key} is unused"
+
+
+class ErrorReceipts(Content):
+    """A repetition gets the error of the first request. The history shows that each handler has run once."""
+
+    since = (0, 8, 0)
+    # The numbers of `failure_cause` and `call_outcome`.
+    NO_CAUSE, CONFLICT, STORE, APPLICATION = 0, 1, 2, 4
+    COMMITTED, REFUSED, UNKNOWN = 2, 3, 4
+    FIELDS = {"declined": ("application_error", APPLICATION, COMMITTED, 0),
+              "foreign": ("application_error", APPLICATION, COMMITTED, 0),
+              "conflict": ("invalid_state", CONFLICT, UNKNOWN, 0),
+              "failover": ("timeout", STORE, UNKNOWN, 1),
+              "doubtful": ("invalid_state", NO_CAUSE, UNKNOWN, 0),
+              "lookalike": ("invalid_state", NO_CAUSE, REFUSED, 0)}
+    states = {"account erin": [0, *FIELDS]}
+
+    def request_errors(self, node):
+        """Checks the fields, and returns the texts. Omits the text that depends on the version of CAF."""
+        texts = {}
+        for name, fields in self.FIELDS.items():
+            *words, texts[name] = node.attempt(f"call {name} account erin fail {name}").split(" ", 5)
+            expect((name, *words), (name, "error", *map(str, fields)))
+        foreign = texts.pop("foreign")
+        assert "foreign" in foreign and "cause" not in foreign, foreign
+        return texts
+
+    def write(self, node):
+        self.facts["error_texts"] = self.request_errors(node)
+
+    def complete(self, node):
+        expect(self.request_errors(node), self.facts["error_texts"])
 
 
 class Maps(Content):
@@ -282,5 +314,5 @@ class Erasure(Content):
         expect(node.call("account purged deposit today 2"), "2")
 
 
-CONTENTS = (States, Reminders, RememberedAndSubscribed, Receipts, Maps, DurableMessages, ParkedMessage, DurableRequests,
-            ReplyTokens, ServiceCalls, Withdrawals, Feed, Erasure)
+CONTENTS = (States, Reminders, RememberedAndSubscribed, Receipts, ErrorReceipts, Maps, DurableMessages, ParkedMessage,
+            DurableRequests, ReplyTokens, ServiceCalls, Withdrawals, Feed, Erasure)

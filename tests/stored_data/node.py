@@ -41,7 +41,7 @@ class Node(contextlib.ExitStack):
         assert self.process.wait(backstop(PATIENCE)) == 0, "the node has not stopped cleanly"
 
     def attempt(self, line):
-        """Returns "ok RESULT" or "error TEXT"."""
+        """Returns "ok RESULT" or "error CODE CAUSE OUTCOME AWAITS_FAILOVER TEXT"."""
         print(line, file=self.process.stdin, flush=True)
         return self.output.read_line().removesuffix("\n")
 

@@ -2,7 +2,8 @@
 /// its names, states and messages, so these must not change.
 ///
 /// It prints "ready" when it has joined, and leaves at the end of its input. Each input line gets
-/// one line, "ok RESULT" or "error TEXT". Work that runs without a request is logged on stderr.
+/// one line, "ok RESULT" or "error CODE CAUSE OUTCOME AWAITS_FAILOVER TEXT". Work that runs without
+/// a request is logged on stderr.
 #include <chrono>
 #include <cstdint>
 #include <iostream>
@@ -16,6 +17,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/scoped_actor.hpp>
+#include <caf/sec.hpp>
 #include <caf/stateful_actor.hpp>
 
 #include "caf_gossip/durable_messages.hpp"
@@ -95,6 +97,33 @@ void log_work(const std::string& text) {
   std::cerr << "work: " + text + '\n';
 }
 
+/// One error for each way in which a receipt has to keep the fields.
+caf::error error_named(const std::string& name) {
+  using cg::errc, cg::failure_cause, cg::call_outcome;
+  if (name == "declined")
+    return cg::to_caf({errc::application_error, name});
+  if (name == "foreign")
+    return caf::make_error(caf::sec::invalid_argument, name);
+  if (name == "conflict")
+    return cg::to_caf({errc::invalid_state, name, failure_cause::conflict});
+  if (name == "failover")
+    return cg::to_caf({errc::timeout, name, failure_cause::store, call_outcome::unknown, true});
+  if (name == "doubtful")
+    return cg::to_caf({errc::invalid_state, name, failure_cause::none, call_outcome::unknown});
+  if (name == "lookalike") // Its text has the tags of other fields.
+    return cg::to_caf({errc::invalid_state,
+                       "the outcome is unknown: lookalike (with failover) [write_conflict]"});
+  throw std::invalid_argument{"unknown error " + name};
+}
+
+std::string describe(const cg::error& failure) {
+  std::ostringstream line;
+  line << to_string(failure.code) << ' ' << static_cast<int>(failure.cause) << ' '
+       << static_cast<int>(failure.outcome) << ' ' << failure.awaits_failover << ' '
+       << failure.text;
+  return line.str();
+}
+
 /// The handlers of the types account, poller and audit.
 struct account_handlers {
   caf::stateful_actor<account>* self;
@@ -131,6 +160,10 @@ struct account_handlers {
     const auto as = [&cmd](const char* verb) { return command{verb, cmd.memo, cmd.cents, ""}; };
     if (cmd.verb == "deposit" && cmd.cents < 0)
       return cg::to_caf({cg::errc::application_error, "negative"});
+    if (cmd.verb == "fail") {
+      record(cmd.memo, 0);
+      return error_named(cmd.memo);
+    }
     if (cmd.verb == "deposit")
       record(cmd.memo, cmd.cents);
     else if (cmd.verb == "quit")
@@ -390,7 +423,7 @@ int caf_main(caf::actor_system& sys, const settings& cfg) {
   const caf::scoped_actor self{sys};
   for (std::string line; std::getline(std::cin, line);) {
     const auto result = execute(self, store, line);
-    std::cout << (result ? "ok " + *result : "error " + result.error().text) << std::endl;
+    std::cout << (result ? "ok " + *result : "error " + describe(result.error())) << std::endl;
   }
   or_throw(node.stop());
   return 0;
