@@ -1,4 +1,5 @@
-/// Replaces the clock of CAF 1.x, which scans all timers for each new one.
+/// Replaces the clock of CAF 1.x. The clock of 1.1 scans all timers for each new one, and the heap
+/// of 1.2 holds each cancelled timeout until its deadline.
 #pragma once
 
 #include <caf/fwd.hpp>
