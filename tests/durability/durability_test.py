@@ -83,7 +83,7 @@ def default_plans(arguments):
         for security in arguments.security or SECURITY[:1]:
             yield Plan(name + "-sole-seed" * (len(seeds) == 1), FAULTS[name], "auto", types,
                        [arguments.program] * len(HOSTS + CLIENTS), arguments.rate, security=security,
-                       bootstrap=Bootstrap(seeds), with_defaults=(arguments.program,),
+                       bootstrap=Bootstrap(seeds), with_defaults=True,
                        cuts_off_shards=name in PARTITIONS, loses_shards=name in DOUBLE_KILLS)
 
 

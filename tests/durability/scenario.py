@@ -12,7 +12,7 @@ import typing
 from alarms import Alarms, timed_types
 from cluster import APPEND, CLIENTS, HOSTS, READ, THROW, Bootstrap, Cluster, Failure
 from history import DELETE, OK, check_leases, check_lists
-from timing import miss_counts
+from timing import miss_counts, patient_options
 from workload import DELETED_KEYS, KEYS, Workload
 
 STORES = ("sqlite", "postgres")
@@ -35,7 +35,8 @@ class Plan:
     bootstrap: Bootstrap = Bootstrap()
     scenario: type | None = None  # a subclass of Scenario
     with_pooler: bool = False  # only for ledgers
-    with_defaults: tuple = ()  # the programs that set no option of entities, singletons or the shutdown
+    with_defaults: bool = False  # the nodes set no option of entities, singletons or the shutdown
+    is_patient: bool = False  # no slow host is declared dead, so the fault must not rely on a timeout
     cuts_off_shards: bool = False  # the fault can cut off all replicas of a shard, which then refuses until the repair
     loses_shards: bool = False  # the fault can end all replicas of a shard, which then refuses for good
 
@@ -71,8 +72,10 @@ class Scenario:
         self.workload = Workload(cluster, plan.rate)
         self.workload.throws = self.workload.deletes = True
         cluster.bootstrap = plan.bootstrap
-        for program in plan.with_defaults:
-            cluster.program_options[program] = {"defaults": True, "gossip.leave-timeout": None}
+        if plan.with_defaults:
+            cluster.options.update({"defaults": True, "gossip.leave-timeout": None})
+        if plan.is_patient:
+            cluster.options.update(option.removeprefix("--").split("=") for option in patient_options())
         self.alarms = Alarms(cluster, self.workload)
         self.timed_types = cluster.timed_types = timed_types(plan.reminders)
         self.workload.send_alarm = self.alarms.send_next if self.timed_types else None

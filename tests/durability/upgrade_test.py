@@ -94,34 +94,34 @@ def crash_with_backlog(run, program):
 
 
 def make_plans(old, new, rate):
-    def plan(name, fault, hosts, types=STORES, in_partition="majority", **fields):
-        return Plan(name, fault, in_partition, types, [*hosts, old, new], rate, **fields)
+    def plan(name, fault, hosts, types=STORES, in_partition="majority", is_patient=True, rate=rate, **fields):
+        return Plan(name, fault, in_partition, types, [*hosts, old, new], rate, is_patient=is_patient, **fields)
 
     all_old, all_new, mixed = [old] * len(HOSTS), [new] * len(HOSTS), [old, new, old, new, new]
     upgrade_and_rollback = functools.partial(replace_hosts, programs=[new, old])
     lists = functools.partial(plan, types=[*STORES, "replicas"], reminders=REMINDER_TYPES)
-    yield lists("lists-upgrade-and-rollback", upgrade_and_rollback, all_old)
-    # The previous program sets options by the type's name. `one-replica` runs on every side, as under the old default
-    # strategy, and `volatile` has no replica, as under the old default of `copies`.
-    unstored = ["one-replica", "volatile"]
-    yield plan("old-defaults-upgrade-and-rollback", upgrade_and_rollback, all_old, [*STORES, *unstored], "everybody")
-    defaults = functools.partial(plan, in_partition="auto", with_defaults=(new,), bootstrap=Bootstrap(THREE_SEEDS))
-    yield defaults("new-defaults-upgrade-and-rollback", upgrade_and_rollback, all_old, [*STORES, *unstored])
-    yield defaults("new-defaults-kill-one", FAULTS["kill-one"], mixed, [*STORES, "one-replica"])
+    # `volatile` has neither a store nor a replica, so only the handoff keeps its states.
+    yield lists("lists-upgrade-and-rollback", upgrade_and_rollback, all_old, types=[*STORES, "replicas", "volatile"])
+    defaults = functools.partial(plan, types=[*STORES, "replicas"], in_partition="auto", with_defaults=True,
+                                 bootstrap=Bootstrap(THREE_SEEDS))
+    yield defaults("defaults-upgrade-and-rollback", upgrade_and_rollback, all_old)
+    yield defaults("defaults-kill-one", FAULTS["kill-one"], mixed)
     yield lists("lists-kill-two", FAULTS["kill-two"], [old, old, new, new, new])
     # Both sides write the same rows and compete for the same leases.
-    yield lists("lists-partition-20", FAULTS["partition-20"], mixed, in_partition="everybody")
+    yield lists("lists-partition-20", FAULTS["partition-20"], mixed, in_partition="everybody", is_patient=False)
 
-    ledgers = functools.partial(plan, scenario=LedgerScenario)
+    # An operation on ledgers is more work than an append, and a trip has several.
+    ledgers = functools.partial(plan, scenario=LedgerScenario, rate=rate / 2)
     yield ledgers("ledgers-upgrade-and-rollback", functools.partial(roll_with_backlog, programs=[new, old]), all_old)
     yield ledgers("ledgers-kill-two", FAULTS["kill-two"], mixed)
     yield ledgers("ledgers-crash-upgrade", functools.partial(crash_with_backlog, program=new), all_old)
     yield ledgers("ledgers-crash-rollback", functools.partial(crash_with_backlog, program=old), all_new)
-    yield plan("ledgers-overload", functools.partial(roll_under_overload, program=new), all_old, scenario=FloodScenario)
-    yield plan("sagas-upgrade-and-rollback", upgrade_and_rollback, all_old, scenario=SagaScenario)
+    yield ledgers("ledgers-overload", functools.partial(roll_under_overload, program=new), all_old,
+                  scenario=FloodScenario)
+    yield plan("sagas-upgrade-and-rollback", upgrade_and_rollback, all_old, scenario=SagaScenario, rate=rate / 8)
 
     # The link between the first two hosts breaks, so one of the other three is their relay.
-    relay = functools.partial(plan, fault=FAULTS["broken-link"], types=["replicas"])
+    relay = functools.partial(plan, fault=FAULTS["broken-link"], types=["replicas"], is_patient=False)
     yield relay("relay-old-between-new", hosts=[new, new, old, old, old])
     yield relay("relay-old-between-both", hosts=[old, new, old, old, old], security="signatures")
     yield relay("relay-new-between-both", hosts=[old, new, new, new, new], security="certificates")

@@ -1,5 +1,8 @@
 /// A member of peers_test.py. It responds to each line of its input, "COMMAND [PEER [ARGUMENT]]",
 /// with one line. It publishes its actors under names that end in its node id.
+///
+/// scripts/check_released runs the previous release's build of this file with today's script, so
+/// its commands and output must stay compatible.
 #include <chrono>
 #include <cstdint>
 #include <iostream>

@@ -26,13 +26,13 @@ def expectations(peer, is_mixed):
         yield f"monitor {peer} {reason}", f"{reason}, then not_delivered .*"
 
 
-def check(cleanup, first_program, second_program):
+def check(cleanup, first_program, second_program, is_mixed):
     first = Node(cleanup, first_program, "first", [])
     wait_until(lambda: first("leader") == "first", "the singleton runs")
     second = Node(cleanup, second_program, "second", [first])
     count = 0
     for node, peer in ((first, second), (second, first)):
-        for command, pattern in expectations(peer.name, first_program != second_program):
+        for command, pattern in expectations(peer.name, is_mixed):
             response = node(command)
             require(re.fullmatch(pattern, response), f"{node.name}: `{command}` gave `{response}`; expected `{pattern}`")
             count += 1
@@ -47,12 +47,13 @@ def check(cleanup, first_program, second_program):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="peer_node")
-    parser.add_argument("other", nargs="?", help="peer_node for the other major version of CAF")
+    parser.add_argument("other", nargs="?", help="peer_node for the other major version of CAF, or of another release")
+    parser.add_argument("--same-caf", action="store_true", help="both programs have the same major version of CAF")
     arguments = parser.parse_args()
     programs = [arguments.program, arguments.other or arguments.program]
     for order in (programs, programs[::-1]) if arguments.other else [programs]:
         with contextlib.ExitStack() as cleanup:
-            check(cleanup, *order)
+            check(cleanup, *order, is_mixed=bool(arguments.other) and not arguments.same_caf)
 
 
 if __name__ == "__main__":

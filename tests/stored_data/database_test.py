@@ -106,6 +106,13 @@ def check_all(program, store, new_database):
     return not any(outcome.exception() for outcome in checks.values())
 
 
+def check_rollback(program, release_program, database):
+    """Today's node writes the content that the last release knows, and the release completes it."""
+    release = max(parse_release(file.parent.name) for file in HERE.glob("*/sqlite.db"))
+    check(release_program, database, release, write(program, database, release))
+    print(f"rollback to {'.'.join(map(str, release))}: ok")
+
+
 def add_release(program, store, database, version):
     file = HERE / version / f"{store}{database.suffix}"
     if file.exists():
@@ -120,7 +127,9 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="stored_node")
     parser.add_argument("store", choices=("sqlite", "postgres"))
-    parser.add_argument("--write", metavar="VERSION", help="add the files of this release instead")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--write", metavar="VERSION", help="add the files of this release instead")
+    mode.add_argument("--roll-back-to", metavar="PROGRAM", help="the last release's stored_node opens today's data")
     arguments = parser.parse_args()
     require_programs("setpriv")
     if arguments.store == "postgres" and (reason := missing_postgres()):
@@ -131,6 +140,8 @@ def main():
 
         if arguments.write:
             add_release(arguments.program, arguments.store, new_database("release"), arguments.write)
+        elif arguments.roll_back_to:
+            check_rollback(arguments.program, arguments.roll_back_to, new_database("rollback"))
         elif not check_all(arguments.program, arguments.store, new_database):
             sys.exit(1)
 

@@ -98,7 +98,9 @@ def check(program, saved, root):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="stored_node")
-    parser.add_argument("--write", metavar="VERSION", help="add the directories of this release instead")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--write", metavar="VERSION", help="add the directories of this release instead")
+    mode.add_argument("--roll-back-to", metavar="PROGRAM", help="the last release's stored_node opens today's data")
     arguments = parser.parse_args()
     require_programs("setpriv")
     enter_namespaces()
@@ -111,9 +113,9 @@ def main():
     with tempfile.TemporaryDirectory() as scratch:
         today = pathlib.Path(scratch, "today/state")
         write(arguments.program, today, pathlib.Path(scratch))
-        for saved in *releases, today:
+        for saved in [today] if arguments.roll_back_to else [*releases, today]:
             with tempfile.TemporaryDirectory() as root:
-                check(arguments.program, saved, pathlib.Path(root))
+                check(arguments.roll_back_to or arguments.program, saved, pathlib.Path(root))
             print(f"{saved.parent.name}: ok", flush=True)
 
 

@@ -1,5 +1,8 @@
 /// The node of examples/gateway, with the bulk commands of fleet_test.py. Each line of input gets
 /// the response "ok TEXT" or "error TEXT".
+///
+/// scripts/check_released runs the previous release's build of this file with today's script, so
+/// its commands and output must stay compatible.
 #include <atomic>
 #include <ctime>
 #include <iostream>
