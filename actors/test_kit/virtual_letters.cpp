@@ -34,7 +34,6 @@ public:
 
   void join(std::weak_ptr<virtual_stream> other) { other_ = std::move(other); }
   void start(std::shared_ptr<net::letter_reader> reader) { reader_ = std::move(reader); }
-  [[nodiscard]] bool has_error_fields() const override { return wires_.has_error_fields; }
 
   expected<bool> send(wire::letter what, std::vector<char>& content) override {
     const auto other = other_.lock();

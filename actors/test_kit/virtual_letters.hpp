@@ -30,8 +30,6 @@ struct virtual_wires {
   std::set<caf::node_id> silent;
   /// Unless a test sets this, requests for a relay vanish, so a fault applies to every route.
   bool allows_relaying = false;
-  /// If false, errors travel as they do to and from a node of 0.7.0.
-  bool has_error_fields = true;
   /// Directions, from and to, in which everything is dropped. No connection opens across one.
   std::set<std::pair<caf::node_id, caf::node_id>> black_holes;
   /// Systems that read nothing before `go_on`.

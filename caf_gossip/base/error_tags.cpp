@@ -47,8 +47,6 @@ constexpr auto cause_tags = std::to_array<cause_tag>(
 /// It may stand anywhere in the text.
 constexpr std::string_view failover_tag = " (with failover)";
 constexpr std::string_view unknown_outcome_tag = "the outcome is unknown: ";
-/// In 0.7.0, an error that an actor passes on keeps its cause only after this or the tag above.
-constexpr std::string_view entity_label = "entity ";
 
 bool is_library_code(errc code) {
   return code != errc::none && code != errc::application_error && code != errc::entity_failed;
@@ -83,11 +81,9 @@ bool accepts_unknown_outcome_tag(errc code, failure_cause cause) {
 
 void write_outcome(std::string& text, errc code, failure_cause cause, bool is_unknown) {
   const bool accepts_tag = accepts_unknown_outcome_tag(code, cause);
-  const bool loses_cause = (code == errc::invalid_state || code == errc::limit_reached)
-                           && !text.starts_with(entity_label);
   if (text.starts_with(unknown_outcome_tag))
     text.insert(0, !is_unknown && accepts_tag ? " " : "");
-  else if (is_unknown && (accepts_tag || loses_cause))
+  else if (is_unknown && accepts_tag)
     text.insert(0, unknown_outcome_tag);
 }
 

@@ -1,4 +1,5 @@
-/// The form of an error in receipts and for nodes of 0.7.0: its fields are tags in its text.
+/// The form of an error whose fields are tags in its text. Receipts have it, because 0.8.0 cannot
+/// load a stored atom with CAF 1.x. A node of 0.8.0 also sends it, for example through a relay.
 ///
 /// No other code reads or writes the tags, and their wording never changes.
 #pragma once

@@ -34,8 +34,6 @@ public:
   virtual void close(const std::string& why) = 0;
   /// Does the key still count with which the other end has proven its id?
   [[nodiscard]] virtual bool is_trusted() const { return true; }
-  /// Has the other end offered `link_hello::error_fields`?
-  [[nodiscard]] virtual bool has_error_fields() const { return false; }
   /// Grows while the peer takes bytes that had to wait for the network, and at no other time.
   [[nodiscard]] virtual std::uint64_t backlog_progress() const { return 0; }
 };

@@ -30,7 +30,7 @@ struct link_hello {
   static constexpr std::uint8_t tls = 2;
   /// Inside TLS the records are not encrypted a second time.
   static constexpr std::uint8_t tls_only = 4;
-  /// An error carries its cause and outcome as a number, and its text has no tags.
+  /// Asks a node of 0.8.0 to send the fields of errors as a number, as later releases always do.
   static constexpr std::uint8_t error_fields = 16;
 
   /// An X25519 key for this stream alone.

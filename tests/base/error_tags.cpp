@@ -1,4 +1,4 @@
-/// The texts from which 0.7.0 and old receipts derive the fields of an error.
+/// The texts that carry the fields of an error in receipts, and from the relays of 0.8.0.
 #include "caf_gossip/base/error_tags.hpp"
 
 #include <string>
@@ -23,7 +23,7 @@ const std::string parked_text =
     "doctor";
 const std::string hint = "x; during a rollout, repeat the request later";
 
-/// An error, and the label that 0.7.0 appends to its text.
+/// An error, and the label that releases append to its text.
 const std::vector<std::pair<error, std::string>> released{
     {{errc::invalid_state, "entity x", conflict, unknown}, " [write_conflict]"},
     {{errc::limit_reached, "entity x", store, unknown}, " [store_unavailable]"},
@@ -96,12 +96,6 @@ BOOST_AUTO_TEST_CASE(an_unknown_outcome_stays_unknown_for_each_code_and_cause) {
       const error failure{errc{code}, "x [entity_failed]", failure_cause{cause}, unknown};
       BOOST_TEST((conclusion_from(failure).outcome == unknown), to_string(to_tagged(failure)));
     }
-}
-
-// A node of 0.7.0 drops the cause of any other text that an actor has passed on.
-BOOST_AUTO_TEST_CASE(a_possible_commit_starts_like_those_of_the_release) {
-  BOOST_TEST(to_tagged({errc::invalid_state, "x", conflict}).text
-             == "the outcome is unknown: x [write_conflict]");
 }
 
 BOOST_AUTO_TEST_CASE(the_last_attempt_does_not_settle_an_unknown_outcome) {

@@ -156,15 +156,12 @@ bool not_delivered(const caf::error& what) {
 caf::error to_tagged(const caf::error& failure) {
   if (!failure || !starts_with_text(failure.context()))
     return failure;
-  const auto marks = marks_of(failure);
   auto fields = fields_of(failure);
   fields.code = tag_code_of(failure);
-  if (marks.is_undelivered)
-    fields.outcome = call_outcome::not_run;
   const auto tagged = detail::to_tagged(fields);
-  if (marks.is_plain)
+  if (marks_of(failure).is_plain)
     return with_fields(tagged.code == fields.code ? failure : to_caf({tagged.code, {}}),
-                       tagged.text, marks.is_undelivered, std::nullopt);
+                       tagged.text, false, std::nullopt);
   auto context = failure.context();
   if (tagged.text != fields.text)
     context.get_mutable_as<std::string>(0) = tagged.text;

@@ -23,9 +23,9 @@ namespace caf_gossip {
 /// Like `from_caf`, but the text is only that of the context.
 [[nodiscard]] error fields_of(const caf::error& failure);
 
-/// For a receipt, or for a node that may run 0.7.0: see error_tags.hpp.
+/// For a receipt: see error_tags.hpp. `not_delivered` must be false for `failure`.
 [[nodiscard]] caf::error to_tagged(const caf::error& failure);
-/// For any other node. The result has the last atom in any case, so that its text is not parsed.
+/// For a peer. The result has the last atom in any case, so that its text is not parsed.
 [[nodiscard]] caf::error with_explicit_fields(const caf::error& failure);
 /// Reverses either of the two.
 [[nodiscard]] caf::error from_external(const caf::error& failure);

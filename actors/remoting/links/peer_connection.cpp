@@ -72,10 +72,8 @@ void send_signal(net::letter_stream& stream, wire::letter signal, std::vector<ch
     stream.flush();
 }
 
-caf::message error_for(const net::letter_stream& stream, const caf::mailbox_element& message) {
-  const auto& failure = message.content().get_as<caf::error>(0);
-  return caf::make_message(stream.has_error_fields() ? with_explicit_fields(failure)
-                                                     : to_tagged(failure));
+caf::message error_for_peer(const caf::error& failure) {
+  return caf::make_message(with_explicit_fields(failure));
 }
 
 /// A message that is too long with its trace context travels without it. `counters` is null if the
@@ -189,9 +187,10 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
   auto& content = scratch.bytes();
   wire::letter envelope{wire::letter_kind::message, target};
   if (const auto failure =
-          stream && compat::holds_only<caf::error>(message.content())
-              ? wire_->codec().encode_checked(error_for(*stream, message), content,
-                                              envelope.category)
+          compat::holds_only<caf::error>(message.content())
+              ? wire_->codec().encode_checked(
+                  error_for_peer(message.content().get_as<caf::error>(0)), content,
+                  envelope.category)
               : encode_to_fit(*wire_, message, content, envelope.category, &wire_->counters()))
     return reject(target, message, failure);
   const auto number = track_request(target, message);
@@ -322,8 +321,7 @@ void peer_connection::write(wire::letter signal, std::vector<char> content) {
 void peer_connection::write_failure(std::uint64_t requester, caf::message_id response,
                                     const caf::error& reason) {
   std::vector<char> content;
-  // Each release reads the tags, and the connection may not exist yet.
-  (void)wire_->encode(caf::make_message(to_tagged(reason)), content);
+  (void)wire_->encode(error_for_peer(reason), content);
   wire::letter envelope{wire::letter_kind::message, requester};
   envelope.message_id = response.integer_value();
   std::unique_lock guard{mutex_};

@@ -36,7 +36,6 @@ link::link(std::shared_ptr<asio::io_context> io, int socket, const std::optional
       threads_(options.threads),
       timer_(std::move(options.timer)),
       trust_(std::move(options.trust)),
-      has_error_fields_(options.has_error_fields),
       tls_(options.tls ? std::make_unique<tls_channel>(std::move(options.tls)) : nullptr),
       queue_(budget, keys || tls_ ? link_record::sealed_piece_bytes : link_record::piece_bytes,
              has_called, options.is_compact),

@@ -46,7 +46,6 @@ struct link_options {
   std::unique_ptr<tls_session> tls{};
   /// The peer reads compact envelopes.
   bool is_compact = false;
-  bool has_error_fields = false;
 };
 
 class link final : public letter_stream, public std::enable_shared_from_this<link> {
@@ -65,7 +64,6 @@ public:
   void later(std::function<void()> task) override;
   void close(const std::string& reason) override;
   [[nodiscard]] bool is_trusted() const override { return !trust_ || trust_(); }
-  [[nodiscard]] bool has_error_fields() const override { return has_error_fields_; }
   [[nodiscard]] std::uint64_t backlog_progress() const override { return backlog_progress_; }
 
 private:
@@ -90,7 +88,6 @@ private:
   reading_threads* const threads_;
   const std::shared_ptr<flush_timer> timer_;
   const std::function<bool()> trust_;
-  const bool has_error_fields_;
   const std::unique_ptr<tls_channel> tls_;
   /// How often a full socket has had room again.
   std::atomic<std::uint64_t> backlog_progress_{0};

@@ -264,7 +264,7 @@ void transport_links::begin(const link_opened& what) {
         loop->io, what.socket->take(), is_sealed ? std::optional{with.keys} : std::nullopt,
         !what.is_accepted, budget_,
         link_options{loop->threads.get(), timer_, std::move(with.trust), std::move(tls),
-                     uses(wire::detail::compact_feature), uses(wire::link_hello::error_fields)});
+                     uses(wire::detail::compact_feature)});
   });
   if (thrown && with.done)
     with.done(fail(errc::limit_reached, "cannot start the connection: " + *thrown));

@@ -60,18 +60,23 @@ BOOST_AUTO_TEST_CASE(have_the_context_of_the_release_when_tagged) {
   BOOST_TEST(cause_of(tagged) == errc::application_error);
   BOOST_TEST((from_caf(from_external(tagged)) == from_caf(rollback)));
 
-  const auto shed =
-      to_tagged(as_not_delivered(to_caf({errc::limit_reached, "x", failure_cause::store})));
-  BOOST_TEST((shed.context().size() == 2U && not_delivered(shed)));
-  BOOST_TEST(text_of_context(shed.context()) == "x [store_unavailable]");
-  BOOST_TEST(not_delivered(from_external(shed)));
-  BOOST_TEST(cause_of(from_external(shed)) == errc::store_unavailable);
-
   const auto unhandled =
       with_rollout_hint(caf::make_error(caf::sec::unexpected_message, std::string{"x"}));
   BOOST_TEST(cause_of(from_external(to_tagged(unhandled))) == errc::wrong_interface);
   const auto own = caf::make_error(caf::sec::runtime_error, std::string{"x [entity_failed]"}, 7);
   BOOST_TEST(text_of_context(to_tagged(own).context()) == "x [entity_failed] ");
+}
+
+BOOST_AUTO_TEST_CASE(get_their_fields_from_the_tags_that_0_8_0_sends_through_a_relay) {
+  const auto shed =
+      from_external(caf::make_error(errc::limit_reached, std::string{"x [store_unavailable]"},
+                                    static_cast<compat::wire_atom>(atom_number("not sent"))));
+  BOOST_TEST(not_delivered(shed));
+  BOOST_TEST((from_caf(shed) == error{errc::limit_reached, "x", failure_cause::store}));
+
+  const std::string text = "x (with failover): y";
+  BOOST_TEST((from_caf(from_external(caf::make_error(errc::timeout, text + " [store_unavailable]")))
+              == error{errc::timeout, text, failure_cause::store, call_outcome::unknown, true}));
 }
 
 BOOST_AUTO_TEST_CASE(report_no_rollback_once_an_actor_passes_them_on) {

@@ -217,15 +217,6 @@ std::vector<int> tcp_options(std::uint16_t port, int name) {
 
 BOOST_AUTO_TEST_SUITE(transport_links)
 
-BOOST_AUTO_TEST_CASE(carry_the_fields_of_errors_only_if_both_ends_offer_that) {
-  const endpoint client{"client", offering(all_features | hello::error_fields)};
-  const endpoint current{"current", offering(all_features | hello::error_fields)};
-  const endpoint released{"released", offering(all_features)};
-  BOOST_TEST(client.connect(current.self)->has_error_fields());
-  BOOST_TEST(!client.connect(released.self)->has_error_fields());
-  BOOST_TEST(!released.connect(current.self)->has_error_fields());
-}
-
 BOOST_AUTO_TEST_CASE(stay_inside_tls_unless_a_peer_is_older) {
   const certificate_authority ca;
   const auto files = ca.issue("node");

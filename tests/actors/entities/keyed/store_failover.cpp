@@ -27,7 +27,7 @@ struct failing_bank : bank_nodes {
   void start(bool has_failover) {
     if (has_failover) {
       options.store = std::make_shared<failover_store>(path);
-    } else { // Errors quote the path, from which 0.7.0 would expect a failover.
+    } else { // Errors quote the path, which must not be read as a tag.
       path += " (with failover)";
       options.store = sqlite_store::open(path).value();
     }
@@ -117,27 +117,6 @@ BOOST_AUTO_TEST_CASE(calls_also_wait_if_the_type_waits_longer_than_they_retry) {
   for (const auto& response : responses)
     BOOST_TEST(await(response).text() == "");
   BOOST_TEST(std::vector({balance(1), balance(2)}) == std::vector({105, 7}));
-}
-
-BOOST_AUTO_TEST_CASE(calls_also_wait_if_the_errors_travel_as_tagged_texts) {
-  world.wires->has_error_fields = false;
-  start(true);
-  begin_outage();
-  const std::vector<answer<int>> responses{ask(once(accounts), 2, 7),
-                                           ask(once(transfer), 4, 5, 30)};
-  world.advance(100s);
-  end_outage();
-  for (const auto& response : responses)
-    BOOST_TEST(await(response).code() == errc::none);
-}
-
-BOOST_AUTO_TEST_CASE(the_name_of_a_store_announces_no_failover_in_a_tagged_text) {
-  world.wires->has_error_fields = false;
-  start(false);
-  begin_outage();
-  const auto response = ask(once(accounts), 2, 7);
-  world.advance(31s);
-  BOOST_TEST((response.arrived() && response.code() == errc::timeout));
 }
 
 BOOST_AUTO_TEST_CASE(the_outage_of_a_single_server_fails_calls_after_30_seconds) {

@@ -192,6 +192,16 @@ BOOST_AUTO_TEST_CASE(delivers_the_first_request_when_no_direct_connection_opens)
   BOOST_TEST(metrics(2).relay_bytes_in_flight == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(carries_the_fields_of_an_error_whatever_its_text_says) {
+  start_relayed();
+  const error failure{errc::timeout, "x (with failover) [write_conflict]", failure_cause::store};
+  const auto response = nodes[0]->ask<int>(proxy, caf::get_atom{});
+  world.advance(100ms);
+  deferred.at(0).deliver(to_caf(failure));
+  world.advance(100ms);
+  BOOST_TEST((response.failure() == failure), response.text());
+}
+
 BOOST_AUTO_TEST_CASE(replaces_a_connection_that_became_a_black_hole) {
   BOOST_REQUIRE(nodes[0]->ask<int>(proxy, 1).value() == 2);
   const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
