@@ -76,13 +76,13 @@ expected<std::string> encode_reminder_message(caf::actor_system& sys, const caf:
 }
 
 expected<caf::message> load_stored_values(caf::actor_system& sys, std::string_view bytes,
-                                          std::size_t skipped) {
+                                          std::size_t skipped, value_place place) {
   const auto values = split_stored_values(bytes, skipped);
   if (!values)
     return tl::unexpected<error>{values.error()};
   caf::message message;
   for (const auto& stored : *values) {
-    auto value = load_message_value(sys, stored);
+    auto value = load_message_value(sys, stored, place);
     if (!value)
       return value;
     message = message.empty() ? std::move(*value) : compat::concat_copies(message, *value);

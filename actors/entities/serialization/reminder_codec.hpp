@@ -31,8 +31,9 @@ namespace caf_gossip {
                                                                       std::size_t skipped = 0);
 
 /// Also has the errors of `load_message_value`.
-[[nodiscard]] expected<caf::message>
-load_stored_values(caf::actor_system& sys, std::string_view bytes, std::size_t skipped);
+[[nodiscard]] expected<caf::message> load_stored_values(caf::actor_system& sys,
+                                                        std::string_view bytes, std::size_t skipped,
+                                                        value_place place = value_place::message);
 
 /// Returns the label of each value. The types need not be registered.
 [[nodiscard]] expected<std::vector<std::string>> reminder_type_names(std::string_view bytes,

@@ -42,8 +42,10 @@ expected<std::string_view> bytes_after_prefix(std::string_view bytes) {
 
 expected<caf::message> decode_after_prefix(caf::actor_system& sys, std::string_view bytes,
                                            std::size_t skipped = 0) {
+  const auto place = bytes.starts_with(detail::payload_prefix::error) ? value_place::error_context
+                                                                      : value_place::message;
   return bytes_after_prefix(bytes).and_then(
-      [&](std::string_view values) { return load_stored_values(sys, values, skipped); });
+      [&](std::string_view values) { return load_stored_values(sys, values, skipped, place); });
 }
 
 bool is_refusal(std::string_view response) {

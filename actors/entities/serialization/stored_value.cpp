@@ -14,6 +14,7 @@
 #include "actors/cluster/serialization/value_search.hpp"
 #include "actors/entities/serialization/message_schemas.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "seam/errors.hpp"
 #include "seam/messages.hpp"
 
 namespace caf_gossip {
@@ -228,18 +229,21 @@ bool is_registered_label(const caf::actor_system& sys, const std::string& label)
   return !compat::default_value_named(sys, value_label::parse(label).name).empty();
 }
 
-expected<caf::message> load_message_value(caf::actor_system& sys, const stored_value& stored) {
+expected<caf::message> load_message_value(caf::actor_system& sys, const stored_value& stored,
+                                          value_place place) {
   const auto& [label, fingerprint, bytes] = stored;
   const auto [name, version] = value_label::parse(label);
-  message_element element{compat::default_value_named(sys, name)};
+  const bool is_atom = name == "@atom";
+  message_element element{is_atom && place == value_place::error_context
+                              ? caf::make_message(compat::wire_atom{})
+                              : compat::default_value_named(sys, name)};
   if (element.values.empty())
-    return fail(
-        errc::wrong_interface,
-        "the type " + in_quotes(name) + " of its message is not registered; "
-            + (name == "@atom" // Only CAF 0.17 has this type.
-                   ? "an atom cannot pass between CAF 0.17 and CAF 1.x, so use "
-                     "an empty struct"
-                   : "call " + std::string{compat::registration_name} + " for it on every host"));
+    return fail(errc::wrong_interface,
+                "the type " + in_quotes(name) + " of its message is not registered; "
+                    + (is_atom ? "an atom cannot pass between CAF 0.17 and CAF 1.x, so use "
+                                 "an empty struct"
+                               : "call " + std::string{compat::registration_name}
+                                     + " for it on every host"));
   const value_codec codec{sys, name, element};
   auto loaded = codec.load(std::move(element), version, fingerprint, bytes);
   if (loaded)

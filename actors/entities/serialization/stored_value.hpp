@@ -31,10 +31,14 @@ save_message_value(caf::actor_system& sys, const caf::message& values, std::size
 /// Does this program have the type that the label of a stored value names, in any version?
 [[nodiscard]] bool is_registered_label(const caf::actor_system& sys, const std::string& label);
 
+/// CAF 1.x has no type for the atoms of CAF 0.17, except in the context of an error.
+enum class value_place : std::uint8_t { message, error_context };
+
 /// Returns a message of one value. Errors: wrong_interface if another release may be able to read
 /// the value, and invalid_argument if it is corrupt.
 [[nodiscard]] expected<caf::message> load_message_value(caf::actor_system& sys,
-                                                        const stored_value& stored);
+                                                        const stored_value& stored,
+                                                        value_place place = value_place::message);
 
 /// Whether `filter` lists these labels, separated by commas. A name without a suffix matches every
 /// version, and "+version=0" matches a label without a suffix.
