@@ -34,8 +34,7 @@ struct claimed_shard {
   bool is_use_unknown = false;
   /// From an owner: the receiver may claim the shard without asking all members.
   bool is_deputy = false;
-  /// From a claimant that refuses the shard: the version of which no member has a copy. A member of
-  /// 0.7.0 cannot decode it.
+  /// From a claimant that refuses the shard: the version of which no member has a copy.
   shard_version lost{};
 
   friend bool operator==(const claimed_shard&, const claimed_shard&) = default;

@@ -785,29 +785,6 @@ BOOST_AUTO_TEST_CASE(show_the_next_attempts_of_their_open_calls) {
   release.set_value();
 }
 
-BOOST_AUTO_TEST_CASE(need_the_flag_for_a_move_that_an_older_host_cannot_check) {
-  host old{{{"node-id", caf::config_value{"old"}}, {"seeds", list({node.address()})}}, true};
-  BOOST_REQUIRE(old.facade().start().has_value());
-  followed_tills shop{old, "till", store};
-  shop.add(7, 3);
-  BOOST_REQUIRE(shop.reaches(6));
-  const auto gate =
-      to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, remoting_revision_min});
-  const auto key = map_entry_key(actors_key, "1");
-  const auto state = entity_services::of(old.sys())->state();
-  const std::string move = "PUT /v1/followers/sum?database=till&to=";
-  // Peers read the revision only from a new entry.
-  BOOST_REQUIRE(eventually([&] { return http(move + "resume").status == 200; }));
-  state->with([&](gossiper& core, time_point now) { BOOST_REQUIRE(core.remove_entry(key, now)); });
-  BOOST_REQUIRE(eventually([&] { return mentions(http(move + "0").body, "joining or leaving"); }));
-  state->with(
-      [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.set_entry(key, *gate, now)); });
-  BOOST_TEST(eventually([&] { return mentions(http(move + "0").body, "'old' cannot check"); }));
-  BOOST_TEST(http(move + "resume").status == 200);
-  // Such a host knows only `move`, which this one checks.
-  BOOST_TEST(mentions(http(move + "0&repeat=true").body, "a second time"));
-}
-
 BOOST_AUTO_TEST_CASE(have_their_feed_managed_through_gossipd) {
   followed_tills shop{node, "till", store};
   shop.add(7, 3);

@@ -31,19 +31,6 @@ using namespace route_support;
 
 namespace {
 
-/// See `checked_move_revision`.
-expected<detail::feed_request> for_older_host(detail::feed_request request, const node_id& host) {
-  if (request.operation == feed_operation::move && request.position != detail::feed_store::at_head
-      && request.position != detail::feed_store::at_resume)
-    return fail(errc::invalid_argument,
-                "the release of host " + in_quotes(host)
-                    + " cannot check whether this move repeats events; compare with `gossipctl "
-                      "feed`, and confirm with --repeat (HTTP: ?repeat=true)");
-  if (request.operation == feed_operation::move_and_repeat)
-    request.operation = feed_operation::move;
-  return request;
-}
-
 /// Asks a host of `request.store_of`, and waits up to `request.timeout`. Fails with disabled only
 /// if that store has no feed.
 expected<detail::feed_response> request_feed(caf::actor_system& sys,
@@ -59,14 +46,7 @@ expected<detail::feed_response> request_feed(caf::actor_system& sys,
   if (gates.empty())
     return fail(errc::unreachable, "all hosts of " + in_quotes(request.store_of)
                                        + " are joining or leaving; try again");
-  const auto current = std::ranges::find_if(gates, [](const listed_actor_ptr& gate) {
-    return gate->local || gate->revision >= detail::checked_move_revision;
-  });
-  if (current != gates.end())
-    return ask_gate<detail::feed_response>(sys, *current, request, request.timeout);
-  return for_older_host(request, gates.front()->member.id).and_then([&](const auto& older) {
-    return ask_gate<detail::feed_response>(sys, gates.front(), older, request.timeout);
-  });
+  return ask_gate<detail::feed_response>(sys, gates.front(), request, request.timeout);
 }
 
 /// Returns the report of each database with a feed, or only that of the type `database`.

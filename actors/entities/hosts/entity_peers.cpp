@@ -3,7 +3,6 @@
 #include "actors/entities/hosts/host_directory.hpp"
 #include "actors/entities/hosts/published_share.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 #include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip {
@@ -24,10 +23,8 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
     // A refused member may run shards, also after it has withdrawn its region to leave. As a member
     // that gets no shard and grants no claim, it keeps this node from starting them too.
     if (!gate->local || !directory.is_leaving())
-      view.reachable.push_back(
-          {.member = {member.id, member.incarnation, {}},
-           .is_host = is_host && !gate->is_refused(),
-           .knows_lost_shards = gate->local || gate->revision >= lost_shards_revision});
+      view.reachable.push_back({.member = {member.id, member.incarnation, {}},
+                                .is_host = is_host && !gate->is_refused()});
   }
   detail::apply_shares(detail::published_shares(node), view.reachable);
   return view;

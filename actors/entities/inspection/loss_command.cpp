@@ -4,7 +4,6 @@
 
 #include "actors/cluster/threads/blocking_request.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
-#include "actors/remoting/directory/published_actor.hpp"
 
 namespace caf_gossip::detail {
 
@@ -20,8 +19,6 @@ expected<std::size_t> accept_loss_on_hosts(caf::actor_system& sys, const std::st
   if (plan->own_types != nullptr)
     add(execute_on_host(*plan->own_types, request, nullptr).value_or(change_count{}));
   for (const auto& gate : plan->remote_gates) {
-    if (gate->revision < lost_shards_revision) // It refuses no shard.
-      continue;
     // Unlike a survey, this also works in the virtual time of the test kit.
     const auto host = caf::actor_cast<caf::actor>(gate->handle());
     if (const auto done = ask_and_wait(sys, host, survey_timeout, request, add); !done)

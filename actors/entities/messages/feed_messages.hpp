@@ -19,9 +19,6 @@ enum class feed_operation : std::uint8_t { report, tail, read, move, drop, move_
 
 namespace caf_gossip::detail {
 
-/// A host with an earlier `remoting_revision` lacks `move_and_repeat`, and its `move` acts like it.
-inline constexpr std::uint8_t checked_move_revision = 6;
-
 struct follower_report {
   std::string name;
   /// Both are empty for a consumer outside the cluster.

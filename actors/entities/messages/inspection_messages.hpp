@@ -105,8 +105,7 @@ struct resume_request {
   std::optional<std::string> id;
 };
 
-/// Starts the lost shards of a host. Its response is a `change_count`. Needs
-/// `lost_shards_revision`.
+/// Starts the lost shards of a host. Its response is a `change_count`.
 struct accept_loss_request {
   std::string type;
 };

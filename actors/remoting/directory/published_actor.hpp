@@ -15,10 +15,8 @@ namespace caf_gossip {
 
 /// The revision of the messages between actors that this node announces in the entry of its gate.
 inline constexpr std::uint8_t remoting_revision = 6;
-/// The first revision with `claimed_shard::lost` and `accept_loss_request`.
-inline constexpr std::uint8_t lost_shards_revision = 6;
-/// That of 0.7.0. A member with a lower revision is refused.
-inline constexpr std::uint8_t remoting_revision_min = 5;
+/// That of 0.8.0. A member with a lower revision is refused.
+inline constexpr std::uint8_t remoting_revision_min = 6;
 
 /// What a transaction's entry says about its coordinator; see `coordinator_candidate`.
 struct transaction_marks {

@@ -20,8 +20,8 @@ expected<void> accept_gate(const gossip_update& update, peer_connection& link,
   }
   const auto refusal =
       fail(errc::wrong_protocol, "member " + in_quotes(update.member_id)
-                                     + " runs a caf_gossip before 0.7.0, which cannot work with "
-                                       "releases after 0.7.0; upgrade all nodes to 0.7.0 first");
+                                     + " runs a caf_gossip before 0.8.0, which cannot work with "
+                                       "releases after 0.8.0; upgrade all nodes to 0.8.0 first");
   link.block(to_caf(refusal.value()));
   return refusal;
 }

@@ -30,8 +30,6 @@ struct placement_member {
   /// Empty = the unnamed zone.
   std::string zone{};
   detail::host_share share{};
-  /// It can decode `claimed_shard::lost`.
-  bool knows_lost_shards = true;
 
   friend bool operator==(const placement_member&, const placement_member&) = default;
 };

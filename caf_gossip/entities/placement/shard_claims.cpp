@@ -180,7 +180,7 @@ void shard_placement::send_claims(peer& to, const shard_set& shards) {
                               is_unused && !tracks_use, entry.deputy == to.hash});
     else
       claim.shards.push_back({shard, entry.claim, entry.content.version, 0, entry.content.base});
-    if (phases_.lost[shard] && to.knows_lost_shards)
+    if (phases_.lost[shard])
       claim.shards.back().lost = entry.newest;
   }
   send(to, std::move(claim));

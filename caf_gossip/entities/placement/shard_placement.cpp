@@ -55,7 +55,6 @@ bool shard_placement::update_peers(const std::vector<placement_member>& members,
                          : peers_.insert(peers_.end(), previous.extract(known))->second;
     other.is_host = entry.is_host;
     other.has_hosted |= entry.is_host;
-    other.knows_lost_shards = entry.knows_lost_shards;
     if (is_new) {
       other.member = entry.member;
       other.hash = detail::member_hash(entry.member);

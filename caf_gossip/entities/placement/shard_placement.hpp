@@ -231,7 +231,6 @@ private:
     std::uint64_t hash = 0;
     bool is_host = false;
     bool has_hosted = false;
-    bool knows_lost_shards = true;
     /// It learns of the first use of each own shard, and gets the claims of a deputy.
     bool is_witness = false;
     /// It has sent a message, so its own claims go to this member too.

@@ -1,4 +1,4 @@
-// A member that announces a revision before 0.7.0 is refused, and no shard runs on both sides.
+// A member that announces a revision before 0.8.0 is refused, and no shard runs on both sides.
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -17,7 +17,7 @@ namespace caf_gossip::test {
 namespace {
 
 constexpr std::size_t old_node = 2;
-const std::string refusal = "member 'c' runs a caf_gossip before 0.7.0";
+const std::string refusal = "member 'c' runs a caf_gossip before 0.8.0";
 
 /// The node "c" poses as an older release. Like such a node, it refuses nobody itself.
 struct mixed_releases : entity_fixture {

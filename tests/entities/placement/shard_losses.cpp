@@ -1,6 +1,7 @@
 // A used shard whose copies are all gone refuses requests, and what ends that.
 #include <algorithm>
 #include <cstddef>
+#include <set>
 #include <string>
 #include <variant>
 
@@ -246,8 +247,7 @@ BOOST_AUTO_TEST_CASE(are_only_reported_where_the_options_accept_them) {
   }
 }
 
-BOOST_AUTO_TEST_CASE(are_not_sent_to_a_member_that_cannot_decode_them) {
-  older_members = "d";
+BOOST_AUTO_TEST_CASE(are_announced_to_the_members_that_join) {
   use_shard();
   crash("ab", "c");
   std::string informed;
@@ -258,7 +258,7 @@ BOOST_AUTO_TEST_CASE(are_not_sent_to_a_member_that_cannot_decode_them) {
     return true;
   };
   show("cde", "cde", "c");
-  BOOST_TEST(informed == "e");
+  BOOST_TEST((std::set(informed.begin(), informed.end()) == std::set{'d', 'e'}), informed);
   BOOST_TEST(ask('d') == "refused");
 }
 

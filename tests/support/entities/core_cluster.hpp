@@ -58,8 +58,6 @@ struct core_cluster : row_database {
 
   /// The members that `show` presents as blocked.
   std::string blocked_members;
-  /// The members that `show` presents as those of 0.7.0.
-  std::string older_members;
 
   /// With `majority`, every view that `show` presents has the majority.
   partition_policy policy = partition_policy::everybody;
@@ -89,9 +87,7 @@ struct core_cluster : row_database {
           view.blocked.push_back(member_named(member));
         else
           view.reachable.push_back(
-              {.member = member_named(member),
-               .is_host = hosts.find(member) != std::string::npos,
-               .knows_lost_shards = older_members.find(member) == std::string::npos});
+              {.member = member_named(member), .is_host = hosts.find(member) != std::string::npos});
       }
       view.wall_offset = wall_offset;
       core(name).set_view(view, now);
