@@ -70,8 +70,6 @@ caf::message transaction_message(const retried_call& call) {
   if (call.trace)
     message = compat::concat_copies(message,
                                     caf::make_message(detail::encode_context(call.span.context())));
-  if (call.coordinator_may_forward)
-    message = compat::concat_copies(message, caf::make_message(true));
   return message;
 }
 
@@ -181,7 +179,6 @@ caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const
   while (!candidates.empty()) {
     const auto& listed = *listing->at(call.coordinator.take_best(candidates).index);
     if (hosts.is_accepted(listed)) {
-      call.coordinator_may_forward = listed.database_number > 1;
       call.coordinator.choose(listed.member.id);
       return listed.handle();
     }

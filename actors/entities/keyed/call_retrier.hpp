@@ -51,8 +51,6 @@ struct retried_call {
   /// The latest error that an attempt has received.
   caf::error last_error;
   detail::coordinator_choice coordinator;
-  /// A coordinator of 0.7.0 would forward a call that is not marked as routed.
-  bool coordinator_may_forward = false;
 };
 
 /// A counter follows it in a generated key.

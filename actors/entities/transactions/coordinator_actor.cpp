@@ -52,7 +52,7 @@ struct coordinator_actor::call_layout {
       return std::nullopt;
     const call_layout layout{take(std::in_place_type<call_origin>),
                              take(std::in_place_type<std::string>)};
-    take(std::in_place_type<bool>); // It keeps a member of 0.7.0 from forwarding the call.
+    take(std::in_place_type<bool>); // A caller of 0.8.0 may append it; it has no meaning.
     return next == request.size() ? std::optional{layout} : std::nullopt;
   }
 };

@@ -79,7 +79,7 @@ struct failing_coordinator : celled_bank {
     auto& node = add_node();
     entry = function_actor::make(node.sys(), [this](caf::mailbox_element& element) {
       calls.push_back(std::make_unique<open_request>(element));
-      is_marked_as_routed = compat::take_content(element).match_elements<keyed_request, bool>();
+      last_call = compat::take_content(element);
       calls.back()->fail(to_caf({errc::invalid_state, "outage", failure_cause::store}), false);
     });
     const auto& directory = node.services().directory();
@@ -92,7 +92,7 @@ struct failing_coordinator : celled_bank {
   const std::string name = transaction_name("pay-y");
   caf::strong_actor_ptr entry;
   std::vector<std::unique_ptr<open_request>> calls;
-  bool is_marked_as_routed = false;
+  caf::message last_call;
 };
 
 } // namespace
@@ -131,7 +131,18 @@ BOOST_FIXTURE_TEST_CASE(another_member_runs_a_call_that_the_coordinator_has_fail
                         failing_coordinator) {
   BOOST_TEST(coordinators("y") == "b");
   BOOST_TEST(calls.size() == 1U);
-  BOOST_TEST(is_marked_as_routed, "a member of 0.7.0 would forward the call");
+}
+
+BOOST_FIXTURE_TEST_CASE(a_coordinator_accepts_the_bool_that_0_8_0_appends, failing_coordinator) {
+  BOOST_TEST(coordinators("y") == "b");
+  BOOST_REQUIRE(last_call.match_elements<keyed_request>());
+  const auto listing = nodes[1]->services().directory()->index().find(name);
+  const auto own =
+      std::ranges::find_if(*listing, [](const auto& listed) { return !!listed->local; });
+  BOOST_REQUIRE(own != listing->end());
+  const auto response = nodes[1]->ask<keyed_response>(caf::actor_cast<caf::actor>((*own)->handle()),
+                                                      last_call.get_as<keyed_request>(0), true);
+  BOOST_TEST(await(response).code() == errc::none);
 }
 
 // As when callers see different members.
