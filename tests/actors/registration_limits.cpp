@@ -97,17 +97,17 @@ BOOST_AUTO_TEST_CASE(cover_the_state_keys_of_a_host) {
 
 BOOST_AUTO_TEST_CASE(cover_the_state_key_of_field_names) {
   auto& node = world.add("small", {{"actors-enabled", caf::config_value{true}},
-                                   {"state-keys-max", caf::config_value{5}}});
+                                   {"state-keys-max", caf::config_value{4}}});
   world.settle();
   const auto make = [](caf::stateful_actor<named_fields>*, int) { return caf::behavior{}; };
   BOOST_TEST(mentions(error_text(node.facade().entities<int>("named", make)), "state keys"));
   BOOST_TEST(node.facade().entities<std::string>("plain", make_echo).has_value());
 }
 
-// The node takes 2 keys and an actor name 1. A type takes 3, or 4 with a store.
+// The node and an actor name take 1 key each. A type takes 3, or 4 with a store.
 BOOST_AUTO_TEST_CASE(cover_the_state_keys_that_are_published_after_the_start) {
   counting_actor counter;
-  for (const int limit : {13, 14}) {
+  for (const int limit : {12, 13}) {
     auto& node =
         world.add("n" + std::to_string(limit), {{"actors-enabled", caf::config_value{true}},
                                                 {"state-keys-max", caf::config_value{limit}}});
@@ -120,14 +120,14 @@ BOOST_AUTO_TEST_CASE(cover_the_state_keys_that_are_published_after_the_start) {
               name, make_echo,
               {.store = name == "plain" ? nullptr : std::make_shared<table_store>()}))
         types.push_back(*type);
-    BOOST_TEST(types.size() == (limit == 14 ? 3U : 2U));
+    BOOST_TEST(types.size() == (limit == 13 ? 3U : 2U));
     BOOST_REQUIRE(node.start().code() == errc::none);
     world.advance(5s);
     for (const auto& type : types)
       BOOST_TEST(node.ask<int>(type, "anna", 7).code() == errc::none);
     world.advance(5s);
     BOOST_TEST(node.facade().entities_of().value().size() == types.size());
-    BOOST_TEST(node.facade().set_state("spare", {1}).has_value() == (limit == 13));
+    BOOST_TEST(node.facade().set_state("spare", {1}).has_value() == (limit == 12));
     kill(world, named);
   }
 }
@@ -156,7 +156,7 @@ BOOST_AUTO_TEST_CASE(keep_the_state_keys_of_a_host_from_names_and_topics) {
     accepted += node.facade().publish(std::to_string(name), actor) ? 1 : 0;
     accepted += node.facade().topic(std::to_string(name))->subscribe(actor) ? 1 : 0;
   }
-  BOOST_TEST(accepted == 15);
+  BOOST_TEST(accepted == 16);
   BOOST_REQUIRE(node.start().code() == errc::none);
   world.advance(5s);
   BOOST_TEST(node.ask<int>(type, "anna", 7).value() == 7);

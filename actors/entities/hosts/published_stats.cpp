@@ -108,10 +108,6 @@ problem_source problem_source_of(const entity_census& host) {
   return host.problem.empty() ? problem_source::none : problem_source::other;
 }
 
-void publish_report_format(state_access& node) {
-  publish_if_changed(node, entity_reports_key, entity_report_format, byte_buffer{1});
-}
-
 expected<entity_census> own_published_stats(const state_access& node, const std::string& type) {
   const auto read = [&](std::string_view key) {
     return node.get_map_state(key, type).value_or(std::nullopt).value_or(byte_buffer{});
@@ -124,7 +120,6 @@ expected<entity_census> own_published_stats(const state_access& node, const std:
 
 void publish_entity_stats(state_access& node, const entity_census& stats) {
   const auto [census, health] = encode_stats(stats);
-  publish_report_format(node);
   publish_if_changed(node, entity_stats_key, stats.kind, census);
   publish_if_changed(node, entity_health_key, stats.kind,
                      health.empty() ? std::nullopt : std::optional{health});

@@ -28,10 +28,6 @@ struct encoded_stats;
 
 inline constexpr std::string_view entity_health_key = "caf.health";
 inline constexpr std::string_view entity_faults_key = "caf.faults";
-/// Published once by each host. A node of 0.7.0 sends its surveys only to hosts with this key.
-inline constexpr std::string_view entity_reports_key = "caf.reports";
-/// The map key under `entity_reports_key`.
-inline constexpr const char* entity_report_format = "v1";
 
 /// Values of `finding::cause` that `doctor` knows.
 inline constexpr const char* store_outage_cause = "store_outage";
@@ -76,9 +72,6 @@ bool publish_if_changed(state_access& node, std::string_view key, const std::str
 
 enum class problem_source : std::uint8_t { none, store, other };
 [[nodiscard]] problem_source problem_source_of(const entity_census& host);
-
-/// Writes `entity_reports_key` unless this node has it.
-void publish_report_format(state_access& node);
 
 /// Returns what this node has gossiped for a type. Errors: invalid_argument if there is nothing.
 [[nodiscard]] expected<entity_census> own_published_stats(const state_access& node,

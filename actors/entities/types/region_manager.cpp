@@ -203,7 +203,6 @@ void region_manager::refresh() {
       && !node_.get_map_state(write_behind_key, config.type).value_or(std::nullopt))
     (void)detail::library_state{node_}.set_map_state(write_behind_key, config.type, byte_buffer(1));
   if (admission_) {
-    publish_report_format(node_);
     const auto previous_problem = admission_->problem();
     if (!admission_->update(view, proxy_, is_leaving(), *this))
       refresh_after(admission_poll);

@@ -87,8 +87,7 @@ expected<void> check_keys_for_host(entity_services& owner, const cluster& node,
       store.transactional != nullptr && options.save_after != entity_options::write_through;
   return check_free_keys(owner, node, "the entity type " + in_quotes(type),
                          unpublished_host_keys(node, type, store.conditional != nullptr,
-                                               marks_write_behind, has_field_names)
-                             + count_if_missing(node, entity_reports_key, entity_report_format));
+                                               marks_write_behind, has_field_names));
 }
 
 bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys) {
@@ -104,9 +103,7 @@ bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys) {
   if (free_keys > hosted * keys_per_type_max + reserved_keys(*owner))
     return false;
   const auto node = cluster::of(sys);
-  const auto claimed =
-      unpublished_keys(*owner, node)
-      + (hosted > 0 ? count_if_missing(node, entity_reports_key, entity_report_format) : 0);
+  const auto claimed = unpublished_keys(*owner, node);
   return claimed > 0 && claimed >= free_keys;
 }
 

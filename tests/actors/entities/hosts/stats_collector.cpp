@@ -151,10 +151,10 @@ BOOST_AUTO_TEST_CASE(the_entries_of_a_host_are_marked_for_direct_broadcasts) {
   const auto is_direct = [](std::string_view key, const std::string& map_key) {
     return detail::is_host_entry(map_entry_key(key, map_key));
   };
-  for (const auto key :
-       {host_profile_key, candidate_profile_key, write_behind_key, entity_stats_key,
-        entity_health_key, entity_faults_key, entity_reports_key})
+  for (const auto key : {host_profile_key, candidate_profile_key, write_behind_key,
+                         entity_stats_key, entity_health_key, entity_faults_key})
     BOOST_TEST(is_direct(key, "user"));
+  BOOST_TEST(is_direct("caf.reports", "v1"), "0.8.0 publishes it as a host entry");
   BOOST_TEST(std::ranges::count_if(facade(0).get_map_keys(actors_key).value(),
                                    [&](const auto& key) { return is_direct(actors_key, key); })
              == 1);
