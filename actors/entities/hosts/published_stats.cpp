@@ -23,31 +23,8 @@ using finding_texts = std::vector<std::map<std::string, std::string>>;
 /// In `caf.health`, beside each problem.
 constexpr const char* store_problem_key = "store_problem";
 
-// Nodes of 0.7.0 publish neither that key nor a topic, and derive both from these texts.
-
-constexpr std::string_view store_problem_tag = " has failed: ";
-
-std::string_view frozen_advice(finding_topic topic) {
-  return topic == finding_topic::paused_wakeups
-             ? "run `gossipctl wakeups resume HOST`, and unset gossip.wakeups-paused"
-         : topic == finding_topic::parked_entity
-             ? "fix the handler, and then run `gossipctl entities resume TYPE ID`"
-             : "";
-}
-
-finding_topic topic_in_texts(std::string_view what, std::string_view advice) {
-  for (const auto topic : {finding_topic::paused_wakeups, finding_topic::parked_entity})
-    if (advice == frozen_advice(topic))
-      return topic;
-  return what.starts_with("calls to ") || what.starts_with("interrupted keyed calls")
-             ? finding_topic::calls
-             : finding_topic::other;
-}
-
-finding_topic topic_in(finding_texts::value_type& texts) {
-  if (!texts.contains("topic"))
-    return topic_in_texts(texts["what"], texts["advice"]);
-  const auto* name = std::ranges::find(finding_topic_names, texts["topic"]);
+finding_topic topic_named(std::string_view text) {
+  const auto* name = std::ranges::find(finding_topic_names, text);
   return name == finding_topic_names.end()
              ? finding_topic::other
              : static_cast<finding_topic>(name - finding_topic_names.begin());
@@ -77,10 +54,7 @@ encoded_stats encode_stats(const entity_census& stats) {
       values.emplace(field.name, stats.*field.value);
   if (!stats.problem.empty())
     values.emplace(store_problem_key, stats.is_store_problem ? 1 : 0);
-  auto census = stats;
-  if (stats.is_store_problem && stats.problem.find(store_problem_tag) == std::string::npos)
-    census.problem.insert(0, "the store" + std::string{store_problem_tag});
-  return {to_bytes(census).value_or(byte_buffer{}),
+  return {to_bytes(stats).value_or(byte_buffer{}),
           values.empty() ? byte_buffer{} : to_bytes(values).value_or(byte_buffer{})};
 }
 
@@ -92,9 +66,7 @@ expected<entity_census> decode_stats(const encoded_stats& encoded) {
                           ? health_values{}
                           : from_bytes<health_values>(encoded.health).value_or(health_values{});
   const auto source = values.find(store_problem_key);
-  stats->is_store_problem = source != values.end()
-                                ? source->second > 0
-                                : stats->problem.find(store_problem_tag) != std::string::npos;
+  stats->is_store_problem = source != values.end() && source->second > 0;
   for (const auto& field : health_fields)
     if (const auto found = values.find(std::string{field.name}); found != values.end())
       (*stats).*field.value = found->second;
@@ -162,9 +134,8 @@ void publish_entity_findings(state_access& node, const std::string& type,
                              const std::vector<finding>& findings) {
   finding_texts texts;
   for (const auto& found : findings) {
-    const auto frozen = frozen_advice(found.topic);
     texts.push_back({{"what", found.what},
-                     {"advice", frozen.empty() ? found.advice : std::string{frozen}},
+                     {"advice", found.advice},
                      {"topic", std::string{to_string(found.topic)}}});
     if (!found.delivery_cause.empty())
       texts.back()["delivery_cause"] = found.delivery_cause;
@@ -204,7 +175,7 @@ expected<std::vector<finding>> findings_in(const byte_buffer& value) {
                         text.contains("symptom"),
                         {},
                         {},
-                        topic_in(text)});
+                        topic_named(text["topic"])});
     return result;
   });
 }

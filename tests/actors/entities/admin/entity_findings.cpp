@@ -71,38 +71,18 @@ BOOST_AUTO_TEST_CASE(reports_conditions_of_entities_while_they_last_and_counters
              == (texts{prefix + "the database is away; 9 states are not saved", unreadable}));
 }
 
-BOOST_AUTO_TEST_CASE(the_findings_of_the_release_get_their_topic_from_their_texts) {
-  using enum finding_topic;
-  const auto topic_of = [](const std::string& what, const std::string& advice) {
-    const std::vector<std::map<std::string, std::string>> released{
-        {{"what", what}, {"advice", advice}}};
-    return findings_in(to_bytes(released).value()).value().at(0).topic;
-  };
-  BOOST_TEST((topic_of("x", "run `gossipctl wakeups resume HOST`, and unset gossip.wakeups-paused")
-              == paused_wakeups));
-  BOOST_TEST((topic_of("x", "fix the handler, and then run `gossipctl entities resume TYPE ID`")
-              == parked_entity));
-  BOOST_TEST((topic_of("calls to transaction 'pay' keep failing", "y") == calls));
-  BOOST_TEST((topic_of("x", "y") == other));
-}
-
-BOOST_AUTO_TEST_CASE(only_a_host_of_the_release_blames_the_store_by_a_text) {
-  const auto source_of = [](const std::string& problem, bool is_store_problem, bool is_release) {
+BOOST_AUTO_TEST_CASE(a_host_blames_the_store_whatever_its_text_says) {
+  const auto source_of = [](const std::string& problem, bool is_store_problem) {
     auto host = host_of("user", "a");
     host.problem = problem;
     host.is_store_problem = is_store_problem;
-    auto encoded = encode_stats(host);
-    if (is_release)
-      encoded.health.clear();
-    host = decode_stats(encoded).value();
+    host = decode_stats(encode_stats(host)).value();
+    BOOST_TEST(host.problem == problem);
     host.store_failures = 1;
     return problem_source_of(host);
   };
-  BOOST_TEST((source_of("x", true, false) == problem_source::store));
-  BOOST_TEST((source_of("x has failed: y", false, false) == problem_source::other));
-  BOOST_TEST((source_of("x has failed: y", false, true) == problem_source::store));
-  BOOST_TEST((source_of("x", false, true) == problem_source::other));
-  BOOST_TEST((source_of("x", true, true) == problem_source::store), "as 0.7.0 reads our text");
+  BOOST_TEST((source_of("x", true) == problem_source::store));
+  BOOST_TEST((source_of("x has failed: y", false) == problem_source::other));
 }
 
 BOOST_AUTO_TEST_CASE(tells_databases_apart_and_limits_the_names_of_many_hosts) {

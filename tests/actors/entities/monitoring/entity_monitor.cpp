@@ -339,17 +339,17 @@ BOOST_AUTO_TEST_CASE(publishes_the_first_findings_if_all_are_too_large) {
 BOOST_AUTO_TEST_CASE(a_finding_keeps_its_topic_whatever_its_texts_say) {
   using enum finding_topic;
   auto node = facade(0);
-  const std::string released = "fix the handler, and then run `gossipctl entities resume TYPE ID`";
+  const std::string resume = "fix the handler, and then run `gossipctl entities resume TYPE ID`";
   publish_entity_findings(node, name,
                           {{.what = "x", .advice = "y", .topic = parked_entity},
                            {.what = "x", .advice = "y", .topic = calls},
-                           {.what = "calls to x", .advice = released}});
+                           {.what = "calls to x", .advice = resume}});
   world.advance(1s);
   const auto published = published_entity_findings(node);
   BOOST_REQUIRE(published.size() == 3U);
   BOOST_TEST((published[0].topic == parked_entity && published[1].topic == calls
               && published[2].topic == other));
-  BOOST_TEST(published[0].advice == released, "0.7.0 derives the topic from it");
+  BOOST_TEST(published[0].advice == "y");
 }
 
 BOOST_AUTO_TEST_CASE(classifies_errors_by_their_cause_before_their_code) {
