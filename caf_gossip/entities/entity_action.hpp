@@ -242,6 +242,8 @@ struct warn {
   bool is_refusal = false;
   /// The payload of a `work_report` of `key`, or empty.
   std::string report{};
+  /// The encoded trace context of the first traced turn that a refusal fails, or empty.
+  std::string trace{};
 };
 
 /// This side of a partition has to stop, or may run again.

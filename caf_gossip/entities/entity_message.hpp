@@ -23,6 +23,8 @@ public:
   [[nodiscard]] virtual bool is_command() const { return false; }
   /// Of the content; 0 if that is unknown.
   [[nodiscard]] virtual std::size_t bytes() const { return 0; }
+  /// For the output of a traced turn, the encoded trace context of its commit.
+  [[nodiscard]] virtual std::string commit_trace() const { return {}; }
 
   /// When a message has first reached its owner in this process.
   time_point arrival = never;

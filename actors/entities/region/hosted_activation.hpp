@@ -10,6 +10,7 @@
 
 #include "actors/entities/messages/activation_signals.hpp"
 #include "actors/entities/spans/entity_span.hpp"
+#include "actors/entities/tracing/trace_data.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/caf_version.hpp"
@@ -67,6 +68,10 @@ class held_output : public entity_payload {
 public:
   /// The output gate has released it.
   virtual void complete(const std::optional<error>& failure, detail::execution_unit* ctx) = 0;
+
+  [[nodiscard]] std::string commit_trace() const final {
+    return commit_span ? detail::encode_context(commit_span->context()) : std::string{};
+  }
 
   /// If set, this output only ends the span.
   std::unique_ptr<entity_span> commit_span;

@@ -167,20 +167,6 @@ void keep_response_route(remoting& wire, entity_envelope& message) {
     compat::push_stage<response_forwarder>(wire.system(), request);
 }
 
-/// Returns the context of the first traced turn in a refused commit. The failed outputs of the
-/// commit are the `next` actions.
-template <class Iterator>
-trace_context trace_of_refusal(const entity_action::warn& warning, Iterator next, Iterator end) {
-  for (; warning.is_refusal && next != end; ++next) {
-    const auto* output = std::get_if<entity_action::respond>(&*next);
-    if (output == nullptr || !output->failure || !warning.text.starts_with(output->failure->text))
-      break;
-    if (const auto& span = static_cast<const held_output&>(*output->payload).commit_span)
-      return span->context();
-  }
-  return {};
-}
-
 } // namespace
 
 shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
@@ -568,13 +554,8 @@ void shard_region::execute(std::unique_lock<std::mutex>& guard, detail::executio
     {
       const auto known = routes_;
       guard.unlock();
-      for (auto action = actions.begin(); action != actions.end(); ++action)
-        if (auto* warning = std::get_if<entity_action::warn>(&*action)) {
-          const detail::trace_scope scope{trace_of_refusal(*warning, action + 1, actions.end())};
-          run(*warning, {*known, ctx});
-        } else {
-          std::visit([&](auto& alternative) { run(alternative, {*known, ctx}); }, *action);
-        }
+      for (auto& action : actions)
+        std::visit([&](auto& alternative) { run(alternative, {*known, ctx}); }, action);
     }
     actions.clear(); // Their destructors may send messages.
     guard.lock();
@@ -802,6 +783,7 @@ void shard_region::run(entity_action::report_refusal& action, const action_conte
 }
 
 void shard_region::run(entity_action::warn& action, const action_context&) {
+  const detail::trace_scope scope{detail::decode_context(action.trace)};
   if (!action.report.empty())
     return reports_.report_interrupted(*action.key, action.text, action.report);
   if (action.is_refusal)

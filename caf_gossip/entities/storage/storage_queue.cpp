@@ -646,7 +646,11 @@ void storage_queue::on_refused(row_entry& entry, const std::string& reason,
   const bool is_acknowledged = placement_.find_state(target.shard, key)->lineage.is_acknowledged;
   if (target.save.refuse(is_acknowledged))
     actions_.emplace_back(entity_action::warn{
-        failure.text + (is_acknowledged ? "; the state stays in memory" : ""), key, true});
+        .text = failure.text + (is_acknowledged ? "; the state stays in memory" : ""),
+        .key = key,
+        .is_refusal = true,
+        .trace =
+            target.responses.first_trace(is_acknowledged ? target.covered : output_gate::all)});
   if (!is_acknowledged)
     return discard(entry, failure, progress);
   release_responses(target, target.covered, failure);

@@ -5,6 +5,14 @@
 
 namespace caf_gossip {
 
+std::string output_gate::lane::first_trace(position last) const {
+  for (auto output = outputs_.begin(); output != outputs_.end() && output->awaited <= last;
+       ++output)
+    if (auto trace = output->payload->commit_trace(); !trace.empty())
+      return trace;
+  return {};
+}
+
 output_gate::output_gate(const entity_config& config, entity_actions& actions)
     : config_(config),
       actions_(actions),

@@ -14,6 +14,7 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
@@ -40,6 +41,8 @@ public:
     [[nodiscard]] time_point deadline() const {
       return empty() ? never : outputs_.front().deadline;
     }
+    /// Returns the first `commit_trace` of the outputs that wait for `last` or an earlier position.
+    [[nodiscard]] std::string first_trace(position last) const;
 
   private:
     friend class output_gate;
