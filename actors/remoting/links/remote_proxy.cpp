@@ -12,10 +12,10 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/cluster/threads/ending.hpp"
-#include "actors/remoting/delivery/observer_of.hpp"
 #include "actors/remoting/links/peer_connection.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "seam/links/observer_of.hpp"
 #include "seam/type_tests.hpp"
 
 namespace caf_gossip {
@@ -125,7 +125,7 @@ std::size_t remote_proxy::release_ended_observers() {
   std::vector<caf::attachable_ptr> released;
   std::unordered_set<const caf::actor_control_block*> linked;
   const auto is_obsolete = [&](caf::attachable& attached) {
-    const auto* observer = detail::observer_of(attached);
+    const auto* observer = compat::observer_of(attached);
     if (observer == nullptr)
       return false;
     const auto& actor = observers.emplace_back(caf::actor_cast<caf::strong_actor_ptr>(*observer));

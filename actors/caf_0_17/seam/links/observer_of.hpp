@@ -4,9 +4,9 @@
 #include <caf/actor_addr.hpp>
 #include <caf/attachable.hpp>
 
-namespace caf_gossip::detail {
+namespace caf_gossip::compat {
 
 /// Returns null for other attachables, such as functors.
 [[nodiscard]] const caf::actor_addr* observer_of(const caf::attachable& attached);
 
-} // namespace caf_gossip::detail
+} // namespace caf_gossip::compat

@@ -1,8 +1,8 @@
-#include "actors/remoting/delivery/observer_of.hpp"
+#include "seam/links/observer_of.hpp"
 
 #include <caf/default_attachable.hpp>
 
-namespace caf_gossip::detail {
+namespace caf_gossip::compat {
 
 // CAF has no accessor for the observer, and does not tell an actor who monitors it. An explicit
 // instantiation may name a private member ([temp.spec.general]).
@@ -22,4 +22,4 @@ const caf::actor_addr* observer_of(const caf::attachable& attached) {
   return observing == nullptr ? nullptr : &observer_field(*observing);
 }
 
-} // namespace caf_gossip::detail
+} // namespace caf_gossip::compat
