@@ -239,6 +239,7 @@ http_response doctor(admin_context& at, const admin_request& request) {
     result.push_back({{"what", one.what},
                       {"advice", one.advice},
                       {"types", one.types},
+                      {"entities", one.entities},
                       {"topic", to_string(one.topic)}});
   return json_answer(result);
 }

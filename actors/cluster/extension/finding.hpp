@@ -37,6 +37,8 @@ struct finding {
   std::set<std::string> types{};
   std::set<std::string> hosts{};
   finding_topic topic = finding_topic::other;
+  /// The ids of the entities that `what` names, as the routes of entities take them.
+  std::set<std::string> entities{};
 
   friend bool operator==(const finding&, const finding&) = default;
 };

@@ -198,7 +198,8 @@ std::vector<finding> entity_findings(const entity_reports& reports) {
                                    : ""),
            .advice = "see that host's log, and compare the hosts with `gossipctl entities`",
            .types = {host.kind},
-           .hosts = {host.member}});
+           .hosts = {host.member},
+           .entities = entities_in_text(host.problem)});
   }
   for (const auto& check : count_checks)
     check_count(check, reports, baseline, result);

@@ -74,6 +74,7 @@ std::vector<finding> merge_findings(const std::vector<finding>& findings,
     if (found.what.size() > kept.what.size()) { // A shorter text may lack the example.
       kept.what = found.what;
       kept.advice = found.advice;
+      kept.entities = found.entities;
     }
   }
   for (const auto position : with_more_entities)

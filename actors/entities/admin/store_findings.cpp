@@ -24,8 +24,10 @@ store_findings::trouble* store_findings::add(severity level, const finding& repo
     return nullptr;
   if (level > store.level)
     store = {level, {}};
-  if (report.what.size() > store.found.what.size())
+  if (report.what.size() > store.found.what.size()) {
     store.found.what = report.what;
+    store.found.entities = report.entities;
+  }
   store.found.types.insert(report.types.begin(), report.types.end());
   store.found.hosts.insert(report.hosts.begin(), report.hosts.end());
   return &store;
@@ -41,7 +43,8 @@ void store_findings::add_host(const entity_census& host, bool is_failing, std::u
   if (auto* store = add(level, {.what = without_controls(host.problem),
                                 .advice = {},
                                 .types = {host.kind},
-                                .hosts = {host.member}})) {
+                                .hosts = {host.member},
+                                .entities = entities_in_text(host.problem)})) {
     store->failures += failures;
     store->delay_ms = std::max(store->delay_ms, host.store_delay_ms);
     store->unsaved += host.unsaved;
@@ -58,6 +61,7 @@ finding store_findings::describe(const trouble& store) const {
       found.what = std::to_string(store.failures)
                    + " store calls or rows failed since the last check, in " + name;
       found.advice = "see the logs of these hosts and of the database";
+      found.entities.clear();
       return found;
     case severity::timed_out:
       break;
@@ -68,6 +72,7 @@ finding store_findings::describe(const trouble& store) const {
     case severity::slow:
       found.what =
           "a call to the store takes " + std::to_string(store.delay_ms / 1000) + " s or more";
+      found.entities.clear();
       break;
     case severity::failing:
       found.advice = "check the database; if other hosts can use it, check the connection string "

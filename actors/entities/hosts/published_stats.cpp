@@ -1,8 +1,10 @@
 #include "actors/entities/hosts/published_stats.hpp"
 
 #include <algorithm>
+#include <iomanip>
 #include <map>
 #include <optional>
+#include <sstream>
 #include <tuple>
 #include <utility>
 
@@ -28,6 +30,24 @@ finding_topic topic_named(std::string_view text) {
   return name == finding_topic_names.end()
              ? finding_topic::other
              : static_cast<finding_topic>(name - finding_topic_names.begin());
+}
+
+/// Omits ids that would take the room of other findings.
+std::string join_ids(const std::set<std::string>& ids) {
+  constexpr std::size_t id_bytes_max = 1024;
+  std::string lines;
+  for (const auto& id : ids)
+    if (id.size() <= id_bytes_max)
+      lines.append(id).append("\n");
+  return lines;
+}
+
+std::set<std::string> split_ids(const std::string& lines) {
+  std::set<std::string> ids;
+  std::istringstream input{lines};
+  for (std::string id; std::getline(input, id);)
+    ids.insert(without_controls(id));
+  return ids;
 }
 
 expected<merged_map> entries_of_type(const state_access& node, std::string_view key,
@@ -136,7 +156,8 @@ void publish_entity_findings(state_access& node, const std::string& type,
   for (const auto& found : findings) {
     texts.push_back({{"what", found.what},
                      {"advice", found.advice},
-                     {"topic", std::string{to_string(found.topic)}}});
+                     {"topic", std::string{to_string(found.topic)}},
+                     {"entities", join_ids(found.entities)}});
     if (!found.delivery_cause.empty())
       texts.back()["delivery_cause"] = found.delivery_cause;
     if (!found.cause.empty())
@@ -175,9 +196,29 @@ expected<std::vector<finding>> findings_in(const byte_buffer& value) {
                         text.contains("symptom"),
                         {},
                         {},
-                        topic_named(text["topic"])});
+                        topic_named(text["topic"]),
+                        text.contains("entities") ? split_ids(text["entities"])
+                                                  : entities_in_text(text["what"])});
     return result;
   });
+}
+
+std::set<std::string> entities_in_text(const std::string& text) {
+  std::set<std::string> ids;
+  std::istringstream input{text};
+  for (std::string word; input >> word;) {
+    if (word != "entity")
+      continue;
+    std::string id;
+    if ((input >> std::ws).peek() == '"')
+      input >> std::quoted(id);
+    else
+      while (input.peek() == '-' || (input.peek() >= '0' && input.peek() <= '9'))
+        id += static_cast<char>(input.get());
+    if (!id.empty())
+      ids.insert(without_controls(id));
+  }
+  return ids;
 }
 
 expected<std::string> health_text(const byte_buffer& value) {

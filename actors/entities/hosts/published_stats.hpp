@@ -4,14 +4,15 @@
 /// travel under `caf.health`, as a map from names to numbers without the zeros. Readers skip names
 /// that they do not know, and a host without such numbers publishes nothing there.
 ///
-/// A host's findings travel under `caf.faults`, as a list of maps with the texts "what" and
-/// "advice", and optionally "delivery_cause", "cause" and "symptom". A healthy host publishes
-/// nothing there.
+/// A host's findings travel under `caf.faults`, as a list of maps with the texts "what", "advice",
+/// "topic" and "entities" (one id on each line), and optionally "delivery_cause", "cause" and
+/// "symptom". A healthy host publishes nothing there.
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -99,6 +100,10 @@ void publish_entity_findings(state_access& node, const std::string& type,
 
 /// Reads a value of `caf.faults`. Errors: invalid_argument.
 [[nodiscard]] expected<std::vector<finding>> findings_in(const byte_buffer& value);
+
+/// Returns the string and integer ids that follow the word "entity". Only for texts that travel
+/// without `finding::entities`: the findings of 0.8.0, and the problem in `caf.census`.
+[[nodiscard]] std::set<std::string> entities_in_text(const std::string& text);
 
 /// Returns a value of `caf.health` as "name=number, ...". Errors: invalid_argument.
 [[nodiscard]] expected<std::string> health_text(const byte_buffer& value);

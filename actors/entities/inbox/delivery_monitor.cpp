@@ -117,12 +117,17 @@ delivery_monitor::counts delivery_monitor::recent_counts(const delivery_sample& 
   return recent;
 }
 
-std::string delivery_monitor::example_text(const delayed_messages& delayed) const {
+std::string delivery_monitor::name_entity(const std::string& key, finding& found) const {
+  found.entities.insert(format_id_(key));
+  return "entity " + print_id_(key);
+}
+
+std::string delivery_monitor::example_text(const delayed_messages& delayed, finding& found) const {
   if (delayed.examples.empty())
     return {};
   const auto& example = delayed.examples.begin()->second;
-  return ", for example from " + printable(type_label(example.sender_type)) + " to entity "
-         + print_id_(example.key) + error_suffix(example.last_error);
+  return ", for example from " + printable(type_label(example.sender_type)) + " to "
+         + name_entity(example.key, found) + error_suffix(example.last_error);
 }
 
 void delivery_monitor::add_delays(const delivery_sample& sample, const entity_census& stats,
@@ -133,12 +138,12 @@ void delivery_monitor::add_delays(const delivery_sample& sample, const entity_ce
     const bool is_poison = reason == delay_reason::behind_poison;
     auto found = delay_finding(reason);
     if (delayed.count > 0 && delayed.since <= now - long_delay)
-      found.what += example_text(delayed);
+      found.what += example_text(delayed, found);
     else if (is_poison && stats.parked_messages > sample.interrupted)
       found.what = (!sample.parked_key ? "parked"
                     : is_call_queue(*sample.parked_key)
                         ? "parked, among them calls that `gossipctl calls` shows"
-                        : "parked, for example to entity " + print_id_(*sample.parked_key))
+                        : "parked, for example to " + name_entity(*sample.parked_key, found))
                    + error_suffix(sample.parked_error);
     else if (reason == delay_reason::host_crashed && sample.delivery.suspects > 0)
       found.what = "suspected after a crash, and are being repeated";
@@ -161,13 +166,13 @@ void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_c
   if (stats.inbox_messages > 0 && sample.oldest_age >= old_message && !sample.is_oldest_call
       && (!sample.oldest || cause_of(*sample.oldest, sample.delivery, findings) == nullptr))
     late.what = "a durable message "
-                + (sample.oldest ? "to entity " + print_id_(sample.oldest->key) + " " : "")
+                + (sample.oldest ? "to " + name_entity(sample.oldest->key, late) + " " : "")
                 + "has waited for " + std::to_string(old_message.count()) + " s or more";
   if (sample.longest) {
     auto* const cause = cause_of(*sample.longest, sample.delivery, findings);
-    auto& text = cause != nullptr ? cause->what : late.what;
-    text += (text.empty() ? "entity " : "; entity ") + print_id_(sample.longest->key)
-            + " has a backlog of durable messages beyond a tenth of inbox_max";
+    auto& found = cause != nullptr ? *cause : late;
+    found.what += (found.what.empty() ? "" : "; ") + name_entity(sample.longest->key, found)
+                  + " has a backlog of durable messages beyond a tenth of inbox_max";
   }
   if (!late.what.empty())
     findings.push_back(std::move(late));
@@ -201,26 +206,30 @@ std::vector<finding> delivery_monitor::update(const delivery_sample& sample, ent
                         "meanwhile messages can be late, and their counts are outdated",
                         scan_cause, "", true});
   add_delays(sample, stats, now, findings);
-  if (sample.interrupted_key)
-    findings.push_back({"interrupted work is reported, for example of entity "
-                            + print_id_(*sample.interrupted_key)
-                            + error_suffix(sample.interrupted_error),
-                        "finish or undo the work, dismiss its report with `gossipctl messages "
-                        "discard`, and replace any continuation by request_durable"
-                            + listing_advice(stats.kind, true),
-                        "interrupted"});
+  if (sample.interrupted_key) {
+    auto& found = findings.emplace_back();
+    found.what = "interrupted work is reported, for example of "
+                 + name_entity(*sample.interrupted_key, found)
+                 + error_suffix(sample.interrupted_error);
+    found.advice = "finish or undo the work, dismiss its report with `gossipctl messages discard`, "
+                   "and replace any continuation by request_durable"
+                   + listing_advice(stats.kind, true);
+    found.delivery_cause = "interrupted";
+  }
   // Each of these causes has its own finding.
   if (stats.scan_failing == 0 && stats.store_failing == 0 && !sample.is_paused)
     add_backlog(sample, stats, findings);
   const std::string memory_advice =
       "raise entity_options::running_bytes_max, or split large entities";
-  if (sample.evictions.oversized_bytes > 0)
-    findings.push_back(
-        {"entity " + print_id_(sample.evictions.oversized_key) + " alone exceeds running_bytes_max",
-         memory_advice});
-  else if (recent.premature_evictions >= thrashing_min)
+  if (sample.evictions.oversized_bytes > 0) {
+    auto& found = findings.emplace_back();
+    found.what =
+        name_entity(sample.evictions.oversized_key, found) + " alone exceeds running_bytes_max";
+    found.advice = memory_advice;
+  } else if (recent.premature_evictions >= thrashing_min) {
     findings.push_back({"entities are evicted right after their last use, so they keep reloading",
                         memory_advice + ", or add hosts"});
+  }
   return findings;
 }
 

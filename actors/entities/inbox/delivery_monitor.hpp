@@ -70,8 +70,9 @@ public:
 
   using id_printer = std::function<std::string(const std::string& key)>;
 
-  delivery_monitor(id_printer print_id, time_point now)
-      : print_id_(std::move(print_id)), start_(now) {}
+  /// `print_id` is for the texts of findings, and `format_id` for `finding::entities`.
+  delivery_monitor(id_printer print_id, id_printer format_id, time_point now)
+      : print_id_(std::move(print_id)), format_id_(std::move(format_id)), start_(now) {}
 
   /// Completes `stats`, which has the type and the counts of the backlog.
   [[nodiscard]] std::vector<finding> update(const delivery_sample& sample, entity_census& stats,
@@ -88,7 +89,9 @@ private:
   };
 
   [[nodiscard]] counts recent_counts(const delivery_sample& sample, time_point now);
-  [[nodiscard]] std::string example_text(const delayed_messages& delayed) const;
+  /// Adds the entity to `found.entities`, and returns "entity ID" for `found.what`.
+  [[nodiscard]] std::string name_entity(const std::string& key, finding& found) const;
+  [[nodiscard]] std::string example_text(const delayed_messages& delayed, finding& found) const;
   void add_delays(const delivery_sample& sample, const entity_census& stats, time_point now,
                   std::vector<finding>& findings) const;
   /// Reports an old message or a long inbox, unless a finding already has its cause.
@@ -96,6 +99,7 @@ private:
                    std::vector<finding>& findings) const;
 
   const id_printer print_id_;
+  const id_printer format_id_;
   const time_point start_;
   counts totals_;
   sliding_window<counts> window_{period};

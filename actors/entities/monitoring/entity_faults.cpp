@@ -56,6 +56,10 @@ auto share_steps(const request_counters& recent) {
 }
 
 /// The text follows "at least 5 % of recent".
+bool is_entity(const std::string& key) {
+  return !key.empty() && !detail::is_call_queue(key);
+}
+
 finding share_finding(request_failure kind) {
   const std::string cause{request_failure_names[static_cast<std::size_t>(kind)]};
   const auto* const reduce_load =
@@ -218,9 +222,12 @@ std::string entity_faults::describe(std::string_view text,
 }
 
 std::string entity_faults::describe(const occurrence& fault) const {
-  const bool has_entity = !fault.key.empty() && !detail::is_call_queue(fault.key);
-  return (!has_entity ? "" : "entity " + reports_.printed_id(fault.key) + ": ")
+  return (!is_entity(fault.key) ? "" : "entity " + reports_.printed_id(fault.key) + ": ")
          + describe(fault.text, fault.message ? &*fault.message : nullptr);
+}
+
+std::set<std::string> entity_faults::ids_of(const std::string& key) const {
+  return is_entity(key) ? std::set{reports_.formatted_id(key)} : std::set<std::string>{};
 }
 
 std::string entity_faults::advice_for(entity_fault fault) const {
@@ -255,10 +262,13 @@ finding entity_faults::finding_of(entity_fault fault, const occurrence& named) c
   // Ids and durations differ between the occurrences of one cause.
   auto text = describe(named.text, named.message ? &*named.message : nullptr);
   std::erase_if(text, [](char symbol) { return symbol >= '0' && symbol <= '9'; });
-  return {describe(named), advice_for(fault), "",
-          fault == entity_fault::refused_write ? refused_write_cause
-                                               : std::to_string(content_hash{text}.finish()),
-          is_queueing(fault)};
+  return {.what = describe(named),
+          .advice = advice_for(fault),
+          .cause = fault == entity_fault::refused_write
+                       ? refused_write_cause
+                       : std::to_string(content_hash{text}.finish()),
+          .is_symptom = is_queueing(fault),
+          .entities = ids_of(named.key)};
 }
 
 void entity_faults::add_shares(held_findings& held, std::vector<finding>& result) const {
@@ -268,15 +278,16 @@ void entity_faults::add_shares(held_findings& held, std::vector<finding>& result
       continue;
     const auto kind = static_cast<request_failure>(index);
     auto& found = result.emplace_back(share_finding(kind));
-    auto example = describe(last);
+    auto example = last;
     if (const auto fault = fault_of(kind))
       if (auto& named = held.by_fault[static_cast<std::size_t>(*fault)]; !named.empty()) {
-        example = describe(named.front());
+        example = named.front();
         found.cause = finding_of(*fault, named.front()).cause;
         named.erase(named.begin());
       }
     found.what = "at least " + std::to_string(percent) + " % of recent " + found.what
-                 + ", for example " + example;
+                 + ", for example " + describe(example);
+    found.entities = ids_of(example.key);
   }
 }
 
@@ -287,7 +298,8 @@ void entity_faults::add_notices(const host_notices& notices, std::vector<finding
     result.push_back({.what = "entity " + reports_.printed_id(entity.key)
                               + " is parked: " + printable(entity.reason),
                       .advice = "fix the handler, and then run `gossipctl entities resume TYPE ID`",
-                      .topic = finding_topic::parked_entity});
+                      .topic = finding_topic::parked_entity,
+                      .entities = ids_of(entity.key)});
   if (parked.size() > named_max)
     result.push_back({std::to_string(parked.size() - named_max) + " more entities are parked",
                       "list them with `gossipctl entities parked`"});
@@ -312,8 +324,9 @@ std::vector<finding> entity_faults::findings(std::span<const stuck_entity> oldes
   for (const auto& entity : oldest) {
     const auto steps = std::bit_floor(static_cast<std::uint64_t>(entity.elapsed / stuck_turn));
     const auto text = stuck_text(entity, stuck_turn * static_cast<std::int64_t>(steps));
-    result.push_back(
-        {describe({entity.key, text, entity.message}), advice_for(entity_fault::stuck)});
+    result.push_back({.what = describe({entity.key, text, entity.message}),
+                      .advice = advice_for(entity_fault::stuck),
+                      .entities = ids_of(entity.key)});
   }
   if (stuck_count > oldest.size())
     result.push_back(

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -141,6 +142,8 @@ private:
   [[nodiscard]] std::string describe(std::string_view text,
                                      const compat::message_signature* message) const;
   [[nodiscard]] std::string describe(const occurrence& fault) const;
+  /// For `finding::entities`. Empty unless `key` is that of an entity.
+  [[nodiscard]] std::set<std::string> ids_of(const std::string& key) const;
   [[nodiscard]] std::string advice_for(entity_fault fault) const;
   [[nodiscard]] finding finding_of(entity_fault fault, const occurrence& named) const;
   /// A share takes the first of the named entities that fail alike as its example.

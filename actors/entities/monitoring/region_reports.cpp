@@ -92,6 +92,10 @@ std::string region_reports::printed_id(const std::string& key) const {
   return printable(id);
 }
 
+std::string region_reports::formatted_id(const std::string& key) const {
+  return format_entity_id(type_.key_type, key);
+}
+
 void region_reports::report_load(const std::string& key, state_type stored,
                                  const expected<void>& result) {
   if (result)

@@ -54,6 +54,8 @@ public:
   /// Returns "entity TYPE ID: ", for messages.
   [[nodiscard]] std::string label(const std::string& key) const;
   [[nodiscard]] std::string printed_id(const std::string& key) const;
+  /// Returns the id as the routes of entities take it.
+  [[nodiscard]] std::string formatted_id(const std::string& key) const;
 
   /// An activation has tried to read its record.
   void report_load(const std::string& key, state_type stored, const expected<void>& result);

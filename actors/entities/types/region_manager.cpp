@@ -53,6 +53,7 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
       view_schedule_(region_->config().small_cluster),
       stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest),
       deliveries_([this](const std::string& key) { return region_->reports().printed_id(key); },
+                  [this](const std::string& key) { return region_->reports().formatted_id(key); },
                   region_->now()) {
   inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_));
   if (profile)

@@ -81,16 +81,13 @@ function history_panel(signal, type, id, cursor) {
       events.length > 0 && (cursor ? page_link(next, "Next page") : page_link("start", "Read from the start")))]);
 }
 
-// Findings print string ids in quotes.
-const mentions = (text, id) => [`"${id}"`, JSON.stringify(id), `${id}:`, `${id} `].some((form) => text.includes(`entity ${form}`));
-
 export function entity_view(signal, { type = "", id = "", after, events_after }) {
   const entity = new source((request) => get_contents(`/v1/entity/${encodeURIComponent(type)}?${query_of({ id })}`, request, false));
   const half = (name, title, sources, draw) => panel(signal, { id: name, title, sources, style: "" }, draw);
   return {
     trail: [type_link(type), visible_id(id)],
     panels: [
-      findings_panel(signal, (finding) => finding.types.includes(type) && mentions(finding.what, id)),
+      findings_panel(signal, (finding) => finding.types.includes(type) && finding.entities.includes(id)),
       element("div", "column", half("entity", "Entity", [entity], (found) => draw_status(type, id, found)), half("entity-state", "State", [entity], draw_state)),
       element("div", "column",
         half("activity", "Activity", [load_source({ type, limit: 100 })], ({ types }) => draw_activity(id, types)),

@@ -1,6 +1,7 @@
 #include "actors/entities/admin/entity_findings.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -69,6 +70,39 @@ BOOST_AUTO_TEST_CASE(reports_conditions_of_entities_while_they_last_and_counters
   host.store_failing = 1;
   BOOST_TEST(read({{host}, {host}})
              == (texts{prefix + "the database is away; 9 states are not saved", unreadable}));
+}
+
+BOOST_AUTO_TEST_CASE(the_findings_of_0_8_0_get_their_entities_from_their_texts) {
+  using ids = std::set<std::string>;
+  const auto entities_of = [](const std::string& text) {
+    const std::vector<std::map<std::string, std::string>> released{
+        {{"what", text}, {"advice", "y"}, {"topic", "other"}}};
+    return findings_in(to_bytes(released).value()).value().at(0).entities;
+  };
+  BOOST_TEST((entities_of(R"(entity "a \"b\": c": its handler has failed)") == ids{R"(a "b": c)"}));
+  BOOST_TEST((entities_of("parked, for example to entity -7; entity 12 has a backlog")
+              == ids{"-7", "12"}));
+  BOOST_TEST(entities_of("no reminder fires, and no entity is reactivated").empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_merged_finding_lists_the_entities_of_the_text_that_it_keeps) {
+  entity_reports reports;
+  for (const std::string id : {"7", "12"})
+    reports.published.push_back({.what = "entity " + id + ": x",
+                                 .advice = "y",
+                                 .cause = "x",
+                                 .types = {"user"},
+                                 .hosts = {"a"},
+                                 .entities = {id}});
+  auto host = host_of("cart", "a");
+  host.problem = "x; the row of the entity 3 fails";
+  host.is_store_problem = true;
+  host.store_failures = 1;
+  reports.hosts = {host};
+  std::vector<std::string> ids;
+  for (const auto& found : caf_gossip::entity_findings(reports))
+    ids.insert(ids.end(), found.entities.begin(), found.entities.end());
+  BOOST_TEST((ids == std::vector<std::string>{"3", "12"}));
 }
 
 BOOST_AUTO_TEST_CASE(a_host_blames_the_store_whatever_its_text_says) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,7 +25,9 @@ struct monitored_deliveries {
     return text;
   }
 
-  detail::delivery_monitor monitor{[](const std::string& key) { return key; }, time_point{}};
+  detail::delivery_monitor monitor{[](const std::string& key) { return key; },
+                                   [](const std::string& key) { return "id:" + key; },
+                                   time_point{}};
   detail::delivery_sample sample;
   entity_census stats;
 };
@@ -56,6 +59,20 @@ BOOST_AUTO_TEST_CASE(an_old_message_is_a_finding) {
   BOOST_TEST(stats.inbox_age_seconds == 59U);
   sample.oldest_age = -1h; // The database's clock is ahead.
   BOOST_TEST((findings_at(3s).empty() && stats.inbox_age_seconds == 0U));
+}
+
+BOOST_AUTO_TEST_CASE(a_finding_lists_each_entity_that_it_names) {
+  stats.inbox_messages = 1;
+  sample = {.oldest_age = 59s, .oldest = detail::sampled_inbox{"anna"}};
+  sample.longest = detail::sampled_inbox{"bert"};
+  sample.interrupted_key = "carl";
+  sample.evictions.oversized_key = "dora";
+  sample.evictions.oversized_bytes = 1;
+  std::vector<std::set<std::string>> named;
+  for (const auto& found : monitor.update(sample, stats, time_point{1s}))
+    named.push_back(found.entities);
+  BOOST_TEST(
+      (named == decltype(named){{"id:carl"}, {std::string{"id:anna"}, "id:bert"}, {"id:dora"}}));
 }
 
 BOOST_AUTO_TEST_CASE(each_lasting_delay_is_named_with_its_reason) {

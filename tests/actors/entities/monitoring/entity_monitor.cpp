@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <list>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -350,6 +351,30 @@ BOOST_AUTO_TEST_CASE(a_finding_keeps_its_topic_whatever_its_texts_say) {
   BOOST_TEST((published[0].topic == parked_entity && published[1].topic == calls
               && published[2].topic == other));
   BOOST_TEST(published[0].advice == "y");
+}
+
+BOOST_AUTO_TEST_CASE(a_finding_lists_its_entities_whatever_its_text_says) {
+  auto node = facade(0);
+  const std::set<std::string> ids{"7", "a b"};
+  auto with_long_id = ids;
+  with_long_id.emplace(2000, 'x');
+  publish_entity_findings(node, name,
+                          {{.what = "x", .advice = "y", .entities = with_long_id},
+                           {.what = "entity 8: x", .advice = "y"}});
+  world.advance(1s);
+  const auto published = published_entity_findings(facade(1));
+  BOOST_REQUIRE(published.size() == 2U);
+  BOOST_TEST((published[0].entities == ids && published[1].entities.empty()));
+}
+
+BOOST_AUTO_TEST_CASE(findings_list_an_id_in_the_notation_of_the_routes) {
+  notices.parked.emplace_back().key = "a";
+  monitor.report_refusal("b", "too large");
+  run(2s);
+  std::set<std::string> ids;
+  for (const auto& found : published_entity_findings(facade(1)))
+    ids.insert(found.entities.begin(), found.entities.end());
+  BOOST_TEST((ids == std::set<std::string>{"hex:61", "hex:62"}));
 }
 
 BOOST_AUTO_TEST_CASE(classifies_errors_by_their_cause_before_their_code) {
