@@ -28,7 +28,7 @@ void print_feed(json feed, bool is_only_feed) {
   }
   std::cout << table(feed["followers"], {"name", "source_type", "target_type", "position", "lag",
                                          "age", "waiting", "parked"});
-  for (const auto& follower : feed.value("stopped_followers", json::array())) // not from 0.7.0
+  for (const auto& follower : feed.at("stopped_followers"))
     std::cout << "stopped: " << text_of(follower.at("problem")) << "; see `gossipctl doctor`\n";
 }
 

@@ -2,7 +2,7 @@
 ///
 /// An error counter that has not risen for `error_ages::old_age` travels under `caf.old_errors`,
 /// in a map from the names of `health_fields` to numbers. A host without errors publishes nothing
-/// there. Neither does a host of 0.7.0, so all its errors count as current.
+/// there.
 #pragma once
 
 #include <chrono>

@@ -24,7 +24,7 @@ struct published_share {
   std::uint32_t weight = host_share{}.weight;
   bool is_capped = false;
   bool is_draining = false;
-  /// Always false. A member of 0.7.0 expects the field, and ignores all shares if it is set.
+  /// Always false. A member of 0.8.0 expects the field.
   bool serves_older_client = false;
 
   [[nodiscard]] host_share share() const { return {is_draining ? 0 : weight, is_capped}; }

@@ -73,7 +73,7 @@ inline constexpr std::string_view candidate_profile_key = "caf.pending";
 inline constexpr std::string_view write_behind_key = "caf.behind";
 /// The hosts of a renamed type publish its first name, for hosts that skip the check of the store.
 inline constexpr std::string_view original_name_key = "caf.renamed";
-/// `host_profile::field_names`, unless there are none. 0.7.0 could not read them in the profile.
+/// `host_profile::field_names`, unless there are none. 0.8.0 could not read them in the profile.
 inline constexpr std::string_view field_names_key = "caf.fields";
 static_assert(std::max({original_name_key.size(), write_behind_key.size(), entity_stats_key.size(),
                         host_profile_key.size(), required_profile_key.size(),

@@ -19,7 +19,7 @@ struct host_profile {
   std::string store_identity{};
   /// Only for messages.
   std::string store_name{};
-  /// Published under a key of its own. Empty for a host of 0.7.0.
+  /// Published under a key of its own.
   versioned_field_names field_names{};
 
   friend bool operator==(const host_profile&, const host_profile&) = default;

@@ -17,8 +17,7 @@ struct stored_wait {
     none = 0,
     /// The previous owner still runs an attempt of this call, or commits its response.
     lease = 1,
-    /// The provider has paused the whole service. 0.7.0 knows no other record of a pause, and the
-    /// pause lease does not tell its end.
+    /// The provider has paused the whole service. The pause lease does not tell its end.
     pause = 2,
   };
 

@@ -199,7 +199,6 @@ BOOST_AUTO_TEST_CASE(names_the_lost_voters_to_the_caller_of_a_singleton) {
   BOOST_TEST(has_part(result.text(), "gossipctl remove-voter"), result.text());
 }
 
-// Hosts of 0.7.0 with their defaults behave like hosts with `everybody` and `copies = 0`.
 BOOST_FIXTURE_TEST_CASE(takes_over_from_hosts_with_the_old_defaults, everybody_fixture) {
   run_on_all({.copies = 0});
   int total = 0;

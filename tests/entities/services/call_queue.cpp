@@ -1403,7 +1403,7 @@ BOOST_AUTO_TEST_CASE(a_pause_that_only_its_row_records_holds) {
   pass(1s);
   queue().finish(hanging.at(0), {outcome::throttled, "HTTP 429", 1h}, now);
   pass(1s);
-  leases.clear(); // As after a host of 0.7.0.
+  leases.clear(); // Only the row records the pause.
   restart();
   pass(59min);
   BOOST_TEST(starts[1].size() == 1U);

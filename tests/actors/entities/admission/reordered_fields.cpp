@@ -41,7 +41,7 @@ auto inspect(Inspector& f, sums<Listing>& x) {
     return compat::fields(f, x, "credit", x.balance, "loan", x.debt);
   else if constexpr (Listing == listing::renamed_and_swapped)
     return compat::fields(f, x, "loan", x.debt, "credit", x.balance);
-  else // A host of 0.7.0 publishes and records no names either.
+  else
     return inspect_values(f, x.balance, x.debt);
 }
 
