@@ -17,33 +17,23 @@
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 
+#include "actors/entities/region/region_subscriptions.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip {
 
 class shard_region;
 
-/// The interface of the relays of an entity type on all hosts.
-[[nodiscard]] inline std::string entity_relay_role(const std::string& type) {
-  return "entities/" + type;
-}
-
-class entity_subscriptions {
+class entity_subscriptions final : public region_subscriptions {
 public:
   entity_subscriptions(caf::actor_system& sys, shard_region& region)
       : system_(sys), region_(region) {}
 
-  /// An activation starts from a record with these topics.
-  void adopt(const std::string& key, std::vector<std::string> topics);
-  /// The topics of an entity have changed.
-  void set(const std::string& key, std::vector<std::string> topics);
-  /// This host no longer owns the shard, and has no activation in it. After a graceful handoff it
-  /// keeps what the entities miss for the next owner.
-  void release(shard_id shard, bool is_lost);
-  /// Keeps `hold` until the next owners have fetched those messages, or have stopped to ask.
-  void delay_leave(std::shared_ptr<void> hold);
-  /// Later calls are ignored.
-  void close();
+  void adopt(const std::string& key, std::vector<std::string> topics) override;
+  void set(const std::string& key, std::vector<std::string> topics) override;
+  void release(shard_id shard, bool is_lost) override;
+  void delay_leave(std::shared_ptr<void> hold) override;
+  void close() override;
 
 private:
   class worker;

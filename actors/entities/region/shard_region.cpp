@@ -179,7 +179,7 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       type_(move_factory_to(factory_, std::move(type))),
       config_(entity_config_for(*module_.status(), name_, options, type_)),
       has_virtual_clock_(is_deterministic(sys)),
-      subscriptions_(sys, *this),
+      subscriptions_(features.make_subscriptions(sys, *this)),
       reports_(sys, name_, type_, config_),
       monitor_(sys, name_, reports_, config_.request_age_max.has_value()),
       storage_(*this, options.store, module_.status()->cluster_name),
@@ -254,7 +254,7 @@ void shard_region::close() {
                   + " calls of its function have not returned; their results no longer count, and "
                     "the next host repeats the calls");
   reports_.set_manager({});
-  subscriptions_.close();
+  subscriptions_->close();
   waiters_.release(std::nullopt);
   for (const auto& entity : entities)
     if (entity.actor)
@@ -661,9 +661,9 @@ void shard_region::run(entity_action::activate& action, const action_context&) {
   if (wake_times_of(action.state).on_adoption())
     topics = decode_record(action.state).value_or(entity_record{}).topics;
   if (!topics.empty())
-    subscriptions_.adopt(action.key, std::move(topics));
+    subscriptions_->adopt(action.key, std::move(topics));
   else if (action.was_subscribed)
-    subscriptions_.set(action.key, {});
+    subscriptions_->set(action.key, {});
   entities_.resize(std::max(entities_.size(), std::size_t{action.index} + 1));
   auto& entity = entities_[action.index];
   assert(!entity.activation);
@@ -713,7 +713,7 @@ void shard_region::run(entity_action::abandon& action, const action_context& con
 }
 
 void shard_region::run(entity_action::release_shard& action, const action_context&) {
-  subscriptions_.release(action.shard, action.is_revoked);
+  subscriptions_->release(action.shard, action.is_revoked);
   reports_.release(action.shard);
   waiters_.release(action.shard);
 }

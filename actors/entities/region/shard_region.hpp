@@ -35,8 +35,8 @@
 #include "actors/entities/admission/admission_verdict.hpp"
 #include "actors/entities/monitoring/entity_monitor.hpp"
 #include "actors/entities/monitoring/region_reports.hpp"
-#include "actors/entities/region/entity_subscriptions.hpp"
 #include "actors/entities/region/region_store.hpp"
+#include "actors/entities/region/region_subscriptions.hpp"
 #include "actors/entities/region/reply_waiters.hpp"
 #include "actors/entities/region/route_table.hpp"
 #include "actors/entities/serialization/initial_states.hpp"
@@ -173,7 +173,7 @@ public:
   [[nodiscard]] store_adapter& store() { return storage_.adapter(); }
   [[nodiscard]] region_store& storage() { return storage_; }
   [[nodiscard]] entity_monitor& monitor() { return monitor_; }
-  [[nodiscard]] entity_subscriptions& subscriptions() { return subscriptions_; }
+  [[nodiscard]] region_subscriptions& subscriptions() { return *subscriptions_; }
   [[nodiscard]] region_reports& reports() { return reports_; }
   [[nodiscard]] reply_waiters& waiters() { return waiters_; }
   [[nodiscard]] initial_states& defaults() { return defaults_; }
@@ -263,7 +263,7 @@ private:
   const entity_kind_type type_;
   const entity_config config_;
   const bool has_virtual_clock_;
-  entity_subscriptions subscriptions_;
+  const std::unique_ptr<region_subscriptions> subscriptions_;
   region_reports reports_;
   entity_monitor monitor_;
   reply_waiters waiters_;

@@ -18,6 +18,7 @@
 #include "actors/entities/messages/entity_messages.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
+#include "actors/entities/region/entity_subscriptions.hpp"
 #include "actors/entities/region/json_projection.hpp"
 #include "actors/entities/region/region_proxy.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -359,6 +360,11 @@ void type_registry::clear() {
   guard.unlock();
   if (inspector)
     compat::send_exit(inspector);
+}
+
+std::unique_ptr<region_subscriptions> type_registry::make_subscriptions(caf::actor_system& sys,
+                                                                        shard_region& region) {
+  return std::make_unique<entity_subscriptions>(sys, region);
 }
 
 std::shared_ptr<hosted_activation> type_registry::activate(std::shared_ptr<shard_region> region,

@@ -55,6 +55,8 @@ public:
   void clear();
 
 private:
+  [[nodiscard]] std::unique_ptr<region_subscriptions>
+  make_subscriptions(caf::actor_system& sys, shard_region& region) override;
   [[nodiscard]] std::shared_ptr<hosted_activation>
   activate(std::shared_ptr<shard_region> region, entity_action::activate& action) override;
   void start_call(shard_region& region, entity_action::start_call&& action) override;
