@@ -60,7 +60,7 @@ caf_gossip_unity_groups(
   "(caf_[0-9_]+/)?(entities|remoting)/(admin|module|facade)/"
   "entities/(activation|keyed|spans|services|transactions)/"
   "entities/feed/|stores/"
-  "entities/(hosts|ids|monitoring|node|region|types)/"
+  "entities/(hosts|ids|monitoring|node|region|subscriptions|types)/"
   "(caf_[0-9_]+/)?remoting/")
 # The path of a request to an entity; benchmarks/counts measures it.
 caf_gossip_hot_unit(

@@ -1,4 +1,4 @@
-#include "actors/entities/region/entity_subscriptions.hpp"
+#include "actors/entities/subscriptions/entity_subscriptions.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -22,7 +22,7 @@
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/entities/region/subscription_feed.hpp"
+#include "actors/entities/subscriptions/subscription_feed.hpp"
 #include "actors/remoting/delivery/passed_message.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/directory/published_actor.hpp"

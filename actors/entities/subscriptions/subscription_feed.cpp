@@ -1,4 +1,4 @@
-#include "actors/entities/region/subscription_feed.hpp"
+#include "actors/entities/subscriptions/subscription_feed.hpp"
 
 #include <algorithm>
 #include <cassert>

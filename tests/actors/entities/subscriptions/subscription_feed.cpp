@@ -1,5 +1,5 @@
 /// The handover of subscriptions between hosts, with any order of messages.
-#include "actors/entities/region/subscription_feed.hpp"
+#include "actors/entities/subscriptions/subscription_feed.hpp"
 
 #include <algorithm>
 #include <chrono>
