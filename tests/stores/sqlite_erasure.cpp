@@ -12,8 +12,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "actors/entities/erasure/marker_purge.hpp"
 #include "actors/stores/deletion_markers.hpp"
+#include "actors/stores/erasure/marker_purge.hpp"
 #include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"

@@ -9,7 +9,7 @@
 #include <boost/test/unit_test.hpp>
 #include <sqlite3.h>
 
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/entities/feed/feed_store.hpp"
 #include "actors/entities/feed/follower_delivery.hpp"
-#include "actors/entities/feed/follower_table.hpp"
+#include "actors/stores/feed/feed_store.hpp"
+#include "actors/stores/feed/follower_table.hpp"
 #include "caf_gossip/entities/feed/event_format.hpp"
 #include "tests/support/conditional_stores.hpp"
 

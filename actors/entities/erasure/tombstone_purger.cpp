@@ -5,10 +5,10 @@
 #include <set>
 #include <utility>
 
-#include "actors/entities/erasure/purge_run.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/stores/erasure/purge_run.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

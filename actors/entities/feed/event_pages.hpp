@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 #include "caf_gossip/feed.hpp"
 
 namespace caf_gossip::detail {

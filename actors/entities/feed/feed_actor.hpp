@@ -7,13 +7,13 @@
 #include <string>
 #include <utility>
 
-#include "actors/entities/feed/feed_store.hpp"
 #include "actors/entities/messages/feed_notice.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/node/service_actor.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
 #include "actors/remoting/topics/topic_channel.hpp"
 #include "actors/remoting/topics/topic_registry.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 
 namespace caf_gossip::detail {
 

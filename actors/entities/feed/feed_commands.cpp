@@ -7,12 +7,12 @@
 #include <string_view>
 
 #include "actors/entities/feed/event_pages.hpp"
-#include "actors/entities/feed/feed_store.hpp"
-#include "actors/entities/feed/follower_table.hpp"
 #include "actors/entities/hosts/host_directory.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/messages/type_ids.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/stores/feed/feed_store.hpp"
+#include "actors/stores/feed/follower_table.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"

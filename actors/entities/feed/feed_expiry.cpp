@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/entities/feed/feed_slice.hpp"
+#include "actors/stores/feed/feed_slice.hpp"
 #include "actors/stores/sql/feed_tables.hpp"
 
 namespace caf_gossip::detail {

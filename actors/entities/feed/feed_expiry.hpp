@@ -5,7 +5,7 @@
 #include <chrono>
 #include <optional>
 
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/feed/feed_timeline.hpp"
 

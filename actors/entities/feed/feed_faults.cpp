@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::detail {

@@ -10,13 +10,13 @@
 
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/feed/feed_commands.hpp"
-#include "actors/entities/feed/feed_store.hpp"
 #include "actors/entities/feed/stopped_followers.hpp"
 #include "actors/entities/hosts/host_directory.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/remoting/directory/actor_directory.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 

@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "actors/entities/feed/follower_table.hpp"
 #include "actors/entities/serialization/stored_messages.hpp"
 #include "actors/entities/serialization/stored_value.hpp"
+#include "actors/stores/feed/follower_table.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/feed/event_format.hpp"
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "actors/entities/feed/feed_slice.hpp"
-#include "actors/entities/feed/follower_table.hpp"
+#include "actors/stores/feed/feed_slice.hpp"
+#include "actors/stores/feed/follower_table.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/sql/feed_tables.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"

@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 
 namespace caf_gossip::detail {
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "actors/entities/feed/follower_table.hpp"
+#include "actors/stores/feed/follower_table.hpp"
 
 namespace caf_gossip {
 class shard_region;

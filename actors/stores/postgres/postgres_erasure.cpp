@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/entities/erasure/purge_run.hpp"
+#include "actors/stores/erasure/purge_run.hpp"
 #include "actors/stores/postgres/calls.hpp"
 #include "actors/stores/postgres/connection/connection.hpp"
 #include "actors/stores/postgres/group_tables.hpp"

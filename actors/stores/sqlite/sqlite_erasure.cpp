@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/entities/erasure/purge_run.hpp"
+#include "actors/stores/erasure/purge_run.hpp"
 #include "actors/stores/sql/erasure_tables.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/purged_effects.hpp"

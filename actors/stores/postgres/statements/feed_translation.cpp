@@ -5,7 +5,7 @@
 #include <variant>
 #include <vector>
 
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 #include "actors/stores/postgres/statements/binary_format.hpp"
 #include "actors/stores/postgres/statements/sql_builder.hpp"
 

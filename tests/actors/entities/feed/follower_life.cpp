@@ -10,11 +10,11 @@
 
 #include "actors/entities/admin/entity_metrics.hpp"
 #include "actors/entities/feed/feed_commands.hpp"
-#include "actors/entities/feed/follower_table.hpp"
 #include "actors/entities/feed/stopped_followers.hpp"
 #include "actors/entities/hosts/published_stats.hpp"
 #include "actors/entities/node/entity_services.hpp"
 #include "actors/entities/node/entity_types.hpp"
+#include "actors/stores/feed/follower_table.hpp"
 #include "caf_gossip/feed.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "tests/support/captured_stderr.hpp"

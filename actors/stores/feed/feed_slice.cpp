@@ -1,4 +1,4 @@
-#include "actors/entities/feed/feed_slice.hpp"
+#include "actors/stores/feed/feed_slice.hpp"
 
 #include <algorithm>
 #include <string>

@@ -1,4 +1,4 @@
-#include "actors/entities/feed/follower_table.hpp"
+#include "actors/stores/feed/follower_table.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "actors/entities/feed/feed_slice.hpp"
+#include "actors/stores/feed/feed_slice.hpp"
 #include "actors/stores/sql/feed_tables.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/message_kind.hpp"

@@ -1,4 +1,4 @@
-#include "actors/entities/erasure/purge_run.hpp"
+#include "actors/stores/erasure/purge_run.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/entities/erasure/marker_purge.hpp"
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/erasure/marker_purge.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "actors/stores/sql/erasure_tables.hpp"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 
 namespace caf_gossip::detail {
 

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 
 namespace caf_gossip::detail {
 

@@ -1,4 +1,4 @@
-#include "actors/entities/erasure/marker_purge.hpp"
+#include "actors/stores/erasure/marker_purge.hpp"
 
 #include <algorithm>
 #include <chrono>

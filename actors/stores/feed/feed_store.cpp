@@ -1,11 +1,11 @@
-#include "actors/entities/feed/feed_store.hpp"
+#include "actors/stores/feed/feed_store.hpp"
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
-#include "actors/entities/feed/feed_slice.hpp"
-#include "actors/entities/feed/follower_table.hpp"
+#include "actors/stores/feed/feed_slice.hpp"
+#include "actors/stores/feed/follower_table.hpp"
 #include "actors/stores/sql/feed_tables.hpp"
 #include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/feed/event_format.hpp"
