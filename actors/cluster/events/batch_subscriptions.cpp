@@ -6,9 +6,9 @@
 
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
+#include <caf/message.hpp>
 
 #include "actors/cluster/messages/type_ids.hpp"
-#include "seam/messages.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -53,8 +53,8 @@ bool batch_subscriptions::send_batches(shared_gossiper& state) {
 
 bool batch_subscriptions::send_batches(const shared_gossiper& state, subscription& receiver) {
   auto& [subscriber, feed, unread] = receiver;
-  std::erase_if(unread, [](const caf::message& sent) { return !compat::is_shared(sent); });
-  while (feed.has_batch() && unread.size() < unread_batches_max) {
+  unread.release_read();
+  while (feed.has_batch() && unread.weight() < unread_batches_max) {
     auto batch = state.read([&receiver](const gossiper& core) -> std::optional<entries_changed> {
       if (core.state() != gossiper_state::running)
         return std::nullopt; // The next start changes the store, which resumes the batches.
@@ -64,8 +64,9 @@ bool batch_subscriptions::send_batches(const shared_gossiper& state, subscriptio
     });
     if (!batch)
       return false;
-    unread.push_back(caf::make_message(std::move(*batch)));
-    compat::tell(caf::actor_cast<caf::actor>(subscriber), unread.back());
+    auto message = caf::make_message(std::move(*batch));
+    compat::tell(caf::actor_cast<caf::actor>(subscriber), message);
+    unread.add(std::move(message));
   }
   return feed.has_batch();
 }

@@ -9,9 +9,9 @@
 
 #include <caf/actor_addr.hpp>
 #include <caf/actor_control_block.hpp>
-#include <caf/message.hpp>
 
 #include "actors/cluster/events/batch_feed.hpp"
+#include "actors/cluster/events/unread_tracker.hpp"
 #include "actors/cluster/state/shared_gossiper.hpp"
 #include "caf_gossip/base/errc.hpp"
 
@@ -39,8 +39,7 @@ private:
   struct subscription {
     caf::strong_actor_ptr subscriber;
     batch_feed feed;
-    /// CAF does not report that a message has been read, but then no other reference is left.
-    std::vector<caf::message> unread{};
+    unread_tracker unread{};
   };
 
   [[nodiscard]] static bool send_batches(const shared_gossiper& state, subscription& receiver);

@@ -4,8 +4,6 @@
 #include <iterator>
 #include <utility>
 
-#include "seam/messages.hpp"
-
 namespace caf_gossip {
 
 namespace {
@@ -27,15 +25,7 @@ void update_backlog::sent(const gossip_update& update, const caf::message& messa
   if (bytes_since_sample_ < sample_bytes)
     return;
   release_read();
-  unread_bytes_ += bytes_since_sample_;
-  samples_.push_back({message, std::exchange(bytes_since_sample_, 0)});
-}
-
-void update_backlog::release_read() {
-  std::erase_if(samples_, [](const sample& kept) { return !compat::is_shared(kept.message); });
-  unread_bytes_ = 0;
-  for (const auto& kept : samples_)
-    unread_bytes_ += kept.bytes;
+  samples_.add(message, std::exchange(bytes_since_sample_, 0));
 }
 
 update_backlog::update_key update_backlog::key_of(const gossip_update& update,

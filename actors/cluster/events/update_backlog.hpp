@@ -3,9 +3,8 @@
 /// Updates go to the subscriber's mailbox until `unread_bytes_max` are unread there. Later updates
 /// are held back, and a newer version of a key replaces the held one.
 ///
-/// CAF does not report that a message has been read. So the backlog keeps a reference to one
-/// message in each `sample_bytes`. This *sample* stands for the messages before it, until no other
-/// reference is left.
+/// The backlog tracks only one message in each `sample_bytes`. This *sample* stands for the
+/// messages before it, until it has been read.
 ///
 /// Invariants: keys are held in the order of their first arrival, with at most one update for each
 /// member, key and decoder. So the held values take no more memory than the shared state. The
@@ -20,10 +19,10 @@
 #include <optional>
 #include <string>
 #include <tuple>
-#include <vector>
 
 #include <caf/message.hpp>
 
+#include "actors/cluster/events/unread_tracker.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/typed_state.hpp"
@@ -51,7 +50,7 @@ public:
 
   /// May the next update go to the mailbox?
   [[nodiscard]] bool is_open() const { return held_.empty() && has_capacity(); }
-  [[nodiscard]] bool has_capacity() const { return unread_bytes_ < unread_bytes_max; }
+  [[nodiscard]] bool has_capacity() const { return samples_.weight() < unread_bytes_max; }
   /// Is there nothing to poll for?
   [[nodiscard]] bool is_idle() const { return held_.empty() && samples_.empty(); }
 
@@ -60,7 +59,7 @@ public:
   /// Counts a message as unread.
   void sent(const gossip_update& update, const caf::message& message);
   /// Stops counting the messages that the subscriber has read.
-  void release_read();
+  void release_read() { samples_.release_read(); }
 
   /// Holds an update back. Beyond the limit, a value and its removal cancel out.
   void hold(const gossip_update& update, update_decoder decode);
@@ -68,11 +67,6 @@ public:
   [[nodiscard]] std::optional<held_update> take();
 
 private:
-  struct sample {
-    caf::message message;
-    std::size_t bytes = 0;
-  };
-
   /// Member, key, map key, and the address of the decoder.
   using update_key = std::tuple<node_id, std::string, std::optional<std::string>, std::uintptr_t>;
 
@@ -82,9 +76,8 @@ private:
   bool erase_replaced_map(const gossip_update& plain, update_decoder decode);
 
   std::size_t removals_max_;
-  std::vector<sample> samples_;
-  /// Of all samples.
-  std::size_t unread_bytes_ = 0;
+  /// Weighted by the bytes that each sample stands for.
+  unread_tracker samples_;
   std::size_t bytes_since_sample_ = 0;
   std::list<held_update> held_;
   std::map<update_key, std::list<held_update>::iterator> positions_;

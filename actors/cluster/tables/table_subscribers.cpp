@@ -2,9 +2,10 @@
 
 #include <algorithm>
 
+#include <caf/message.hpp>
+
 #include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/threads/ending.hpp"
-#include "seam/messages.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -78,16 +79,17 @@ void table_subscribers::forget_terminated(std::vector<subscription>& subscriptio
 }
 
 bool table_subscribers::send_batches(subscription& to) {
-  std::erase_if(to.unread, [](const caf::message& batch) { return !compat::is_shared(batch); });
-  while (to.unread.size() < unread_batches_max) {
+  to.unread.release_read();
+  while (to.unread.weight() < unread_batches_max) {
     auto batch = to.table->with(
         [&](data::replica& replica, data::moment at) { return replica.next_batch(at, to.id); });
     if (!batch)
       return false;
-    to.unread.push_back(caf::make_message(
+    auto message = caf::make_message(
         rows_changed{to.table->options().name, batch->starts_snapshot, batch->is_loaded,
-                     to_rows(std::move(batch->changed)), std::move(batch->removed)}));
-    compat::tell(to.subscriber, to.unread.back());
+                     to_rows(std::move(batch->changed)), std::move(batch->removed)});
+    compat::tell(to.subscriber, message);
+    to.unread.add(std::move(message));
   }
   return true;
 }

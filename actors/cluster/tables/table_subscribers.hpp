@@ -10,8 +10,8 @@
 #include <vector>
 
 #include <caf/actor_control_block.hpp>
-#include <caf/message.hpp>
 
+#include "actors/cluster/events/unread_tracker.hpp"
 #include "actors/cluster/tables/shared_table.hpp"
 #include "caf_gossip/start_with.hpp"
 
@@ -19,9 +19,6 @@ namespace caf_gossip {
 
 /// Thread-safe; its lock comes before the lock of a table. A mailbox holds at most
 /// `unread_batches_max` batches of a table, and the replica coalesces further changes.
-///
-/// CAF does not report that a message has been read. So this class keeps a reference to each batch,
-/// until no other reference is left.
 class table_subscribers {
 public:
   static constexpr std::size_t unread_batches_max = 8;
@@ -43,7 +40,7 @@ private:
     std::shared_ptr<shared_table> table;
     caf::strong_actor_ptr subscriber;
     data::subscription_id id = 0;
-    std::vector<caf::message> unread{};
+    unread_tracker unread{};
   };
 
   static void cancel(const subscription& ended);
