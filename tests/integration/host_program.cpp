@@ -15,6 +15,7 @@
 #include <caf/scoped_actor.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/cluster/admin/family_writer.hpp"
 #include "actors/cluster/admin/lines/readable_value.hpp"
 #include "actors/cluster/serialization/long_double_text.hpp"
 #include "actors/cluster/time/duration_histogram.hpp"
@@ -76,9 +77,14 @@ BOOST_AUTO_TEST_CASE(does_not_change_the_numbers_of_the_node_with_its_locale) {
   duration_histogram histogram{bounds};
   for (int i = 0; i < 1001; ++i)
     histogram.add(1.5);
-  BOOST_TEST(
-      histogram.samples("h", "")
-      == "h_bucket{le=\"0.25\"} 0\nh_bucket{le=\"+Inf\"} 1001\nh_sum 1501.5\nh_count 1001\n");
+  std::string text;
+  family_writer out{text};
+  out.begin("h", "time", "histogram");
+  out.add("", histogram);
+  BOOST_TEST(text
+             == "# HELP caf_gossip_h time\n# TYPE caf_gossip_h histogram\n"
+                "caf_gossip_h_bucket{le=\"0.25\"} 0\ncaf_gossip_h_bucket{le=\"+Inf\"} 1001\n"
+                "caf_gossip_h_sum 1501.5\ncaf_gossip_h_count 1001\n");
 
   store_metrics store;
   store.blocked_for = 1500ms;

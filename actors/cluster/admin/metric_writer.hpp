@@ -1,4 +1,4 @@
-/// Writes counters and gauges in the text format of Prometheus.
+/// Turns the fields of a struct of counters into metrics.
 #pragma once
 
 #include <algorithm>
@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "actors/cluster/admin/family_writer.hpp"
 #include "caf_gossip/detail/inspect.hpp"
 #include "caf_gossip/net/transport.hpp"
 
@@ -21,7 +22,7 @@ public:
   /// `gauges` are the fields that may fall as well as rise. All others are counters.
   metric_writer(std::string& to, std::string_view part,
                 std::span<const std::string_view> gauges = {})
-      : to_(to), part_(part), gauges_(gauges) {}
+      : out_(to), part_(part), gauges_(gauges) {}
 
   void write_fields(auto metrics) { inspect(*this, metrics); }
 
@@ -31,21 +32,18 @@ public:
   }
 
   void write(std::string_view field, std::uint64_t value) {
-    to_.append(begin(field, "")).append(" ").append(std::to_string(value)).append("\n");
+    begin(field, "");
+    out_.add("", value);
   }
 
 private:
   /// Counters by reason. Those that are 0 are left out, because most always are.
   template <std::size_t Count>
   void write(std::string_view field, const std::array<std::uint64_t, Count>& values) {
-    const auto name = begin(field, "reason");
+    begin(field, ", by reason");
     for (std::size_t i = 0; i < Count; ++i)
       if (values[i] > 0)
-        to_.append(name)
-            .append("{reason=\"")
-            .append(reason<Count>(i))
-            .append("\"} ")
-            .append(std::to_string(values[i]) + "\n");
+        out_.add(escaped_label("reason", reason<Count>(i)), values[i]);
   }
 
   template <std::size_t Count>
@@ -56,20 +54,16 @@ private:
       return to_string(static_cast<wire::decode_error>(number));
   }
 
-  /// Writes the lines in front of a metric, and returns its name.
-  std::string begin(std::string_view field, std::string_view by) {
+  void begin(std::string_view field, std::string_view help_suffix) {
     const bool is_gauge = std::ranges::count(gauges_, field) > 0;
     auto words = std::string{field};
     std::replace(words.begin(), words.end(), '_', ' ');
-    auto name = "caf_gossip_" + std::string{part_} + "_" + std::string{field};
-    name += is_gauge ? "" : "_total";
-    to_.append("# HELP " + name + " " + words + " (" + std::string{part_} + ")")
-        .append(by.empty() ? "" : ", by reason")
-        .append("\n# TYPE " + name + (is_gauge ? " gauge\n" : " counter\n"));
-    return name;
+    const std::string part{part_};
+    out_.begin(part + "_" + std::string{field} + (is_gauge ? "" : "_total"),
+               words + " (" + part + ")" + std::string{help_suffix});
   }
 
-  std::string& to_;
+  family_writer out_;
   std::string_view part_;
   std::span<const std::string_view> gauges_;
 };

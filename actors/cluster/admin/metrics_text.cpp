@@ -5,6 +5,7 @@
 #include <map>
 #include <string_view>
 
+#include "actors/cluster/admin/family_writer.hpp"
 #include "actors/cluster/admin/metric_writer.hpp"
 #include "caf_gossip/net/transport.hpp"
 
@@ -25,30 +26,26 @@ constexpr std::string_view cluster_gauges[] = {
     "members", "quarantined", "tombstones", "local_health", "entries",
     "bytes",   "blocked",     "waiting",    "in_flight",    "connections_open"};
 
-void append_flag(std::string& to, const std::string& name, const char* meaning, bool is_set) {
-  const auto metric = "caf_gossip_" + name;
-  to += "# HELP " + metric + " whether " + meaning + "\n# TYPE " + metric + " gauge\n" + metric
-        + (is_set ? " 1\n" : " 0\n");
+void append_flag(family_writer& out, std::string_view name, const std::string& meaning,
+                 bool is_set) {
+  out.begin(name, "whether " + meaning);
+  out.add("", is_set ? 1 : 0);
 }
 
-void append_members(std::string& to, const membership_snapshot& now, bool is_ready) {
+void append_members(family_writer& out, const membership_snapshot& now, bool is_ready) {
   std::map<std::string_view, int> by_status;
   for (const auto status :
        {member_status::joining, member_status::up, member_status::suspect, member_status::leaving})
     by_status[to_string(status)] = 0;
   for (const auto& member : now.members)
     ++by_status[to_string(member.rec.status)];
-  append_flag(to, "joined", "this node has joined a cluster", now.joined);
-  append_flag(to, "ready", "this node is ready for traffic", is_ready);
-  append_flag(to, "client", "this node is a client, and so no member",
+  append_flag(out, "joined", "this node has joined a cluster", now.joined);
+  append_flag(out, "ready", "this node is ready for traffic", is_ready);
+  append_flag(out, "client", "this node is a client, and so no member",
               now.mode == node_mode::client);
-  to += "# HELP caf_gossip_members members as this node sees them, by status\n"
-        "# TYPE caf_gossip_members gauge\n";
+  out.begin("members", "members as this node sees them, by status");
   for (const auto& [status, count] : by_status)
-    to.append("caf_gossip_members{status=\"")
-        .append(status)
-        .append("\"} ")
-        .append(std::to_string(count) + "\n");
+    out.add(escaped_label("status", status), count);
 }
 
 } // namespace
@@ -56,8 +53,9 @@ void append_members(std::string& to, const membership_snapshot& now, bool is_rea
 std::string metrics_text(const member_access& node, const process_counters& more,
                          const extension_list& extensions) {
   std::string result;
-  append_members(result, *node.snapshot(), node.is_ready() && !more.are_workers_stuck);
-  append_flag(result, "workers_stuck", "all workers of CAF are stuck", more.are_workers_stuck);
+  family_writer out{result};
+  append_members(out, *node.snapshot(), node.is_ready() && !more.are_workers_stuck);
+  append_flag(out, "workers_stuck", "all workers of CAF are stuck", more.are_workers_stuck);
   if (const auto membership = node.metrics())
     metric_writer{result, "membership", cluster_gauges}.write_fields(*membership);
   metric_writer{result, "state", cluster_gauges}.write_fields(node.state_metrics());
@@ -110,10 +108,15 @@ void event_durations::converged(unix_time now) {
 
 std::string event_durations::text() const {
   const std::lock_guard guard{mutex_};
-  return detection_.text("caf_gossip_detection_seconds",
-                         "time from last contact with a member until it was declared dead")
-         + dissemination_.text("caf_gossip_dissemination_seconds",
-                               "time from a membership change until all members confirmed it");
+  std::string result;
+  family_writer out{result};
+  out.begin("detection_seconds", "time from last contact with a member until it was declared dead",
+            "histogram");
+  out.add("", detection_);
+  out.begin("dissemination_seconds", "time from a membership change until all members confirmed it",
+            "histogram");
+  out.add("", dissemination_);
+  return result;
 }
 
 } // namespace caf_gossip

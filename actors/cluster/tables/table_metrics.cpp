@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/cluster/admin/family_writer.hpp"
 #include "actors/cluster/admin/metric_writer.hpp"
 
 namespace caf_gossip {
@@ -12,7 +13,6 @@ namespace caf_gossip {
 namespace {
 
 struct table_sample {
-  /// The name of the table, which needs no escaping.
   std::string table;
   data::table_statistics counted;
   bool is_ready = false;
@@ -23,11 +23,10 @@ struct table_sample {
 template <class Value>
 void write_table_family(std::string& text, const std::vector<table_sample>& samples,
                         std::string_view field, std::string_view help, const Value& value_of) {
-  const auto name = "caf_gossip_table_" + std::string{field};
-  text.append("# HELP " + name + " ").append(help).append("\n# TYPE " + name);
-  text.append(field.ends_with("_total") ? " counter\n" : " gauge\n");
+  family_writer out{text};
+  out.begin("table_" + std::string{field}, help);
   for (const auto& sample : samples)
-    text += name + "{table=\"" + sample.table + "\"} " + std::to_string(value_of(sample)) + "\n";
+    out.add(escaped_label("table", sample.table), value_of(sample));
 }
 
 } // namespace

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <cstddef>
-#include <locale>
 #include <numeric>
-#include <sstream>
 
 namespace caf_gossip {
 
@@ -25,26 +23,6 @@ void duration_histogram::merge(const duration_histogram& other) {
 void duration_histogram::clear() {
   std::ranges::fill(counts_, 0);
   sum_ = 0;
-}
-
-std::string duration_histogram::samples(const std::string& name, const std::string& labels) const {
-  const auto bucket = name + "_bucket{" + labels + (labels.empty() ? "" : ",") + "le=\"";
-  const auto all = labels.empty() ? " " : "{" + labels + "} ";
-  std::ostringstream out;
-  out.imbue(std::locale::classic());
-  std::uint64_t total = 0;
-  for (std::size_t i = 0; i < bounds_.size(); ++i)
-    out << bucket << bounds_[i] << "\"} " << (total += counts_[i]) << '\n';
-  total += counts_.back();
-  out.precision(12); // Rates are computed from the sum, also after months.
-  out << bucket << "+Inf\"} " << total << '\n'
-      << name << "_sum" << all << sum_ << '\n'
-      << name << "_count" << all << total << '\n';
-  return out.str();
-}
-
-std::string duration_histogram::text(const std::string& name, const std::string& help) const {
-  return "# HELP " + name + " " + help + "\n# TYPE " + name + " histogram\n" + samples(name, "");
 }
 
 double estimate_quantile(std::span<const double> bounds, std::span<const std::uint64_t> counts,

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <span>
-#include <string>
 #include <vector>
 
 namespace caf_gossip {
@@ -21,10 +20,9 @@ public:
   void clear();
   /// One for each bucket.
   [[nodiscard]] const std::vector<std::uint64_t>& counts() const { return counts_; }
-  /// Returns the samples without HELP and TYPE. `labels` is empty or like `a="1",b="2"`.
-  [[nodiscard]] std::string samples(const std::string& name, const std::string& labels) const;
-  /// Returns a whole metric without labels.
-  [[nodiscard]] std::string text(const std::string& name, const std::string& help) const;
+  [[nodiscard]] std::span<const double> bounds() const { return bounds_; }
+  /// In seconds.
+  [[nodiscard]] double sum() const { return sum_; }
 
 private:
   std::span<const double> bounds_;

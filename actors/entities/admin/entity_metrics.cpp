@@ -10,8 +10,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "caf_gossip/base/text/decimal_text.hpp"
-
+#include "actors/cluster/admin/family_writer.hpp"
 #include "actors/entities/feed/feed_commands.hpp"
 #include "actors/entities/feed/feed_services.hpp"
 #include "actors/entities/hosts/stats_collector.hpp"
@@ -20,7 +19,6 @@
 #include "actors/entities/node/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/services/call_status.hpp"
-#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/detail/batching_store.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -63,22 +61,6 @@ constexpr entity_metric entity_metrics[] = {
 /// By `write_status`.
 constexpr std::array<std::string_view, 4> write_outcomes{"done", "conflict", "refused", "unknown"};
 
-std::string escaped_label(const std::string& name, std::string_view value) {
-  auto label = name + "=\"";
-  for (auto rest = value; !rest.empty();) {
-    const auto begin = rest;
-    if (rest.front() == '"' || rest.front() == '\\')
-      label += '\\';
-    if (take_character(rest)) {
-      label += begin.substr(0, begin.size() - rest.size());
-    } else { // Prometheus would reject the whole scrape.
-      label += '?';
-      rest.remove_prefix(1);
-    }
-  }
-  return label + '"';
-}
-
 std::string type_label(const std::string& type) {
   return escaped_label("type", type);
 }
@@ -86,33 +68,6 @@ std::string type_label(const std::string& type) {
 std::string labels_with(const std::string& type, std::string_view name, std::string_view value) {
   return type_label(type).append(",").append(name).append("=\"").append(value).append("\"");
 }
-
-/// Writes one metric after the other.
-class family_writer {
-public:
-  void begin(std::string_view name, std::string_view help, std::string_view type = "gauge") {
-    name_ = "caf_gossip_" + std::string{name};
-    text_.append("# HELP ").append(name_).append(" ").append(help).append("\n# TYPE ");
-    text_.append(name_).append(" ").append(name.ends_with("_total") ? "counter" : type) += '\n';
-  }
-  template <class Number>
-  void add(const std::string& labels, Number value) {
-    text_.append(name_).append(labels.empty() ? " " : '{' + labels + "} ");
-    if constexpr (std::is_floating_point_v<Number>)
-      text_ += decimal_text(value, 12);
-    else
-      text_ += std::to_string(value);
-    text_ += '\n';
-  }
-  void add(const std::string& labels, const duration_histogram& histogram) {
-    text_ += histogram.samples(name_, labels);
-  }
-  [[nodiscard]] const std::string& text() const { return text_; }
-
-private:
-  std::string name_;
-  std::string text_;
-};
 
 void write_request_metrics(family_writer& out, const std::vector<typed_request_metrics>& types) {
   const auto add_counters = [&](auto field) {
@@ -205,7 +160,8 @@ std::string feed_metrics_text(const cluster& node, const detail::feed_services& 
   using detail::feed_report;
   auto feeds = detail::published_feeds(node);
   std::erase_if(feeds, [&](const auto& published) { return published.first != node.self().id; });
-  family_writer out;
+  std::string text;
+  family_writer out{text};
   const auto add = [&](std::string_view name, std::string_view help, auto field) {
     out.begin(name, help);
     for (const auto& [host, feed] : feeds)
@@ -245,7 +201,7 @@ std::string feed_metrics_text(const cluster& node, const detail::feed_services& 
              detail::feed_fault::kind::stopped_follower);
   add_faults("feed_expiry_failing", "whether this host fails to delete old events",
              detail::feed_fault::kind::failing_expiry);
-  return out.text();
+  return text;
 }
 
 void write_store_metrics(family_writer& out, const std::vector<typed_store_metrics>& stores) {
@@ -278,7 +234,8 @@ std::string entity_metrics_text(const std::vector<entity_census>& types,
                                 const std::vector<typed_store_metrics>& stores,
                                 const std::vector<typed_request_metrics>& requests,
                                 const std::vector<entity_census>& unhosted) {
-  family_writer out;
+  std::string text;
+  family_writer out{text};
   for (const auto& metric : entity_metrics) {
     out.begin("entities_" + std::string{metric.name}, metric.help);
     for (const auto& stats : types)
@@ -299,7 +256,7 @@ std::string entity_metrics_text(const std::vector<entity_census>& types,
   write_delivery_metrics(out, requests);
   write_call_metrics(out, requests);
   write_store_metrics(out, stores);
-  return out.text();
+  return text;
 }
 
 std::string entity_metrics_text(const cluster& node, const entity_types& types) {
