@@ -6,8 +6,8 @@
 #include <caf/scoped_actor.hpp>
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
-#include <caf_gossip/leaving.hpp>
 #include <caf_gossip/once.hpp>
+#include <caf_gossip/program_end.hpp>
 #include <caf_gossip/sqlite_store.hpp>
 
 caf::behavior account(caf::stateful_actor<int>* self, const std::string& /*id*/) {

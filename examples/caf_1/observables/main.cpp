@@ -21,7 +21,7 @@
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
 #include <caf_gossip/flows.hpp>
-#include <caf_gossip/leaving.hpp>
+#include <caf_gossip/program_end.hpp>
 
 using namespace std::literals;
 
