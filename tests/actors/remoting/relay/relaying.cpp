@@ -31,6 +31,8 @@ struct relay_cluster : started_nodes {
   std::vector<int> numbers;
   std::vector<std::string> texts;
   std::vector<caf::response_promise> deferred;
+  /// The response of the server to a `put_atom`.
+  error failure;
   caf::actor server;
   caf::actor proxy;
   int next_number = 0;
@@ -61,6 +63,7 @@ struct relay_cluster : started_nodes {
                            [this, self](caf::get_atom) {
                              return deferred.emplace_back(self->make_response_promise());
                            },
+                           [this](caf::put_atom) -> caf::result<int> { return to_caf(failure); },
                            [this](caf::ok_atom) {
                              for (auto& promise : std::exchange(deferred, {}))
                                promise.deliver(42);
@@ -194,10 +197,8 @@ BOOST_AUTO_TEST_CASE(delivers_the_first_request_when_no_direct_connection_opens)
 
 BOOST_AUTO_TEST_CASE(carries_the_fields_of_an_error_whatever_its_text_says) {
   start_relayed();
-  const error failure{errc::timeout, "x (with failover) [write_conflict]", failure_cause::store};
-  const auto response = nodes[0]->ask<int>(proxy, caf::get_atom{});
-  world.advance(100ms);
-  deferred.at(0).deliver(to_caf(failure));
+  failure = {errc::timeout, "x (with failover) [write_conflict]", failure_cause::store};
+  const auto response = nodes[0]->ask<int>(proxy, caf::put_atom{});
   world.advance(100ms);
   BOOST_TEST((response.failure() == failure), response.text());
 }
