@@ -25,7 +25,7 @@ void inbox_model::insert(const row_id& sender, write_tag tag, const outbox_messa
   if (reserved != reservations_.end() && position == reserved->second.last)
     reservations_.erase(reserved);
   auto& target = inboxes_[message.receiver];
-  target.shard = message.shard % shards;
+  target.shard = static_cast<std::uint16_t>(message.shard % scanned_shards);
   target.messages[position] = {
       {position, tag}, sender, message.payload, message_mark::none, has_details ? sent_at : 0};
 }

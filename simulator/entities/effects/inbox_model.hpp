@@ -51,6 +51,8 @@ public:
   [[nodiscard]] std::vector<row_id> receivers() const;
   [[nodiscard]] const message_map& messages_of(const row_id& receiver) const;
 
+  /// The number of shards that the queries of `scan` distinguish; a divisor of `shard_count`.
+  std::size_t scanned_shards = shards;
   /// Otherwise it has no cursors and stores no failures, like a user's own store.
   bool has_details = true;
   /// As in PostgreSQL, cursors stay behind until one of them has held back a read.
