@@ -241,19 +241,20 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(works_again_after_a_stop, World, worlds) {
 
 // S1.1.4: between two events no thread of the transport does anything.
 BOOST_AUTO_TEST_CASE(does_not_spin_while_nothing_happens) {
-  asio_world world;
-  auto cfg = patient_config();
-  cfg.request_timeout = 300ms;
-  const auto node = world.make(cfg);
-  std::promise<void> timed_out;
-  node->on_arrival(net::inbox::membership, [&] { timed_out.set_value(); });
-  const auto self = node->start(any_port).value();
-  BOOST_REQUIRE(node->send(request_to(world.silent(), frame_from(self, heartbeat{1, {}}, 1))));
-  const auto busy = cpu_time(CLOCK_PROCESS_CPUTIME_ID);
-  const auto begun = world.now();
-  timed_out.get_future().wait();
-  const auto used = cpu_time(CLOCK_PROCESS_CPUTIME_ID) - busy;
-  BOOST_TEST(used.count() < (world.now() - begun) / 10us);
+  // The cost of the one request is fixed, but that of spinning grows with the timeout.
+  with_sufficient_timeout(300ms, [](std::chrono::milliseconds timeout) {
+    asio_world world;
+    auto cfg = patient_config();
+    cfg.request_timeout = timeout;
+    const auto node = world.make(cfg);
+    std::promise<void> timed_out;
+    node->on_arrival(net::inbox::membership, [&] { timed_out.set_value(); });
+    const auto self = node->start(any_port).value();
+    const auto busy = cpu_time(CLOCK_PROCESS_CPUTIME_ID);
+    BOOST_REQUIRE(node->send(request_to(world.silent(), frame_from(self, heartbeat{1, {}}, 1))));
+    timed_out.get_future().wait();
+    return cpu_time(CLOCK_PROCESS_CPUTIME_ID) - busy < timeout / 10;
+  });
 }
 
 // S1.1.4: a call that waits, for however short a time, gives up the processor.

@@ -122,15 +122,20 @@ BOOST_AUTO_TEST_CASE(a_connection_cut_after_the_commit_never_causes_a_false_conf
 }
 
 BOOST_AUTO_TEST_CASE(a_client_that_reads_no_response_keeps_no_rows_locked) {
-  tcp_relay relay{server.port()};
-  const auto probe = open_probe(server.connection_string("port=" + relay.port()), 300ms);
-  prepare_writes(probe);
   std::vector<store_write> writes(1000, first_write);
   for (int index = 0; auto& write : writes)
     write.key = std::to_string(++index) + std::string(8000, 'x');
-  relay.stall_responses();
-  BOOST_CHECK(probe.store->write_rows("user", writes).at(0).status == write_status::unknown);
-  server.await("SELECT count(*) = 1000 FROM caf_gossip_states WHERE type = 'user'");
+  // A batch commits only if it was sent completely before its timeout.
+  with_sufficient_timeout(300ms, [&](std::chrono::milliseconds timeout) {
+    tcp_relay relay{server.port()};
+    const auto probe = open_probe(server.connection_string("port=" + relay.port()), timeout);
+    prepare_writes(probe);
+    relay.stall_responses();
+    const auto type = "user" + std::to_string(timeout.count());
+    BOOST_CHECK(probe.store->write_rows(type, writes).at(0).status == write_status::unknown);
+    const auto count = "SELECT count(*) FROM caf_gossip_states WHERE type = '" + type + "'";
+    return eventually([&] { return server.sql(count) == "1000"; });
+  });
 }
 
 BOOST_AUTO_TEST_CASE(returned_rows_do_not_count_if_the_session_dies_before_the_commit) {
