@@ -55,6 +55,7 @@ BOOST_AUTO_TEST_CASE(a_suspect_is_told_by_every_message_to_it_that_carries_updat
   pass(4 * cfg.heartbeat_interval);
   BOOST_TEST(!sent<ping>(a).empty());
   BOOST_TEST(!sent<heartbeat>(a).empty());
+  BOOST_TEST(!sent<delta>(a).empty());
   const auto tells = [&](const shared_records& updates) {
     return std::find(updates.begin(), updates.end(), suspicion) != updates.end();
   };

@@ -91,7 +91,9 @@ BOOST_AUTO_TEST_CASE(each_message_fits_its_limit_however_long_the_vector_is) {
     state.advance(id);
   }
   BOOST_TEST(wire::encode_data(sample_message(data::make_pull_request(state, 1))).has_value());
-  for (const auto& content : data::make_pages(state, {}))
+  const auto pages = data::make_pages(state, {});
+  BOOST_REQUIRE(pages.size() > 1U);
+  for (const auto& content : pages)
     BOOST_REQUIRE(wire::encode_data(sample_message(data::page{1, 0, true, content})).has_value());
   BOOST_TEST(data::write_value(state, "k", std::nullopt, 0, {}).has_value());
   BOOST_TEST(wire::encode_data(sample_message(state.take_pushes().at(0))).has_value());

@@ -75,7 +75,9 @@ BOOST_AUTO_TEST_CASE(each_host_has_its_settings_after_each_start) {
     nodes.advance(1s);
     BOOST_TEST(nodes.node().members("web").size() == members - 1);
     BOOST_TEST(nodes.node().oldest("worker").value().id == "host-2");
-    for (const auto& member : nodes.node().members_with({}))
+    const auto labeled = nodes.node().members_with({});
+    BOOST_TEST(!labeled.empty());
+    for (const auto& member : labeled)
       BOOST_TEST(labels_of(member.rec) == (label_map{{"name", member.rec.id}}));
   };
   check(3);

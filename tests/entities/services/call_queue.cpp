@@ -453,6 +453,7 @@ BOOST_AUTO_TEST_CASE(only_the_call_that_crashes_its_host_is_parked) {
   const auto poison = add("crash");
   pass(10min);
   BOOST_TEST((starts[poison].size() == 4U && deliveries.parked == 1U));
+  BOOST_REQUIRE(stored.size() == 6U);
   for (const auto& [place, call] : stored)
     BOOST_TEST((call.mark == message_mark::parked) == (place == poison));
 }

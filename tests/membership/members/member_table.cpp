@@ -324,6 +324,7 @@ BOOST_AUTO_TEST_CASE(ring_neighbours_of_small_clusters) {
 BOOST_AUTO_TEST_CASE(successors_and_predecessors_mirror_each_other) {
   for (int i = 0; i < 40; ++i)
     merge(named("n" + std::to_string(i), 1, i % 7 == 0 ? dead : up));
+  BOOST_REQUIRE(sut.members().size() == 34U);
   for (const auto& who : sut.members()) {
     const auto watched_by = ids(sut.successors(who.id, 9));
     BOOST_TEST(watched_by.size() == 9U);

@@ -228,6 +228,7 @@ BOOST_AUTO_TEST_CASE(a_listing_says_nothing_of_what_lies_outside_its_scope) {
   both(200);
   put(theirs, member(999));
   const auto parts = split(all_hashes, sums_of(ours));
+  BOOST_REQUIRE(parts.size() > 1U);
   const auto id_hash = theirs.find("n999")->rec.id_hash();
   for (const auto& part : parts) {
     const auto found = compare_with(theirs, digest_of(ours, {part}), {part}, roomy);

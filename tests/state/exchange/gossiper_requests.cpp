@@ -175,7 +175,9 @@ BOOST_AUTO_TEST_CASE(are_rejected_from_unknown_members, *description("S2.8.2 S2.
 BOOST_AUTO_TEST_CASE(do_not_return_what_came_from_the_target) {
   receive(node("b"), node("c"), {{"x", entry("v", 1)}});
   receive(node("b"), node("b"), {{"y", entry("v", 1)}});
-  for (const auto& request : tick()) {
+  const auto requests = tick();
+  BOOST_REQUIRE(!requests.empty());
+  for (const auto& request : requests) {
     BOOST_TEST(request.what.state.members.count(request.target.id) == 0U);
     if (request.target.id == "b")
       BOOST_TEST(request.what.state.members.count("c") == 0U);
@@ -235,14 +237,18 @@ BOOST_AUTO_TEST_CASE(bring_a_new_member_everything, *description("S2.7.1 S2.7.2"
 
 BOOST_AUTO_TEST_CASE(do_not_go_to_those_who_left, *description("S2.7.3 D15")) {
   receive(node("b"), {{"k", entry("v", 1)}});
-  const auto pending = tick();
+  for (const auto& request : tick()) // A peer gets no request while another is in flight.
+    sut.answered(request.token, {}, now);
   join({node("c")});
   set("l", "w");
+  std::size_t sent = 0;
   for (int round = 0; round < 10; ++round)
     for (const auto& request : tick()) {
       BOOST_TEST(request.target.id == "c");
       sut.answered(request.token, {}, now);
+      ++sent;
     }
+  BOOST_TEST(sent > 0U);
   BOOST_TEST(sut.get_state("k").value().empty());
   BOOST_TEST(receive(node("b"), {{"k", entry("v", 2)}}).rejected == errc::stale_incarnation);
   receive(node("c"), node("b"), {{"k", entry("v", 2)}});

@@ -142,7 +142,9 @@ BOOST_AUTO_TEST_CASE(does_not_exchange_state_with_blocked_members, *description(
     BOOST_REQUIRE(sut.set_state("k", bytes(std::to_string(i)), now));
     for (const auto& who : {"c", "d"})
       sut.heard(node(who), 0, now);
-    for (const auto& request : tick()) {
+    const auto requests = tick();
+    BOOST_REQUIRE(!requests.empty());
+    for (const auto& request : requests) {
       BOOST_TEST(request.target.id != "b");
       BOOST_TEST(request.what.state.members.count("b") == 0U);
       sut.answered(request.token, {}, now);
