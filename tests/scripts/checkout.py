@@ -31,6 +31,20 @@ class CheckoutTest(unittest.TestCase):
     def write_program(self, name, commands):
         self.write(name, f"#!/bin/sh\n{commands}\n").chmod(0o755)
 
+    def commit(self):
+        """Commits all files, and returns the commit."""
+        self.write(".gitignore", "build/\nbin/\n__pycache__/\n")
+        self.output("git", "init", "--quiet")
+        self.output("git", "add", "--all")
+        self.output("git", "-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgSign=false",
+                    "commit", "--quiet", "--allow-empty", "--message=test")
+        return self.output("git", "rev-parse", "HEAD").strip()
+
+    def release(self):
+        """Makes the present files the last release."""
+        self.write(".ci/released", self.commit() + "\n")
+        self.commit()
+
     def restrict_path(self, *programs):
         (self.root / "bin").mkdir(exist_ok=True)
         for program in programs:
