@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include <boost/test/included/unit_test.hpp>
+#include <boost/test/unit_test.hpp>
 #include <caf_gossip/test_kit.hpp>
 
 using namespace std::chrono_literals;

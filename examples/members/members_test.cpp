@@ -8,7 +8,7 @@
 #include <set>
 #include <vector>
 
-#include <boost/test/included/unit_test.hpp>
+#include <boost/test/unit_test.hpp>
 
 using namespace std::chrono_literals;
 

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <set>
 
-#include <boost/test/included/unit_test.hpp>
+#include <boost/test/unit_test.hpp>
 #include <caf_gossip/test_kit.hpp>
 #include <caf_gossip/tracing.hpp>
 

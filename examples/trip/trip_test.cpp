@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include <boost/test/included/unit_test.hpp>
+#include <boost/test/unit_test.hpp>
 #include <caf_gossip/test_kit.hpp>
 
 // NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming): null without a sanitizer
