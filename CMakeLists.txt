@@ -36,6 +36,7 @@ set(CAF_GOSSIP_POSTGRES AUTO CACHE STRING "Build caf_gossip::postgres: ON, OFF, 
 set(CAF_GOSSIP_REQUIRE_CAF "" CACHE STRING "Refuse another CAF than this: 1 or 0.17; empty for either")
 set(CAF_GOSSIP_FIRST_TYPE_ID 4096 CACHE STRING "The first of the 256 type ids of CAF that this library takes")
 set(CAF_GOSSIP_SANITIZE "" CACHE STRING "Sanitizers for all targets: address,undefined or thread")
+option(CAF_GOSSIP_SANITIZE_LIBRARIES_ONLY "Do not instrument the tests, programs and the simulator" OFF)
 
 if(CAF_GOSSIP_CLUSTER_ONLY)
   foreach(name IN ITEMS CORE_ONLY TESTS EXAMPLES BENCHMARKS SIMULATOR POSTGRES)

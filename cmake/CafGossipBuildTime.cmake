@@ -1,7 +1,8 @@
 # What keeps builds short and within the memory: unity groups, precompiled headers, ccache, and a limit on jobs.
 
 option(CAF_GOSSIP_PRECOMPILE "Use precompiled headers, and give each test file a target" OFF)
-option(CAF_GOSSIP_COMPILE_TIMES "Record each compilation in compile_times.txt; needs GNU time" OFF)
+option(CAF_GOSSIP_CPU_TIMES "Record the CPU time of each compilation and test for scripts/cpu_times; needs GNU time" OFF)
+set(CAF_GOSSIP_EDITED_SOURCES "" CACHE STRING "Sources, relative to the root, that are compiled outside of their units")
 set(CAF_GOSSIP_GROUPS_PER_UNIT 2 CACHE STRING "How many unity groups are compiled as one unit")
 set(CAF_GOSSIP_CORE_FLAGS "" CACHE STRING "Further compiler flags for the code that simulations spend their time in")
 if(NOT CAF_GOSSIP_GROUPS_PER_UNIT MATCHES "^[1-9][0-9]*$")
@@ -19,12 +20,21 @@ endif()
 # CMake would mark precompiled headers as system headers, and so hide the warnings about ours.
 set(CMAKE_PCH_PROLOGUE "")
 
+# Checkouts and build directories share their results, so no object may depend on the location of either.
+# Unity sources name absolute paths, which only ccache's preprocessor mode makes relative; so it has no depend mode.
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER "${CCACHE_PROGRAM}")
+  set(CMAKE_CXX_COMPILER_LAUNCHER env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_ABSSTDERR=1 CCACHE_NODEPEND=1)
   if(CAF_GOSSIP_PRECOMPILE)
-    list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros)
+    # A precompiled header holds absolute paths. Without the sloppiness pch_defines, ccache never stores one.
+    list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=time_macros CCACHE_PCH_EXTSUM=1)
+    # CMake names that header behind -Xclang, where ccache leaves its path absolute.
+    if(NOT CMAKE_CXX_FLAGS MATCHES "-Xclang")
+      list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_IGNOREOPTIONS=-Xclang)
+    endif()
   endif()
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER "${CCACHE_PROGRAM}")
+  add_compile_options("-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 endif()
 
 # Transparent huge pages for the heap save clang a tenth of its time. A glibc before 2.35 ignores this.
@@ -32,7 +42,7 @@ if(CAF_GOSSIP_PREFER_LLVM)
   list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
 endif()
 
-if(CAF_GOSSIP_COMPILE_TIMES)
+if(CAF_GOSSIP_CPU_TIMES)
   find_program(CAF_GOSSIP_TIME_PROGRAM time REQUIRED)
   list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER "${CAF_GOSSIP_TIME_PROGRAM}" --quiet --append
        "--output=${PROJECT_BINARY_DIR}/compile_times.txt" "--format=%U %S %M %C")
@@ -86,6 +96,12 @@ function(caf_gossip_unity_groups target)
   endforeach()
 endfunction()
 
+# caf_gossip_separate_edited(): the targets of this directory compile each edited source alone.
+function(caf_gossip_separate_edited)
+  list(TRANSFORM CAF_GOSSIP_EDITED_SOURCES PREPEND "${PROJECT_SOURCE_DIR}/" OUTPUT_VARIABLE sources)
+  set_property(SOURCE ${sources} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
+endfunction()
+
 # caf_gossip_hot_unit(<target> <name>...): an optimizing g++ compiles the sources <name>.cpp as one unit, and inlines
 # more there. In a large unit it exhausts its budget for inlining, and then calls even the move of a string.
 function(caf_gossip_hot_unit target)
@@ -113,8 +129,9 @@ endfunction()
 function(caf_gossip_precompile target name)
   if(CAF_GOSSIP_PRECOMPILE)
     target_precompile_headers(${target} PRIVATE "${PROJECT_SOURCE_DIR}/cmake/precompiled/${name}.hpp")
-    # A header from ccache would otherwise be older than its sources.
-    target_compile_options(${target} PRIVATE "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
+    # ccache hashes this constant in place of clang's precompiled header, which differs between directories.
+    # It still sees each change of a header, because clang's preprocessor reads the headers themselves.
+    file(CONFIGURE OUTPUT "CMakeFiles/${target}.dir/cmake_pch.hxx.pch.sum" CONTENT "${name}")
   endif()
 endfunction()
 

@@ -28,6 +28,7 @@ function(caf_gossip_options target)
   endif()
   if(CMAKE_UNITY_BUILD)
     caf_gossip_allow_merged(${target})
+    caf_gossip_separate_edited()
   endif()
   # g++ 12 at -O2 and above takes text + string for overlapping copies (GCC bug 105651), and copies of
   # structs with strings in braced lists for uninitialized ones.
@@ -42,20 +43,31 @@ function(caf_gossip_options target)
     target_link_options(${target} PUBLIC -fsanitize=fuzzer-no-link)
   endif()
   if(CAF_GOSSIP_SANITIZE)
-    target_compile_options(${target} PRIVATE -fsanitize=${CAF_GOSSIP_SANITIZE}
-                                             -fno-omit-frame-pointer)
     target_link_options(${target} PUBLIC -fsanitize=${CAF_GOSSIP_SANITIZE})
-    if(CAF_GOSSIP_SANITIZE MATCHES "undefined")
-      target_compile_options(${target} PRIVATE -fno-sanitize-recover=undefined)
-    endif()
-    if(CAF_GOSSIP_SANITIZE MATCHES "thread")
-      target_compile_definitions(${target} PRIVATE CAF_GOSSIP_THREAD_SANITIZER)
-    endif()
-    if(CAF_GOSSIP_SANITIZE MATCHES "thread" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-      # Asio uses fences, which g++ warns are invisible to the thread sanitizer.
-      target_compile_options(${target} PRIVATE -Wno-tsan)
-    endif()
   endif()
+  if(CAF_GOSSIP_SANITIZE AND NOT CAF_GOSSIP_SANITIZE_LIBRARIES_ONLY)
+    caf_gossip_instrument(${target})
+  endif()
+endfunction()
+
+# caf_gossip_instrument(<target>): compiles the target with the sanitizers of CAF_GOSSIP_SANITIZE.
+function(caf_gossip_instrument target)
+  set(options -fsanitize=${CAF_GOSSIP_SANITIZE} -fno-omit-frame-pointer "-fdebug-prefix-map=${PROJECT_SOURCE_DIR}=.")
+  if(CAF_GOSSIP_SANITIZE MATCHES "undefined")
+    list(APPEND options -fno-sanitize-recover=undefined)
+  endif()
+  if(CAF_GOSSIP_SANITIZE STREQUAL "address,undefined" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang"
+     AND CMAKE_GENERATOR STREQUAL "Ninja")
+    # ccache knows only this name of the option, and hashes the path. Ninja runs compilers in the build directory.
+    file(RELATIVE_PATH ignore_list "${CMAKE_BINARY_DIR}" "${PROJECT_SOURCE_DIR}/cmake/sanitizer_ignore_list.txt")
+    list(APPEND options "-fsanitize-blacklist=${ignore_list}" -fsanitize-address-outline-instrumentation)
+  endif()
+  if(CAF_GOSSIP_SANITIZE MATCHES "thread")
+    target_compile_definitions(${target} PRIVATE CAF_GOSSIP_THREAD_SANITIZER)
+    # Asio uses fences, which g++ warns are invisible to the thread sanitizer.
+    list(APPEND options $<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>)
+  endif()
+  target_compile_options(${target} PRIVATE ${options})
 endfunction()
 
 # caf_gossip_allow_merged(<target>): for targets whose sources are compiled several at once. They share
@@ -113,6 +125,16 @@ function(caf_gossip_layer name)
                               $<INSTALL_INTERFACE:${CAF_GOSSIP_INCLUDEDIR}>)
   target_include_directories(caf_gossip_${name} SYSTEM PRIVATE ${Boost_INCLUDE_DIRS})
   caf_gossip_options(caf_gossip_${name})
+  # The test kit shares a precompiled header with programs, and so their flags.
+  if(CAF_GOSSIP_SANITIZE AND CAF_GOSSIP_SANITIZE_LIBRARIES_ONLY AND NOT name STREQUAL "test_kit")
+    caf_gossip_instrument(caf_gossip_${name})
+    target_compile_options(caf_gossip_${name} PRIVATE -g1)
+    # The linker takes the first copy of an inline function, such as std::string::size. A test's copy checks nothing,
+    # so the library's objects come first. Only programs that use SQLite may get the objects of its store.
+    if(NOT name STREQUAL "sqlite")
+      target_link_options(caf_gossip_${name} INTERFACE $<BUILD_INTERFACE:$<TARGET_OBJECTS:caf_gossip_${name}>>)
+    endif()
+  endif()
 
   # Every layer is an export set of its own, so that a package without CAF can be complete.
   set_property(GLOBAL APPEND PROPERTY CAF_GOSSIP_LAYERS ${name})

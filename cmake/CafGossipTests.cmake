@@ -6,10 +6,30 @@ if("$ENV{CAF_GOSSIP_TEST_TIME_SCALE}" MATCHES "^([1-9][0-9]*)(\\.([0-9]))?")
   math(EXPR CAF_GOSSIP_TEST_TIMEOUT "${CAF_GOSSIP_TEST_TIMEOUT} * (10 * ${CMAKE_MATCH_1} + 0${CMAKE_MATCH_3}) / 10")
 endif()
 
-# caf_gossip_test(<name> <labels> <command>...): a ctest entry. A test that cannot run exits with 77.
-function(caf_gossip_test name labels)
-  cmake_parse_arguments(PARSE_ARGV 2 arg "" "" "")
-  add_test(NAME ${name} COMMAND ${arg_UNPARSED_ARGUMENTS})
+# caf_gossip_test_timer(<variable> <test>): with CAF_GOSSIP_CPU_TIMES, the launcher that records the test's CPU time.
+function(caf_gossip_test_timer variable test)
+  set(${variable} "" PARENT_SCOPE)
+  if(CAF_GOSSIP_CPU_TIMES)
+    set(${variable} "${CAF_GOSSIP_TIME_PROGRAM}" --quiet --append "--output=${PROJECT_BINARY_DIR}/test_times.txt"
+                    "--format=%U %S %M ${test}" PARENT_SCOPE)
+  endif()
+endfunction()
+
+# caf_gossip_test(<name> <labels> <program or target> <argument>...): a ctest entry.
+# A test that cannot run exits with 77.
+function(caf_gossip_test name labels program)
+  if(TARGET "${program}")
+    set(program "$<TARGET_FILE:${program}>")
+  endif()
+  caf_gossip_test_timer(timer ${name})
+  # A list would lose the empty arguments.
+  set(arguments "")
+  foreach(index RANGE ${ARGC})
+    if(index GREATER 2 AND index LESS ARGC)
+      string(APPEND arguments " \"\${ARGV${index}}\"")
+    endif()
+  endforeach()
+  cmake_language(EVAL CODE [[add_test(NAME ${name} COMMAND ${timer} "${program}"]] "${arguments})")
   set_tests_properties(${name} PROPERTIES LABELS "${labels}" TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} SKIP_RETURN_CODE 77)
   # These take long and mostly wait. They start first, so that the others fill the CPUs until the end.
   if(name MATCHES "^(durability|evolution|postgres|examples)\\.|^integration\\.(page|faults|topics|program_end)$")
@@ -26,7 +46,7 @@ endfunction()
 # first copy of an inline function that it meets. So these libraries come before the tests, which halves the
 # time of the simulations.
 function(caf_gossip_prefer_code_of target scope)
-  if(BUILD_SHARED_LIBS)
+  if(BUILD_SHARED_LIBS OR CAF_GOSSIP_SANITIZE_LIBRARIES_ONLY)
     return()
   endif()
   list(TRANSFORM ARGN REPLACE "(.+)" "$<TARGET_FILE:\\1>")
@@ -63,7 +83,8 @@ endfunction()
 #                  [GROUPS <unity group>...] [PRECOMPILED <name>] [EXCEPT <folder>...] [PREFIX <prefix>])
 #
 # Each source in and below the folders holds one Boost.Test suite named like the file. This declares:
-# - the program test_<name> with all suites, and the ctest entry <prefix>.<suite> for each. The default prefix is <name>;
+# - the program test_<name> with all suites, and the ctest entry <prefix>.<suite> for each, which also has the
+#   label test_<name>. The default prefix is <name>;
 # - with CAF_GOSSIP_PRECOMPILE, the programs test_<prefix>.<suite>, which are built only on request;
 # - the interface library test_<name>_settings, for further definitions and dependencies of these programs.
 function(caf_gossip_tests name)
@@ -98,8 +119,8 @@ function(caf_gossip_tests name)
     foreach(source IN LISTS sources_of_${unit})
       cmake_path(GET source STEM suite)
       string(REGEX MATCH lifecycle labels "${suite}")
-      list(APPEND labels ${arg_LABEL})
-      caf_gossip_test(${arg_PREFIX}.${suite} "${labels}" test_${name} --run_test=${suite})
+      list(APPEND labels ${arg_LABEL} test_${name})
+      caf_gossip_test(${arg_PREFIX}.${suite} "${labels}" $<TARGET_FILE:test_${name}> --run_test=${suite})
       if(CAF_GOSSIP_PRECOMPILE)
         _caf_gossip_merge_tests("${prefix}.${suite}.cpp" "${source}" "${sources_of_${unit}}")
         _caf_gossip_test_executable(test_${arg_PREFIX}.${suite} ${settings} "${arg_PRECOMPILED}"
@@ -113,9 +134,11 @@ function(caf_gossip_tests name)
   _caf_gossip_test_executable(test_${name} ${settings} "${arg_PRECOMPILED}" ${merged})
 endfunction()
 
-# caf_gossip_tests_run(<name> <macro> <program>): these tests start the program, whose path is in the macro.
+# caf_gossip_tests_run(<name> <macro> <program>): these tests start the program, whose path the macro returns.
+# The definition holds no absolute path, which would keep ccache from sharing the objects between checkouts.
 function(caf_gossip_tests_run name macro program)
-  target_compile_definitions(test_${name}_settings INTERFACE ${macro}="$<TARGET_FILE:${program}>")
+  set(path "$<PATH:RELATIVE_PATH,$<TARGET_FILE:${program}>,${PROJECT_BINARY_DIR}>")
+  target_compile_definitions(test_${name}_settings INTERFACE "${macro}=caf_gossip::test::build_path(\"${path}\")")
   # The compiler need not wait for the program, only the linker.
   set_property(TARGET test_${name}_settings APPEND PROPERTY INTERFACE_LINK_DEPENDS "$<TARGET_FILE:${program}>")
 endfunction()

@@ -13,6 +13,7 @@
 #include "actors/cluster/events/event_stream_actor.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/typed_state.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::test {
 
@@ -20,7 +21,7 @@ namespace {
 
 /// Returns what a page says under the heading `name`; nothing if there is no such heading.
 std::string section(const std::string& page, std::string_view name) {
-  std::ifstream in{CAF_GOSSIP_SOURCE_DIR "/docs/" + page};
+  std::ifstream in{source_path("docs/" + page)};
   const std::string text{std::istreambuf_iterator<char>{in}, {}};
   const auto begin = text.find("\n### `" + std::string{name} + "`\n");
   return begin == std::string::npos ? "" : text.substr(begin, text.find("\n#", begin + 1) - begin);

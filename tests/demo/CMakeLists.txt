@@ -16,20 +16,15 @@ endif()
 
 if(CAF_GOSSIP_TESTS AND CAF_GOSSIP_TOOLS)
   # S1.4.1, S1.4.2, S1.4.3, S4.4, S4.19: it ends with 0 and has seen topology updates.
-  add_test(NAME examples.two_nodes
-           COMMAND sh -c [[said=$("$0") && printf %s "$said" | grep -E "$1"]]
-                   $<TARGET_FILE:two_nodes> "ok: [1-9][0-9]* topology updates")
+  caf_gossip_test(examples.two_nodes integration sh -c [[said=$("$0") && printf %s "$said" | grep -E "$1"]]
+                  $<TARGET_FILE:two_nodes> "ok: [1-9][0-9]* topology updates")
   # S1.4.2: when the second node cannot run, the exit code and a clear message say so.
   set(without_second
       [[! said=$("$0" "--second-program=$1" 2>&1 >/dev/null) && printf %s "$said" | grep -F "$2"]])
-  add_test(NAME examples.two_nodes_when_the_second_ends_early
-           COMMAND sh -c "${without_second}" $<TARGET_FILE:two_nodes> /bin/false
-                   "the second node was expected to start, but exited with code 1")
-  add_test(NAME examples.two_nodes_when_the_second_is_missing
-           COMMAND sh -c "${without_second}" $<TARGET_FILE:two_nodes> /no/such/program
-                   "cannot start /no/such/program: No such file or directory")
-  set_tests_properties(examples.two_nodes examples.two_nodes_when_the_second_ends_early
-                       examples.two_nodes_when_the_second_is_missing PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT})
+  caf_gossip_test(examples.two_nodes_when_the_second_ends_early integration sh -c "${without_second}"
+                  $<TARGET_FILE:two_nodes> /bin/false "the second node was expected to start, but exited with code 1")
+  caf_gossip_test(examples.two_nodes_when_the_second_is_missing integration sh -c "${without_second}"
+                  $<TARGET_FILE:two_nodes> /no/such/program "cannot start /no/such/program: No such file or directory")
 endif()
 
 if(CAF_GOSSIP_TESTS)

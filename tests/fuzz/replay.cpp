@@ -13,6 +13,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/base/random.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::fuzz {
 
@@ -24,7 +25,7 @@ using bytes = std::vector<std::uint8_t>;
 
 std::vector<bytes> corpus_of(std::string_view name) {
   std::vector<bytes> result;
-  const std::filesystem::path folder{CAF_GOSSIP_SOURCE_DIR "/tests/fuzz/corpus"};
+  const std::filesystem::path folder{caf_gossip::test::source_path("tests/fuzz/corpus")};
   for (const auto& file : std::filesystem::directory_iterator{folder / name}) {
     std::ifstream in{file.path(), std::ios::binary};
     result.emplace_back(std::istreambuf_iterator<char>{in}, std::istreambuf_iterator<char>{});

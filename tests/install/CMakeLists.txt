@@ -20,12 +20,13 @@ if(CAF_GOSSIP_INSTALL AND NOT CAF_GOSSIP_CORE_ONLY)
   if(NOT CAF_GOSSIP_PACKAGE_TESTS)
     list(FILTER examples INCLUDE REGEX "/bank$")
   endif()
-  add_test(NAME install.examples
-           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_examples.py" "${PROJECT_BINARY_DIR}"
-                   ${examples} "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_DIR=${caf_dir}"
-                   "-DCMAKE_CXX_FLAGS=${flags} -Werror=deprecated-declarations"
-                   "-DCMAKE_EXE_LINKER_FLAGS=${CMAKE_EXE_LINKER_FLAGS}")
-  set_tests_properties(install.examples PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
+  caf_gossip_test(
+    install.examples integration
+    Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_examples.py" "${PROJECT_BINARY_DIR}"
+    ${examples} "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_DIR=${caf_dir}"
+    "-DCMAKE_CXX_FLAGS=${flags} -Werror=deprecated-declarations"
+    "-DCMAKE_EXE_LINKER_FLAGS=${CMAKE_EXE_LINKER_FLAGS}")
+  set_tests_properties(install.examples PROPERTIES COST 1000)
 endif()
 
 find_program(PKG_CONFIG_PROGRAM NAMES pkg-config)
@@ -40,43 +41,42 @@ function(caf_gossip_install_test folder)
     set(pkg_config "${PKG_CONFIG_PROGRAM}")
     list(POP_FRONT arg_PKG_CONFIG package source)
   endif()
-  add_test(
-    NAME install.${consumer}
-    COMMAND
-      "${CMAKE_COMMAND}" "-DBUILD_DIR=${PROJECT_BINARY_DIR}"
-      "-DCONSUMER=${CMAKE_CURRENT_SOURCE_DIR}/${folder}" "-DCAF_DIR=${caf_dir}"
-      "-DWORK_DIR=${CMAKE_CURRENT_BINARY_DIR}/${consumer}" "-DGENERATOR=${CMAKE_GENERATOR}"
-      "-DCXX=${CMAKE_CXX_COMPILER}" "-DCXX_FLAGS=${flags}" "-DBUILD_TYPE=${CMAKE_BUILD_TYPE}"
-      "-DINCLUDE_DIR=${CAF_GOSSIP_INCLUDEDIR}" "-DCHECK_HEADERS=${arg_CHECK_HEADERS}" "-DCLUSTER_ONLY=${arg_CLUSTER_ONLY}"
-      "-DPROGRAMS=$<AND:$<TARGET_EXISTS:gossipd>,$<TARGET_EXISTS:gossip_sim>>"
-      "-DPKG_CONFIG=${pkg_config}" "-DPKG_CONFIG_PACKAGE=${package}"
-      "-DPKG_CONFIG_SOURCE=${CMAKE_CURRENT_SOURCE_DIR}/${source}" "-DFORBIDDEN=${forbidden}"
-      "-DCAF_INCLUDE_DIRS=${CAF_GOSSIP_CAF_INCLUDE_DIRS}"
-      "-DCONFIGURE_ARGS=${arg_CONFIGURE_ARGS}" -P
-      "${CMAKE_CURRENT_SOURCE_DIR}/check_install.cmake")
+  caf_gossip_test(
+    install.${consumer} integration
+    "${CMAKE_COMMAND}" "-DBUILD_DIR=${PROJECT_BINARY_DIR}"
+    "-DCONSUMER=${CMAKE_CURRENT_SOURCE_DIR}/${folder}" "-DCAF_DIR=${caf_dir}"
+    "-DWORK_DIR=${CMAKE_CURRENT_BINARY_DIR}/${consumer}" "-DGENERATOR=${CMAKE_GENERATOR}"
+    "-DCXX=${CMAKE_CXX_COMPILER}" "-DCXX_FLAGS=${flags}" "-DBUILD_TYPE=${CMAKE_BUILD_TYPE}"
+    "-DINCLUDE_DIR=${CAF_GOSSIP_INCLUDEDIR}" "-DCHECK_HEADERS=${arg_CHECK_HEADERS}" "-DCLUSTER_ONLY=${arg_CLUSTER_ONLY}"
+    "-DPROGRAMS=$<AND:$<TARGET_EXISTS:gossipd>,$<TARGET_EXISTS:gossip_sim>>"
+    "-DPKG_CONFIG=${pkg_config}" "-DPKG_CONFIG_PACKAGE=${package}"
+    "-DPKG_CONFIG_SOURCE=${CMAKE_CURRENT_SOURCE_DIR}/${source}" "-DFORBIDDEN=${forbidden}"
+    "-DCAF_INCLUDE_DIRS=${CAF_GOSSIP_CAF_INCLUDE_DIRS}"
+    "-DCONFIGURE_ARGS=${arg_CONFIGURE_ARGS}" -P
+    "${CMAKE_CURRENT_SOURCE_DIR}/check_install.cmake")
   # They take longest, so they start first.
-  set_tests_properties(install.${consumer} PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
+  set_tests_properties(install.${consumer} PROPERTIES COST 1000)
 endfunction()
 
 if(CAF_GOSSIP_INSTALL AND NOT CAF_GOSSIP_CORE_ONLY AND NOT CAF_GOSSIP_SANITIZE)
   caf_gossip_install_test(sqlite_consumer PKG_CONFIG "caf_gossip sqlite3" sqlite_consumer/main.cpp)
   # What is compiled, installed and found with and without the layers above caf_gossip::cluster.
-  add_test(NAME install.components
-           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_components.py"
-                   "${PROJECT_SOURCE_DIR}" "${CMAKE_CXX_COMPILER}" "${caf_dir}")
-  set_tests_properties(install.components PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT})
+  caf_gossip_test(
+    install.components integration
+    Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_components.py"
+    "${PROJECT_SOURCE_DIR}" "${CMAKE_CXX_COMPILER}" "${caf_dir}")
 endif()
 
 # The tables of the message reference, as C++.
 if(TARGET caf_gossip_cluster)
   separate_arguments(table_flags UNIX_COMMAND "${CMAKE_CXX_FLAGS}")
   set(table_definitions "$<TARGET_PROPERTY:caf_gossip_cluster,INTERFACE_COMPILE_DEFINITIONS>")
-  add_test(NAME manual.message_table
-           COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/message_table_test.py" "${CMAKE_CXX_COMPILER}" ${table_flags}
-                   "-I$<JOIN:$<TARGET_PROPERTY:caf_gossip_cluster,INCLUDE_DIRECTORIES>,;-I>"
-                   "$<$<BOOL:${table_definitions}>:-D$<JOIN:${table_definitions},;-D>>"
-           COMMAND_EXPAND_LISTS)
-  set_tests_properties(manual.message_table PROPERTIES LABELS unit TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT})
+  caf_gossip_test(
+    manual.message_table unit
+    "${CMAKE_CURRENT_SOURCE_DIR}/message_table_test.py" "${CMAKE_CXX_COMPILER}" ${table_flags}
+    "-I$<JOIN:$<TARGET_PROPERTY:caf_gossip_cluster,INCLUDE_DIRECTORIES>,;-I>"
+    "$<$<BOOL:${table_definitions}>:-D$<JOIN:${table_definitions},;-D>>"
+    COMMAND_EXPAND_LISTS)
 endif()
 
 # The rest checks how programs compile and link. The examples and the integration tests run the same calls.
@@ -108,44 +108,45 @@ else()
                             PKG_CONFIG caf_gossip-postgres postgres_consumer/main.cpp)
   endif()
   # The same as a part of another project, whose compiler is strict. Nothing is linked.
-  add_test(
-    NAME install.subproject
-    COMMAND
-      "${CMAKE_CTEST_COMMAND}" --build-and-test "${CMAKE_CURRENT_SOURCE_DIR}/subproject"
-      "${CMAKE_CURRENT_BINARY_DIR}/subproject" --build-generator "${CMAKE_GENERATOR}" --build-noclean
-      --build-target CMakeFiles/subproject.dir/main.cpp.o --build-target caf_gossip_core
-      --build-target caf_gossip_wire --build-target caf_gossip_net --build-options -Werror=dev
-      "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_GOSSIP_SOURCE_DIR=${PROJECT_SOURCE_DIR}"
-      "-DCAF_DIR=${caf_dir}" "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Wconversion -Wold-style-cast -Wshadow -Werror")
-  set_tests_properties(install.subproject PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
+  caf_gossip_test(
+    install.subproject integration
+    "${CMAKE_CTEST_COMMAND}" --build-and-test "${CMAKE_CURRENT_SOURCE_DIR}/subproject"
+    "${CMAKE_CURRENT_BINARY_DIR}/subproject" --build-generator "${CMAKE_GENERATOR}" --build-noclean
+    --build-target CMakeFiles/subproject.dir/main.cpp.o --build-target caf_gossip_core
+    --build-target caf_gossip_wire --build-target caf_gossip_net --build-options -Werror=dev
+    "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_GOSSIP_SOURCE_DIR=${PROJECT_SOURCE_DIR}"
+    "-DCAF_DIR=${caf_dir}" "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Wconversion -Wold-style-cast -Wshadow -Werror")
+  set_tests_properties(install.subproject PROPERTIES COST 1000)
   # Every C++ snippet of README.md and docs/, as a reader would try it.
-  add_test(NAME install.snippets
-           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_snippets.py"
-                   "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}"
-                   "${CMAKE_CURRENT_BINARY_DIR}/snippets" "${CMAKE_CXX_COMPILER}" "${flags}"
-                   "${CAF_GOSSIP_SEAM}" "${caf_dir}")
-  set_tests_properties(install.snippets PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
+  caf_gossip_test(
+    install.snippets integration
+    Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_snippets.py"
+    "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}"
+    "${CMAKE_CURRENT_BINARY_DIR}/snippets" "${CMAKE_CXX_COMPILER}" "${flags}"
+    "${CAF_GOSSIP_SEAM}" "${caf_dir}")
+  set_tests_properties(install.snippets PROPERTIES COST 1000)
   # The commands of the manual's tutorials, with this build in place of the installation step.
   if(CAF_GOSSIP_TOOLS)
-    add_test(NAME install.tutorial
-             COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_tutorial.py"
-                     "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${flags}" "${caf_dir}")
-    set_tests_properties(install.tutorial PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} SKIP_RETURN_CODE 77)
+    caf_gossip_test(
+      install.tutorial integration
+      Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_tutorial.py"
+      "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${flags}" "${caf_dir}")
   endif()
   # What the compiler says to wrong uses of entities.
-  add_test(NAME install.diagnostics
-           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_diagnostics.py"
-                   "${CMAKE_CXX_COMPILER}" "${PROJECT_SOURCE_DIR}"
-                   "${PROJECT_SOURCE_DIR}/actors/include" "${PROJECT_SOURCE_DIR}/tests/${CAF_GOSSIP_SEAM}"
-                   ${CAF_GOSSIP_CAF_INCLUDE_DIRS})
+  caf_gossip_test(
+    install.diagnostics integration
+    Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_diagnostics.py"
+    "${CMAKE_CXX_COMPILER}" "${PROJECT_SOURCE_DIR}"
+    "${PROJECT_SOURCE_DIR}/actors/include" "${PROJECT_SOURCE_DIR}/tests/${CAF_GOSSIP_SEAM}"
+    ${CAF_GOSSIP_CAF_INCLUDE_DIRS})
   # What a user's installation compiles, and how.
-  add_test(NAME install.preset
-           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_preset.py"
-                   "${PROJECT_SOURCE_DIR}" "${CMAKE_CXX_COMPILER}" "${caf_dir}")
+  caf_gossip_test(
+    install.preset integration
+    Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_preset.py"
+    "${PROJECT_SOURCE_DIR}" "${CMAKE_CXX_COMPILER}" "${caf_dir}")
   # Which installation of CAF is selected or refused.
-  add_test(NAME install.caf_selection
-           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_caf_selection.py"
-                   "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${CAF_VERSION}")
-  set_tests_properties(install.diagnostics install.preset install.caf_selection
-                       PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT})
+  caf_gossip_test(
+    install.caf_selection integration
+    Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_caf_selection.py"
+    "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${CAF_VERSION}")
 endif()

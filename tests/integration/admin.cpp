@@ -39,6 +39,7 @@
 #include "tests/support/net/key_file.hpp"
 #include "tests/support/net/no_descriptors.hpp"
 #include "tests/support/net/raw_socket.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
@@ -528,7 +529,7 @@ BOOST_AUTO_TEST_CASE(lets_each_layer_describe_its_values) {
 /// Returns what a pattern finds in the files of a folder.
 std::set<std::string> found_in(const std::string& folder, const std::regex& pattern) {
   std::set<std::string> result;
-  for (const auto& file : std::filesystem::directory_iterator{CAF_GOSSIP_SOURCE_DIR "/" + folder}) {
+  for (const auto& file : std::filesystem::directory_iterator{source_path(folder)}) {
     if (!file.is_regular_file())
       continue;
     std::ifstream in{file.path()};
@@ -567,7 +568,7 @@ BOOST_AUTO_TEST_CASE(has_what_its_own_clients_ask_for) {
 BOOST_AUTO_TEST_CASE(answers_the_command_line) {
   administered_node n;
   const auto run = [&](const std::string& arguments) {
-    const auto command = std::string{CAF_GOSSIP_CONTROL_PROGRAM} + " --address 127.0.0.1:"
+    const auto command = CAF_GOSSIP_CONTROL_PROGRAM + " --address 127.0.0.1:"
                          + std::to_string(n.port()) + " " + arguments + " 2>&1";
     std::string said;
     auto* out = ::popen(command.c_str(), "r");

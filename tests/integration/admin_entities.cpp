@@ -51,6 +51,7 @@
 #include "tests/integration/nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/net/http_talk.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/timing.hpp"
@@ -227,8 +228,7 @@ public:
 
   static std::string run_at(const std::string& address, const std::string& arguments,
                             int exit_code) {
-    const auto command =
-        std::string{CAF_GOSSIP_CONTROL_PROGRAM} + " -a " + address + " " + arguments + " 2>&1";
+    const auto command = CAF_GOSSIP_CONTROL_PROGRAM + " -a " + address + " " + arguments + " 2>&1";
     auto* pipe = ::popen(command.c_str(), "r");
     BOOST_REQUIRE(pipe != nullptr);
     std::string output;

@@ -9,6 +9,7 @@
 
 #include "actors/cluster/admin/admin_endpoint.hpp"
 #include "tests/integration/host.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::test {
 
@@ -163,7 +164,7 @@ const names for_programs{"start",
 
 /// The functions that the public part of a header declares.
 names functions_in(const std::string& header) {
-  std::ifstream in{CAF_GOSSIP_SOURCE_DIR "/actors/include/caf_gossip/" + header};
+  std::ifstream in{source_path("actors/include/caf_gossip/" + header)};
   const std::regex declaration{R"(^  (?!\s|//|return|using|requires).*?\b([a-z_]+)\()"};
   names result;
   bool is_public = false;

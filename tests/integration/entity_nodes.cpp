@@ -19,6 +19,7 @@
 #include "test_seam/types.hpp"
 #include "tests/demo/node_process.hpp"
 #include "tests/integration/host.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {

@@ -16,6 +16,7 @@
 
 #include "tests/integration/nodes.hpp"
 #include "tests/support/net/eventually.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 #ifdef CAF_GOSSIP_SERVICE_PROGRAM
@@ -56,8 +57,7 @@ words seed(const service& of) {
 
 /// Returns the exit code and everything that was printed.
 std::pair<int, std::string> control(const service& of, const std::string& arguments) {
-  const auto command =
-      std::string{CAF_GOSSIP_CONTROL_PROGRAM} + " -a " + of.url + " " + arguments + " 2>&1";
+  const auto command = CAF_GOSSIP_CONTROL_PROGRAM + " -a " + of.url + " " + arguments + " 2>&1";
   auto* out = ::popen(command.c_str(), "r");
   BOOST_REQUIRE(out != nullptr);
   std::string said;

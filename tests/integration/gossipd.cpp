@@ -18,6 +18,7 @@
 #include "caf_gossip/version.hpp"
 #include "tests/integration/nodes.hpp"
 #include "tests/support/net/eventually.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 #ifdef CAF_GOSSIP_SERVICE_PROGRAM
@@ -281,8 +282,7 @@ BOOST_AUTO_TEST_CASE(answers_at_a_unix_socket_that_only_its_owner_can_use) {
   node_process service{
       CAF_GOSSIP_SERVICE_PROGRAM,
       {"--gossip.node-id=a", "--gossip.port=0", "--gossip.admin-address=unix:" + path}};
-  const auto ask =
-      std::string{CAF_GOSSIP_CONTROL_PROGRAM} + " --address unix:" + path + " wait 2>/dev/null";
+  const auto ask = CAF_GOSSIP_CONTROL_PROGRAM + " --address unix:" + path + " wait 2>/dev/null";
   BOOST_TEST(eventually([&] { return std::system(ask.c_str()) == 0; }));
   BOOST_TEST((std::filesystem::status(path).permissions() & std::filesystem::perms{077})
              == std::filesystem::perms::none);
@@ -296,7 +296,7 @@ BOOST_AUTO_TEST_CASE(ends_when_an_operator_lets_it_leave) {
   node_process service{
       CAF_GOSSIP_SERVICE_PROGRAM,
       {"--gossip.node-id=a", "--gossip.port=0", "--gossip.admin-address=unix:" + path}};
-  const auto control = std::string{CAF_GOSSIP_CONTROL_PROGRAM} + " --address unix:" + path;
+  const auto control = CAF_GOSSIP_CONTROL_PROGRAM + " --address unix:" + path;
   BOOST_TEST(eventually([&] { return std::system((control + " wait 2>/dev/null").c_str()) == 0; }));
   BOOST_TEST(std::system((control + " leave").c_str()) == 0);
   BOOST_TEST(service.wait_for_exit(process_patience).value_or(-1) == 0);

@@ -7,6 +7,7 @@
 #include "tests/integration/nodes.hpp"
 #include "tests/support/net/key_file.hpp"
 #include "tests/support/net/raw_socket.hpp"
+#include "tests/support/paths.hpp"
 
 using namespace caf_gossip::test;
 

@@ -14,6 +14,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "tests/demo/node_process.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {

@@ -11,6 +11,7 @@
 #include "caf_gossip/net/secret_numbers.hpp"
 #include "tests/integration/nodes.hpp"
 #include "tests/support/net/eventually.hpp"
+#include "tests/support/paths.hpp"
 
 using namespace caf_gossip::test;
 

@@ -11,6 +11,7 @@
 #include "actors/entities/admission/store_rejection.hpp"
 #include "caf_gossip/feed.hpp"
 #include "tests/support/net/eventually.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/postgres/feed_database.hpp"
 
 namespace caf_gossip::test {
@@ -21,7 +22,7 @@ const row_id anna{"account", "anna"};
 
 /// Returns the page's lines from `first` to the next line that equals `end`.
 std::istringstream lines_of_page(const std::string& first, const std::string& end) {
-  const auto page = file_text(CAF_GOSSIP_SOURCE_DIR "/docs/operate/postgresql.md");
+  const auto page = file_text(source_path("docs/operate/postgresql.md"));
   const auto begin = page.find(first);
   BOOST_TEST_REQUIRE(begin != std::string::npos);
   return std::istringstream{page.substr(begin, page.find('\n' + end + '\n', begin) - begin)};

@@ -9,6 +9,7 @@
 
 #include "caf_gossip/entities.hpp"
 #include "tests/integration/host.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/postgres/feed_database.hpp"
 
 namespace caf_gossip::test {
@@ -34,9 +35,8 @@ struct database_of_0_6_0 : feed_database {
 
   void run_ddl_of_0_6_0() const {
     for (const std::string name : {"create_feed", "add_guard"})
-      server.sql(
-          "SET client_min_messages = warning; SET ROLE keeper;"
-          + file_text(CAF_GOSSIP_SOURCE_DIR "/tests/postgres/released/" + name + "_0_6_0.sql"));
+      server.sql("SET client_min_messages = warning; SET ROLE keeper;"
+                 + file_text(source_path("tests/postgres/released/" + name + "_0_6_0.sql")));
   }
 
   /// Prepares the feed twice, as for two types, and returns the warnings.

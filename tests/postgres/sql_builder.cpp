@@ -20,6 +20,7 @@
 #include "actors/stores/postgres/statements/statements.hpp"
 #include "actors/stores/sqlite/feed_scripts.hpp"
 #include "caf_gossip/entities/feed/event_format.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::test {
 
@@ -31,7 +32,7 @@ void check_golden(const std::string& name, const postgres::statement& request) {
   for (std::string line; std::getline(lines, line);)
     if (const auto last = line.find_last_not_of(' '); last != std::string::npos)
       text += line.substr(0, last + 1) + '\n';
-  const auto path = CAF_GOSSIP_SOURCE_DIR "/tests/postgres/golden/" + name + ".sql";
+  const auto path = source_path("tests/postgres/golden/" + name + ".sql");
   if (std::getenv("CAF_GOSSIP_WRITE_GOLDEN") != nullptr)
     std::ofstream{path} << text;
   std::ifstream file{path};

@@ -6,13 +6,15 @@
 #include <stdexcept>
 #include <string>
 
+#include "tests/support/paths.hpp"
+
 namespace caf_gossip::test {
 
 /// Returns the first statement of a page in docs/ that starts with `beginning`, without its
 /// semicolon.
 [[nodiscard]] inline std::string manual_statement(const std::string& page,
                                                   const std::string& beginning) {
-  std::ifstream file{CAF_GOSSIP_SOURCE_DIR "/docs/" + page};
+  std::ifstream file{source_path("docs/" + page)};
   const std::string text{std::istreambuf_iterator<char>{file}, {}};
   const auto start = text.find('\n' + beginning);
   if (start == std::string::npos)

@@ -15,6 +15,7 @@
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/postgres/servers.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -105,7 +106,7 @@ struct two_stores {
 
   /// Returns nothing after a success, and otherwise the output.
   [[nodiscard]] std::string run(const std::string& arguments) {
-    const auto command = "'" CAF_GOSSIP_STORE "' " + arguments + " 2>&1";
+    const auto command = "'" + CAF_GOSSIP_STORE + "' " + arguments + " 2>&1";
     auto* pipe = ::popen(command.c_str(), "r");
     BOOST_REQUIRE(pipe != nullptr);
     output = "output: ";

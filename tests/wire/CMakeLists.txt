@@ -35,7 +35,6 @@ add_custom_command(
 add_custom_target(wire_newer_bodies DEPENDS "${newer_bodies}/newer_delta.bin"
                                             "${newer_bodies}/newer_payload.bin")
 add_dependencies(test_wire_settings wire_newer_bodies)
-target_compile_definitions(test_wire_settings INTERFACE CAF_GOSSIP_NEWER_BODIES="${newer_bodies}")
 target_include_directories(test_wire_settings SYSTEM INTERFACE "${PROJECT_BINARY_DIR}/caf_gossip/generated")
 
 # caf_gossip_conforms(<older> <newer>): a reader of either schema understands bytes of the other.
@@ -43,8 +42,7 @@ function(caf_gossip_conforms older newer)
   get_filename_component(older_name "${older}" NAME_WLE)
   get_filename_component(newer_name "${newer}" NAME_WLE)
   set(name "wire.schema.${newer_name}_conforms_to_${older_name}")
-  add_test(NAME "${name}" COMMAND flatbuffers::flatc --conform "${older}" "${newer}")
-  set_tests_properties("${name}" PROPERTIES LABELS unit)
+  caf_gossip_test("${name}" unit flatbuffers::flatc --conform "${older}" "${newer}")
 endfunction()
 
 caf_gossip_conforms("${schemas}/frame.fbs" "${newer_schema}")
@@ -55,7 +53,6 @@ foreach(schema IN LISTS released)
 endforeach()
 
 # The check has to find what it is for.
-add_test(NAME wire.schema.finds_a_changed_field
-         COMMAND flatbuffers::flatc --conform "${schemas}/frame.fbs"
-                 "${CMAKE_CURRENT_SOURCE_DIR}/broken_frame.fbs")
-set_tests_properties(wire.schema.finds_a_changed_field PROPERTIES LABELS unit WILL_FAIL TRUE)
+caf_gossip_test(wire.schema.finds_a_changed_field unit flatbuffers::flatc --conform "${schemas}/frame.fbs"
+                "${CMAKE_CURRENT_SOURCE_DIR}/broken_frame.fbs")
+set_tests_properties(wire.schema.finds_a_changed_field PROPERTIES WILL_FAIL TRUE)

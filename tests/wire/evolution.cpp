@@ -7,6 +7,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/wire/codec.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/wire_samples.hpp"
 #include "tests/wire/sealing.hpp"
 
@@ -19,7 +20,8 @@ namespace {
 constexpr auto newer_minor = static_cast<std::uint8_t>(wire::protocol_minor + 1);
 
 wire::bytes newer_body(const std::string& name) {
-  std::ifstream in{CAF_GOSSIP_NEWER_BODIES "/" + name + ".bin", std::ios::binary};
+  std::ifstream in{caf_gossip::test::build_path("tests/wire/newer/" + name + ".bin"),
+                   std::ios::binary};
   BOOST_TEST_REQUIRE(in.good(), name);
   return {std::istreambuf_iterator<char>{in}, {}};
 }

@@ -18,6 +18,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/wire/codec.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/wire_samples.hpp"
 #include "tests/wire/sealing.hpp"
 
@@ -28,7 +29,7 @@ namespace {
 
 constexpr auto hint = "; if the change is intended: CAF_GOSSIP_WRITE_GOLDEN=1 ctest -R wire.golden";
 
-const std::string golden_folder = CAF_GOSSIP_SOURCE_DIR "/tests/wire/golden";
+const std::string golden_folder = caf_gossip::test::source_path("tests/wire/golden");
 
 std::string file_of(const std::string& name) {
   return golden_folder + "/" + name + ".hex";

@@ -17,6 +17,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/base/member_ref.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::test {
 
@@ -201,7 +202,7 @@ void check(config& cfg, const setting& what, std::vector<std::string>& field) {
 
 const std::string table_begin = "<!-- settings: begin -->\n";
 const std::string table_end = "<!-- settings: end -->\n";
-const std::string page_path = CAF_GOSSIP_SOURCE_DIR "/docs/reference/configuration.md";
+const std::string page_path = source_path("docs/reference/configuration.md");
 
 /// The timing settings have a column for each profile.
 std::string printed_section(setting_section section) {

@@ -9,13 +9,14 @@
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/net/http_talk.hpp"
 #include "tests/support/net/raw_socket.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::test {
 
 BOOST_AUTO_TEST_SUITE(beside_net)
 
 BOOST_AUTO_TEST_CASE(an_http_server_of_caf_lists_the_members) {
-  if (std::string_view{CAF_GOSSIP_NET_NODE_PROGRAM}.empty()) {
+  if (CAF_GOSSIP_NET_NODE_PROGRAM.empty()) {
     std::cout << "skipped: CAF is installed without caf::net\n";
     return;
   }

@@ -6,13 +6,14 @@
 #include <boost/test/unit_test.hpp>
 
 #include "tests/integration/nodes.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::test {
 
 BOOST_AUTO_TEST_SUITE(beside_openssl)
 
 BOOST_AUTO_TEST_CASE(the_node_refuses_to_start_in_either_order_of_loading) {
-  if (std::string_view{CAF_GOSSIP_OPENSSL_NODE_PROGRAM}.empty()) {
+  if (CAF_GOSSIP_OPENSSL_NODE_PROGRAM.empty()) {
     std::cout << "skipped: CAF is installed without caf::openssl\n";
     return;
   }

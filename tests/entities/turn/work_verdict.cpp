@@ -16,6 +16,7 @@
 #include "caf_gossip/entities/request_format.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "tests/support/entities/working_entity.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::test {
 
@@ -178,7 +179,7 @@ std::string verdicts_of(const std::string& origin) {
 }
 
 std::string source_text(const std::string& path) {
-  std::ifstream file{CAF_GOSSIP_SOURCE_DIR + path};
+  std::ifstream file{source_path(path)};
   return {std::istreambuf_iterator<char>{file}, {}};
 }
 
@@ -187,7 +188,7 @@ std::string source_text(const std::string& path) {
 using table_cells = std::vector<std::string>;
 
 void check_documented(const std::string& label, const table_cells& cells) {
-  static const auto page = source_text("/docs/reference/continuations.md");
+  static const auto page = source_text("docs/reference/continuations.md");
   auto row = "\n| " + label + " |";
   for (const auto& cell : cells)
     row.append(" ").append(cell).append(" |");
@@ -227,12 +228,12 @@ BOOST_AUTO_TEST_SUITE(work_verdict)
 
 /// CAF_GOSSIP_WRITE_DOCS=1 rewrites the file, whose diff then shows what a new rule changes.
 BOOST_AUTO_TEST_CASE(all_verdicts_are_the_recorded_ones) {
-  const std::string path = "/tests/entities/turn/work_verdicts.txt";
+  const std::string path = "tests/entities/turn/work_verdicts.txt";
   std::string verdicts = verdict_legend;
   for (const auto* origin : origin_names)
     verdicts += verdicts_of(origin);
   if (const char* write = std::getenv("CAF_GOSSIP_WRITE_DOCS"); write != nullptr && *write == '1')
-    std::ofstream{CAF_GOSSIP_SOURCE_DIR + path} << verdicts;
+    std::ofstream{source_path(path)} << verdicts;
   std::istringstream actual{verdicts};
   std::istringstream recorded{source_text(path)};
   for (std::string row, recorded_row; std::getline(actual, row);) {

@@ -13,6 +13,7 @@
 #include "caf_gossip/membership/members/bootstrap_stage.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 #include "tests/support/membership/seen_roster.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::test {
 
@@ -39,7 +40,7 @@ texts read(const std::map<node_id, std::chrono::milliseconds>& clocks_off) {
 }
 
 std::string text_of(const std::string& file) {
-  std::ifstream in{std::string{CAF_GOSSIP_SOURCE_DIR "/"} + file};
+  std::ifstream in{source_path(file)};
   return {std::istreambuf_iterator<char>{in}, {}};
 }
 

@@ -20,7 +20,6 @@
 #include <caf/config_value.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/cluster/memory/recycled.hpp"
 #include "actors/remoting/delivery/exposed_actors.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/typed_state.hpp"
@@ -73,6 +72,11 @@ using namespace contents;
 using table = std::vector<std::vector<bool>>;
 
 thread_local std::size_t allocations_of_thread = 0;
+
+/// The sanitizer's runtime is also linked where only the libraries are instrumented.
+bool runs_with_address_sanitizer() {
+  return ::dlsym(RTLD_DEFAULT, "__asan_init") != nullptr;
+}
 
 /// Needs the address sanitizer.
 bool install_allocation_counter() {
@@ -331,7 +335,9 @@ BOOST_AUTO_TEST_CASE(that_steers_caf_itself_is_refused) {
 }
 
 BOOST_AUTO_TEST_CASE(takes_one_allocation_for_its_values_and_one_for_a_long_string,
-                     *boost::unit_test::precondition([](auto) { return has_address_sanitizer; })) {
+                     *boost::unit_test::precondition([](auto) {
+                       return runs_with_address_sanitizer();
+                     })) {
   BOOST_REQUIRE(install_allocation_counter());
   std::vector<char> bytes;
   BOOST_REQUIRE(!save_content(sys, own, caf::make_message(7, std::string(100, 'x')), bytes));

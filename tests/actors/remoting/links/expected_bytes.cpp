@@ -43,6 +43,7 @@
 #include "test_seam/sample_types.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
+#include "tests/support/paths.hpp"
 
 namespace caf_gossip::test {
 
@@ -97,7 +98,7 @@ struct expected_lines : started_nodes {
         add({{"actors-enabled", caf::config_value{true}}}).sys());
     exposed->on_end([](const caf::node_id&, std::uint64_t, const caf::error&) {});
     const auto section = "[" + boost::unit_test::framework::current_test_case().p_name.get() + "]";
-    std::ifstream file{CAF_GOSSIP_SOURCE_DIR "/tests/actors/remoting/links/expected_bytes.txt"};
+    std::ifstream file{source_path("tests/actors/remoting/links/expected_bytes.txt")};
     std::string line;
     while (std::getline(file, line) && line != section) {
     }
