@@ -3,8 +3,9 @@
 
 jobs=$(scripts/jobs)
 export CCACHE_DIR="${CCACHE_DIR:-${XDG_CACHE_HOME:-${HOME:-$root/build}/.cache}/ccache}"
+export CCACHE_BASEDIR=$root # for the projects that tests build
 export UBSAN_OPTIONS="print_stacktrace=1:${UBSAN_OPTIONS:-}"
-strict=(-DCAF_GOSSIP_WERROR=ON -DCAF_GOSSIP_COMPILE_TIMES=ON)
+strict=(-DCAF_GOSSIP_WERROR=ON -DCAF_GOSSIP_CPU_TIMES=ON)
 
 # The linter, and the steps that mostly wait, run beside the others if the memory suffices.
 idle=main waiting=main
@@ -12,11 +13,22 @@ if ((jobs > 1 && $(CAF_GOSSIP_JOBS='' scripts/jobs 9000) >= jobs)); then
   idle=idle waiting=waiting
 fi
 
+# The sanitizers run on CAF 1.x if it is at hand, because most users have it. The release check requires that.
+sanitized=sanitize-libraries
+if [[ -n ${CAF_GOSSIP_CAF_1_PREFIX:-} ]]; then sanitized="caf-1-sanitize"; fi
+
+needs_caf_1() { # <step>
+  case $1 in
+    caf-1* | mixed-caf) ;;
+    sanitize-core | sanitize-cluster | sanitize-actors) [[ $mode == release || $sanitized == caf-1-sanitize ]] ;;
+    *) false ;;
+  esac
+}
+
 check_environment() { # <step>...
   local step prefix=${CAF_GOSSIP_CAF_1_PREFIX:-}
   for step in "$@"; do
-    if contains "$step" caf-1 caf-1-release mixed-caf \
-      && [[ $prefix != /* || ! -e $prefix/include/caf/actor_system.hpp ]]; then
+    if needs_caf_1 "$step" && [[ $prefix != /* || ! -e $prefix/include/caf/actor_system.hpp ]]; then
       usage_error "the step $step needs CAF 1.x, but CAF_GOSSIP_CAF_1_PREFIX is '$prefix';" \
         "expected the absolute path of an installation, which has include/caf/actor_system.hpp"
     fi
@@ -28,14 +40,17 @@ check_environment() { # <step>...
 register plain,release,nightly alone bootstrap
 register plain,nightly $idle lint
 register plain main decoders
-register plain,release,nightly main test
-register plain,release main format scripts layers seam links site recipes api-listing api-docs
+register plain,nightly main test
+register plain main format scripts layers seam links site recipes api-listing api-docs
 
+# The release check has no step of the above. Each step that needs a build follows the one that makes most of it.
 register release $waiting upgrade
+register release main sanitize-core sanitize-cluster sanitize-actors caf-1-manual
+register release,nightly main libraries install manual purity chaos discovery entities effects sagas
 register release main faults transactions saga-faults
-register release,nightly main release install purity chaos discovery entities effects sagas sanitize
-register release main released-samples caf-1
 
+register changed main sanitize-caf-0
+register nightly main programs released-samples sanitize caf-1
 register nightly main core-only newest-gcc newest-clang opentelemetry debian-13 deployment package
 register nightly main caf-1-release mixed-caf includes tsan tsan-actors scenarios tables long-chaos endurance
 register nightly $waiting cells fleet
@@ -95,7 +110,7 @@ step_lint() {
   local options=()
   if is_nightly; then options=(--all); fi
   build merged caf_gossip_schema merged_tests
-  tests/scripts/lint_cache.py
+  tests/scripts/lint.py
   scripts/lint build/merged "${options[@]}"
 }
 
@@ -110,25 +125,39 @@ step_test() {
   scripts/test
 }
 
-test_preset() { # <preset> <ctest option>...
-  build "$1" all
+# Builds only the programs that the selected tests name.
+build_and_test() { # <preset> <ctest option>...
+  local directory=build/$1 programs
+  build "$1" caf_gossip_schema
+  programs=$(ctest --test-dir "$directory" --show-only=json-v1 "${@:2}" | grep -oP "\"\Q$root/$directory/\E\K[^\"]+" \
+    | sort -u | grep -Fxf <(ninja -C "$directory" -t targets all | cut -d: -f1))
+  # shellcheck disable=SC2086  # one word for each program
+  build "$1" $programs
   run_tests "$@"
 }
 
 step_sanitize() {
-  if is_nightly; then
-    CAF_GOSSIP_ALL_ROUNDS=1 test_preset sanitize
-  else
-    build sanitize test_{core,tables,threads,wire,fuzz,cluster,actors}
-    run_tests sanitize -L '^(unit|actors)$'
-  fi
+  export CAF_GOSSIP_ALL_ROUNDS=1
+  build sanitize all
+  run_tests sanitize
 }
+
+# The step `decoders` has the other tests below CAF.
+step_sanitize_core() { build_and_test $sanitized -L '^test_(core|tables|threads)$'; }
+step_sanitize_cluster() { build_and_test $sanitized -L '^test_cluster$'; }
+step_sanitize_actors() { build_and_test $sanitized -L '^test_actors$'; }
+step_sanitize_caf_0() { build_and_test sanitize-libraries -L '^test_(cluster|actors)$'; }
 
 # The tests below CAF are the same programs as in the step `test`.
 step_caf_1() {
-  test_preset caf-1 -LE '^(unit|simulation|transport)$'
+  build caf-1 {caf_gossip,actors,tools}/all
+  build_and_test caf-1 -LE '^(unit|simulation|transport)$'
+}
+
+step_caf_1_manual() {
+  build caf-1 {caf_gossip,actors,tools}/all
   configure caf-1 -DCAF_GOSSIP_PACKAGE_TESTS=ON
-  run_tests caf-1 -R '^(install\.(snippets|tutorial)|manual\.message_table)$'
+  CMAKE_CXX_COMPILER_LAUNCHER=ccache run_tests caf-1 -R "$manual_tests|^manual\\.message_table$"
 }
 
 step_mixed_caf() {
@@ -143,10 +172,12 @@ step_decoders() {
 }
 
 # g++ sees the tests in the steps core-only and newest-gcc.
-step_release() {
-  build release {caf_gossip,actors,examples,tools,benchmarks}/all
+step_libraries() {
+  build release {caf_gossip,actors,tools}/all bench_feed_node
   benchmarks/feed/run.py build/release/benchmarks/bench_feed_node --only unused
 }
+
+step_programs() { build release {examples,benchmarks}/all; }
 
 # Divides the seeds among the CPUs. The backstop for a hang is an hour per thousand seeds, and at least an hour.
 simulate() { # <scenario> <seeds> <option of gossip_sim>...
@@ -264,12 +295,15 @@ step_flood() {
 }
 
 # With ccache, the tests' own projects compile again only if they or the installed headers have changed.
-test_installation() { # <preset>
+test_installation() { # <preset> <ctest option>...
   build "$1" {caf_gossip,actors,tools}/all
-  CMAKE_CXX_COMPILER_LAUNCHER=ccache run_tests "$1" -R '^install' --parallel "$jobs"
+  CMAKE_CXX_COMPILER_LAUNCHER=ccache run_tests "$@" --parallel "$jobs"
 }
 
-step_install() { test_installation release; }
+# The step `test` has install.components, which does not use the build.
+manual_tests='^install\.(snippets|tutorial)$'
+step_install() { test_installation release -R '^install' -E "$manual_tests|^install\\.components$"; }
+step_manual() { test_installation release -R "$manual_tests"; }
 step_package() { scripts/package --check; }
 
 step_released_samples() {
@@ -280,7 +314,7 @@ step_released_samples() {
 }
 
 step_caf_1_release() {
-  test_installation caf-1-release
+  test_installation caf-1-release -R '^install'
   scripts/check_released_samples build/caf-1-release
 }
 
@@ -330,8 +364,8 @@ step_saga_faults() {
 }
 
 step_upgrade() {
-  build release actor_peer cluster_node topic_node durability_node members cells
-  scripts/check_released build/release
+  build dev cluster_node peer_node topic_node durability_node stored_node fleet_node cells members
+  scripts/check_released build/dev
 }
 
 step_network_faults() {
@@ -376,7 +410,7 @@ core_by_clang() {
   cmake --build build/core-only-clang --target caf_gossip_{core,entity_core}
 }
 
-# S1.5.4, S5.C2: with the steps `test`, `release` and this one both configurations are built, warnings
+# S1.5.4, S5.C2: with the steps `test`, `libraries` and this one both configurations are built, warnings
 # as errors, by both compilers. S1.5.2: the core without CAF, Asio and FlatBuffers; its tests
 # too. They may be installed on this machine, so the compiler's own list of what it read is the proof.
 step_core_only() {
@@ -394,10 +428,9 @@ step_core_only() {
   core_by_clang
 }
 
+# The step `test` checks the archives that clang makes.
 step_purity() {
-  core_by_clang
   build release caf_gossip_{core,entity_core}
-  with_self_test check_purity build/core-only-clang/caf_gossip/libcaf_gossip_{core,entity_core}.a
   scripts/check_purity build/release/caf_gossip/libcaf_gossip_{core,entity_core}.a
 }
 
@@ -433,7 +466,7 @@ with_newest() { # <compiler>
   triplet=$(g++ -print-multiarch)
   scripts/bootstrap --newest
   "$tools/bin/$1" --version
-  "$tools/bin/cmake" --preset dev -B "$build" -DCAF_GOSSIP_COMPILE_TIMES=ON -DCAF_GOSSIP_CORE_FLAGS= \
+  "$tools/bin/cmake" --preset dev -B "$build" -DCAF_GOSSIP_CPU_TIMES=ON -DCAF_GOSSIP_CORE_FLAGS= \
     "-DCMAKE_CXX_COMPILER=$tools/bin/$1" "-DBoost_ROOT=$tools" "-DCMAKE_LIBRARY_ARCHITECTURE=$triplet" \
     "-DCMAKE_CXX_FLAGS=--sysroot=/ -B/usr/lib/$triplet -idirafter /usr/include/$triplet"
   "$tools/bin/cmake" --build "$build" -- -k 0

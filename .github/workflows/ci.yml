@@ -57,7 +57,7 @@ jobs:
         run: .ci/run
       - if: env.MODE == 'nightly'
         name: Run the nightly steps but those for CAF 1.x, which Debian lacks
-        run: .ci/run --nightly --list | grep -vx -e caf-1-release -e mixed-caf | xargs .ci/run --nightly
+        run: .ci/run --nightly --list | grep -vx -e caf-1 -e caf-1-release -e mixed-caf | xargs .ci/run --nightly
       - if: failure() || cancelled()
         uses: actions/upload-artifact@v4
         with:

@@ -87,6 +87,10 @@ class Runner(Steps):
         output = self.output(".ci/run", FAULT="cp build/dev/records build/dev/compile_times.txt")
         self.assertRegex(output, r" 32 +1024 +core\n")
 
+    def test_prints_the_cpu_time_of_the_last_run_of_each_test(self):
+        self.write("build/dev/test_times.txt", "90.00 1.00 1000 core.slow\n20.00 1.00 2000 core.slow\n")
+        self.assertRegex(self.output(".ci/run", FAULT="touch build/dev/compile_times.txt"), r" 21 +2 +core.slow\n")
+
     def test_waiting_step_runs_beside_others_and_a_timed_step_alone(self):
         self.assertEqual(self.steps_run("waits", "signals", "timed", "first"), ["signals", "waits", "timed", "first"])
 
@@ -105,25 +109,61 @@ done
         self.environment["CAF_GOSSIP_CAF_1_PREFIX"] = str(self.root / "build/caf")
         self.write("build/caf/include/caf/actor_system.hpp", "")
         documents = "format scripts layers seam links site recipes api-listing api-docs"
-        library = "release install purity chaos discovery entities effects sagas sanitize"
+        library = "libraries install manual purity chaos discovery entities effects sagas"
         plain = f"bootstrap test lint decoders {documents}"
-        release = f"bootstrap test {documents} {library} caf-1 released-samples faults transactions saga-faults upgrade"
+        release = (f"bootstrap {library} sanitize-core sanitize-cluster sanitize-actors caf-1-manual "
+                   "faults transactions saga-faults upgrade")
         self.assertCountEqual(self.steps_run(), plain.split())
         self.assertCountEqual(self.steps_run("--release"), release.split())
-        others = set(self.output(".ci/run", "--list").split()) - set(plain.split()) - set(release.split())
+        others = set(self.output(".ci/run", "--list").split()) - {*plain.split(), *release.split(), "sanitize-caf-0"}
         self.assertCountEqual(self.steps_run("--nightly"), [*others, *f"bootstrap test lint {library}".split()])
 
     def test_each_step_is_documented_and_each_of_a_release_has_its_cost(self):
         def names_in_tables(text):
             return {name.strip() for cell in re.findall(r"(?m)^\|(.*?)\|", text) for name in cell.split(",")}
 
-        page = (ROOT / ".ci/README.md").read_text()
-        costs, _, steps = page.partition("\n## Steps\n")
+        steps = (ROOT / ".ci/README.md").read_text().partition("\n## Steps\n")[2]
+        costs = (ROOT / "docs/internals/measurements.md").read_text().partition("\n## Build times\n")[2]
         self.assertLessEqual(set(self.output(".ci/run", "--list").split()), names_in_tables(steps))
         self.assertLessEqual(set(self.output(".ci/run", "--release", "--list").split()), names_in_tables(costs))
 
     def test_release_needs_caf_1(self):
-        self.assertIn("CAF_GOSSIP_CAF_1_PREFIX", self.output(".ci/run", "--release", status=2))
+        for steps in (), ("sanitize-actors",):
+            self.assertIn("CAF_GOSSIP_CAF_1_PREFIX", self.output(".ci/run", "--release", *steps, status=2))
+
+    def test_a_change_runs_the_steps_of_its_directories(self):
+        self.release()
+        self.assertEqual(self.steps_run("--changed"), [])
+        self.assertIn("no slow step", self.printed)
+        self.write("actors/remoting/links/new.cpp", "")
+        self.assertCountEqual(self.steps_run("--changed"), ["bootstrap", "sanitize-actors", "faults", "upgrade"])
+        first = self.commit()
+        self.write("simulator/tables/new.cpp", "")
+        self.write("simulator/README.md", "")
+        self.assertCountEqual(self.steps_run(f"--changed={first}"), ["bootstrap", "tables"])
+        self.assertIn("sanitize-actors", self.steps_run("--changed"))
+
+    def test_a_deleted_file_counts(self):
+        source = self.write("tools/gossip_sim/old.cpp", "")
+        self.release()
+        source.unlink()
+        self.assertIn("chaos", self.steps_run("--changed"))
+
+    def test_a_change_in_an_unlisted_place_selects_the_release_check(self):
+        self.release()
+        self.write("new_directory/new.cpp", "")
+        self.assertEqual(self.output(".ci/run", "--changed", "--list"), self.output(".ci/run", "--release", "--list"))
+
+    def test_refuses_an_unknown_commit(self):
+        self.release()
+        self.assertIn("no commit 'absent'", self.output(".ci/run", "--changed=absent", status=2))
+
+    def test_the_table_of_changes_names_only_existing_steps_and_paths(self):
+        steps = self.output(".ci/run", "--list").split()
+        for patterns, affected in re.findall(r"(?m)^([^#\n].*):(.*)$", (ROOT / ".ci/affected.txt").read_text()):
+            self.assertLessEqual(set(affected.split()), {*steps, "--release"})
+            for pattern in patterns.split():
+                self.assertTrue(any(ROOT.glob(pattern)), pattern)
 
 
 class RealSweeps(Steps):
