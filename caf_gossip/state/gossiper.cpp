@@ -399,8 +399,6 @@ gossip_response gossiper::receive(const envelope& head, const gossip_request& wh
                                   time_point now) {
   node_.advance(now);
   ++node_.counted.requests_received;
-  if (what.summary && head.is_proven)
-    exchange_.summary_seen(); // A newcomer's first request may come before the news of its join.
   auto refusal = refusal_of(head, what);
   if (refusal == errc::none && !requests_.allow(head.sender.id, node_.now))
     refusal = errc::limit_reached;
@@ -411,15 +409,14 @@ gossip_response gossiper::receive(const envelope& head, const gossip_request& wh
   const bool has_brought_news = merge_request(head, what);
   auto result = answer(head, what);
   result.wants_more = has_brought_news;
-  if (what.summary)
-    exchange_.summarize(head.sender.id, result);
+  exchange_.summarize(head.sender.id, result);
   return result;
 }
 
 /// Returns whether it has brought something new.
 bool gossiper::merge_request(const envelope& head, const gossip_request& what) {
   const auto source = exchange_.request_received(head.sender.id);
-  const auto accepted = merge(what.state, source, forwarding_for(what.summary));
+  const auto accepted = merge(what.state, source, forwarding_for(detail::summary_of(what)));
   if (what.summary)
     exchange_.request_merged(head.sender.id, *what.summary);
   if (what.question && !is_offer(*what.question)) {
@@ -434,11 +431,12 @@ gossip_response gossiper::answer(const envelope& head, const gossip_request& wha
   const auto& from = head.sender.id;
   if (what.question)
     return repair_.answer(exchange_.source_of(from), what);
-  if (what.page_after && what.summary && what.summary->retained_incarnation != 0)
+  const auto& summary = detail::summary_of(what);
+  if (what.page_after && summary.retained_incarnation != 0)
     return resume_.answer(from, what);
   if (what.page_after)
     return transfer_.answer(exchange_.source_of(from), what, head.state_hash);
-  return exchange_.answer(from, what.summary);
+  return exchange_.answer(from, summary);
 }
 
 void gossiper::heard(const member_ref& who, std::uint64_t state_hash, time_point now) {
@@ -481,17 +479,18 @@ void gossiper::merge_resumed() {
 void gossiper::merge_response(const delta_exchange::ended_request& ended,
                               const gossip_response& response) {
   const auto& [peer, source, watermark] = ended.to;
+  const auto& summary = detail::summary_of(response);
   if (ended.asked == question::resume) {
     resume_.answered(peer.id, response);
     merge_resumed();
   } else if (response.state) {
     const bool is_page = ended.asked == question::page || ended.asked == question::retry;
-    const auto accepted = merge(*response.state, source,
-                                is_page ? forwarding::none : forwarding_for(response.summary));
+    const auto accepted =
+        merge(*response.state, source, is_page ? forwarding::none : forwarding_for(summary));
     if (ended.asked == question::comparison)
       node_.counted.entries_repaired += accepted;
   }
-  exchange_.response_merged(peer.id, response.summary);
+  exchange_.response_merged(peer.id, summary);
 }
 
 /// Whoever has more to ask or to send does so at once.
@@ -501,13 +500,11 @@ void gossiper::go_on(const delta_exchange::ended_request& after, const gossip_re
   else if (after.asked == question::page)
     transfer_.answered(after.to, what);
   else if (after.asked == question::host_repair)
-    host_repair_.answered(after.to, what);
+    host_repair_.answered(what);
   else if (after.asked == question::retry)
     retry_.answered(after.to.peer.id, what);
   else if (after.asked == question::held)
     exchange_.send_next_step(after, what);
-  else if (!after.digest.empty())
-    exchange_.send_unconfirmed(after, what.findings);
   else if (after.asked == question::offer)
     zones_.answered(after.to.peer.id, what);
   if (after.has_rest && what.wants_more && after.asked != question::held)

@@ -301,8 +301,8 @@ private:
   /// Which of the merged entries other members may lack too, so that this node forwards them.
   enum class forwarding : std::uint8_t { none, of_library, all };
 
-  [[nodiscard]] static forwarding forwarding_for(const std::optional<state_summary>& summary) {
-    return summary && summary->is_direct ? forwarding::of_library : forwarding::all;
+  [[nodiscard]] static forwarding forwarding_for(const state_summary& summary) {
+    return summary.is_direct ? forwarding::of_library : forwarding::all;
   }
   std::uint64_t merge(const gossip_state& remote, std::uint32_t source, forwarding forwarded);
   void merge_member(const node_id& id, const gossip_member_state& remote, std::uint32_t source,

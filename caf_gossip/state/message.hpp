@@ -143,8 +143,7 @@ struct state_position {
   std::string key;
   /// Only entries of the answering node itself follow.
   bool is_own = false;
-  /// The revision of the answering node's store when it began to send from the beginning; 0 = it
-  /// did not.
+  /// A node of 0.8.0 sets this field in its pages. No node depends on it.
   std::uint64_t revision = 0;
 
   friend bool operator==(const state_position&, const state_position&) = default;
@@ -188,7 +187,7 @@ struct held_writes {
   friend bool operator==(const held_writes&, const held_writes&) = default;
 };
 
-/// What the sender of a request or response has. Protocol versions before 1.6 send none.
+/// What the sender of a request or response has.
 struct state_summary {
   static constexpr std::size_t owners_max = 256;
 
@@ -233,15 +232,26 @@ struct gossip_response {
   std::optional<gossip_state> state;
   /// Answers a question.
   std::optional<state_findings> findings = std::nullopt;
-  /// Answers `page_after`. Nodes with a protocol version before 1.5 send none.
+  /// Answers `page_after`.
   std::optional<state_page> page = std::nullopt;
   /// The request has brought something new. Its sender may send at once what had no room in it.
   bool wants_more = false;
-  /// Only if the request had one and was merged.
+  /// A rejection has none.
   std::optional<state_summary> summary = std::nullopt;
 
   friend bool operator==(const gossip_response&, const gossip_response&) = default;
 };
+
+namespace detail {
+
+/// A message without a summary counts as one whose sender holds nothing.
+template <class Message>
+[[nodiscard]] const state_summary& summary_of(const Message& msg) {
+  static const state_summary empty;
+  return msg.summary ? *msg.summary : empty;
+}
+
+} // namespace detail
 
 /// The messages of the key/value plane. The order is the order of the wire's union: append only.
 using state_payload = std::variant<gossip_request, gossip_response>;

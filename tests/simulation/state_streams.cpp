@@ -1,6 +1,7 @@
-/// Members that keep writing, while others join, rejoin and change their release.
+/// Members that keep writing, while others join and rejoin.
 #include <cstdint>
 #include <string>
+#include <variant>
 
 #include <boost/test/unit_test.hpp>
 
@@ -85,20 +86,21 @@ BOOST_AUTO_TEST_CASE(a_holder_has_all_entries_after_joins_and_rejoins) {
   });
 }
 
-BOOST_AUTO_TEST_CASE(a_rolling_upgrade_and_its_rollback_lose_nothing) {
-  for_state_seeds("upgrade", 6, [](trial& run, state_cluster& nodes) {
-    random_source random{run.seed()};
-    nodes.older_nodes = {1, 2, 3, 4, 5};
+// A member of 0.8.0 can admit a member of 0.7.0. Each side must learn what the other side hosts.
+BOOST_AUTO_TEST_CASE(a_member_without_summaries_still_exchanges_all_entries) {
+  for_state_seeds("no summaries", 4, [](trial& run, state_cluster& nodes) {
     start_with_large_states(nodes);
-    for (int step = 0; step < 2 * member_count; ++step) {
-      const auto number = 1 + step % member_count;
-      if (nodes.older_nodes.erase(number) == 0)
-        nodes.older_nodes.insert(number);
-      restart(nodes, number);
-      write_for(nodes, random, 2s);
-      for (const auto owner : nodes.living())
-        require_true_holders(run, nodes, owner);
-    }
+    nodes.on_send = [outdated = nodes.at(1).self](sim_message& message) {
+      auto* state = std::get_if<state_payload>(&message.body);
+      if (state != nullptr
+          && (message.head.sender == outdated || message.target == outdated.address))
+        std::visit([](auto& payload) { payload.summary.reset(); }, *state);
+    };
+    random_source random{run.seed()};
+    restart(nodes, 2);
+    write_for(nodes, random, 2s);
+    for (const auto owner : nodes.living())
+      require_true_holders(run, nodes, owner);
     run.require(nodes.converges_within(60s), "all have the same");
   });
 }

@@ -234,14 +234,6 @@ BOOST_AUTO_TEST_CASE(across_zones_too_all_end_with_what_was_written_last) {
   });
 }
 
-BOOST_AUTO_TEST_CASE(beside_the_previous_release_too_all_end_with_what_was_written_last) {
-  for_state_seeds("random mix of releases", 20, [](trial& run, state_cluster& nodes) {
-    for (int number = 1; number <= 1 + static_cast<int>(run.seed() / 2 % 5); ++number)
-      nodes.older_nodes.insert(number);
-    run_random_mix(run, nodes);
-  });
-}
-
 BOOST_AUTO_TEST_CASE(of_twenty_quick_restarts_the_last_one_stays,
                      *description("S2.7.1 S2.7.3 S5.2.6")) {
   for_state_seeds("quick restarts", 10, [](trial& run, state_cluster& nodes) {

@@ -1,10 +1,6 @@
 /// The bytes of the shared state beside continuous writes, for whole nodes and encoded frames.
-///
-/// With CAF_GOSSIP_WITHOUT_SUMMARIES set, the nodes exchange state as 0.7.0 does, and the tests
-/// fail with its figures.
 #include <cstddef>
 #include <cstdint>
-#include <cstdlib>
 #include <functional>
 #include <string>
 #include <utility>
@@ -14,7 +10,6 @@
 
 #include "caf_gossip/wire/codec.hpp"
 #include "simulator/simulator.hpp"
-#include "tests/support/state/older_release.hpp"
 
 namespace caf_gossip::test {
 
@@ -36,8 +31,6 @@ struct writing_cluster {
   explicit writing_cluster(std::uint32_t members) {
     world.cfg.state_keys_max = 100'000;
     world.sizer = frame_size;
-    if (std::getenv("CAF_GOSSIP_WITHOUT_SUMMARIES") != nullptr)
-      world.on_send = remove_summary;
     BOOST_REQUIRE(world.start_converged(members));
   }
   ~writing_cluster() {

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "caf_gossip/base/back_off.hpp"
-#include "caf_gossip/state/exchange/owner_digest.hpp"
 
 namespace caf_gossip {
 
@@ -33,7 +32,6 @@ void delta_exchange::changed(const peer_change& what) {
       ++remote_count_;
   } else if (what.how == peer_change::removed) {
     pending_.erase(one.token);
-    set_older(one, false);
     remote_count_ -= one.remote_zone ? 1 : 0;
     peers_.erase(what.who.id);
   }
@@ -52,15 +50,8 @@ void delta_exchange::restart() {
 void delta_exchange::clear() {
   pending_.clear();
   peers_.clear();
-  remote_count_ = older_count_ = 0;
+  remote_count_ = 0;
   has_unpushed_ = false;
-}
-
-void delta_exchange::set_older(peer& of, bool is_older) {
-  older_count_ -= of.is_older ? 1 : 0;
-  of.is_older = is_older && !of.remote_zone;
-  older_count_ += of.is_older ? 1 : 0;
-  assert(older_count_ <= peers_.size());
 }
 
 /// A request may overtake a response, so it cannot end a refusal.
@@ -68,7 +59,6 @@ void delta_exchange::request_merged(const node_id& id, const state_summary& summ
   auto* from = find(id);
   if (from == nullptr)
     return;
-  set_older(*from, false);
   node_.store.add_held(node_.store.owner_hash(id), summary.completed);
   node_.store.adopt_held(summary.held);
   if (summary.has_refused)
@@ -77,23 +67,18 @@ void delta_exchange::request_merged(const node_id& id, const state_summary& summ
     from->refusal_poll = node_.now;
 }
 
-void delta_exchange::response_merged(const node_id& id,
-                                     const std::optional<state_summary>& summary) {
+void delta_exchange::response_merged(const node_id& id, const state_summary& summary) {
   auto* from = find(id);
   if (from == nullptr)
     return;
-  set_older(*from, !summary);
-  if (!summary)
-    return;
-  has_seen_summary_ = true;
-  node_.store.adopt_held(summary->held);
-  const auto* own = find_owner(summary->held, node_.store.owner_hash(node_.self.id));
+  node_.store.adopt_held(summary.held);
+  const auto* own = find_owner(summary.held, node_.store.owner_hash(node_.self.id));
   const auto before = prefix_of(from->own_held);
   from->own_held = own == nullptr ? sequence_ranges{} : own->ranges;
   if (prefix_of(from->own_held) < before) // It has deleted the entries of this node.
     from->watermark = from->own_watermark = 0;
-  from->has_reported = !summary->is_loading;
-  from->refusal_poll = summary->has_refused ? node_.now + try_pause_max : never;
+  from->has_reported = !summary.is_loading;
+  from->refusal_poll = summary.has_refused ? node_.now + try_pause_max : never;
 }
 
 delta_exchange::peer* delta_exchange::find(const node_id& id) {
@@ -143,57 +128,30 @@ delta_target delta_exchange::target_of(const peer& target) const {
           is_own_only ? target.has_own_up_to() : target.watermark,
           target.others_turn,
           is_own_only,
-          omits_host_entries() && !target.needs_host_entries,
+          omits_host_entries(),
           confirms_host_entries_ ? std::string_view{node_.store.self()} : std::string_view{},
           true};
 }
 
-state_delta delta_exchange::delta_for(const peer& target) {
+state_delta delta_exchange::delta_for(const delta_target& target) {
   has_omitted_host_entries_ |= omits_host_entries();
-  return node_.store.delta_for(target_of(target), message_limits(node_.cfg), heartbeat_cursor_);
+  return node_.store.delta_for(target, message_limits(node_.cfg), heartbeat_cursor_);
 }
 
-/// Returns false when the peer lacks nothing.
-bool delta_exchange::send_delta(peer& target, bool may_ask_first) {
-  auto delta = delta_for(target);
+/// Sends all entries above the watermark without asking first: to a remote peer, or before this
+/// node leaves. Returns false when the peer lacks nothing.
+bool delta_exchange::send_delta(peer& target) {
+  auto delta = delta_for(target_of(target));
   if (delta.entries == 0) {
     // All that is new is its own, or came from it.
     (target.gets_own_only() ? target.own_watermark : target.watermark) = delta.up_to;
     return false;
   }
-  if (!may_ask_first || !detail::is_worth_a_digest(delta.state)) {
-    send(target, {{}, std::move(delta.state)}, delta.up_to, question::nothing);
-    return true;
-  }
-  auto digest = detail::owner_digest(node_.store, delta.state);
-  std::erase_if(delta.state.members, [&](const auto& item) { return item.first != node_.self.id; });
-  send(target, {{}, std::move(delta.state), state_question{digest, {detail::round_scope}, {}}}, 0,
-       question::offer);
-  pending_.at(target.token).digest = std::move(digest);
+  send(target, {{}, std::move(delta.state)}, delta.up_to, question::nothing);
   return true;
 }
 
-void delta_exchange::send_unconfirmed(const ended_request& ended,
-                                      const std::optional<state_findings>& findings) {
-  auto* to = find(ended.to.peer.id);
-  if (to == nullptr || to->token != 0)
-    return;
-  if (!findings) { // Its release compares no ranges.
-    (void)send_delta(*to, false);
-    return;
-  }
-  auto delta = delta_for(*to);
-  detail::remove_confirmed(delta.state, node_.store, ended.digest, *findings);
-  if (!delta.state.members.empty())
-    return send(*to, {{}, std::move(delta.state), state_question{{}, {detail::round_scope}, {}}},
-                delta.up_to, question::nothing);
-  if (delta.up_to > to->watermark) {
-    to->watermark = delta.up_to;
-    send_more(to->ref.id);
-  }
-}
-
-// -- with peers that report what they hold --------------------------------------------------------
+// -- rounds and pushes ----------------------------------------------------------------------------
 
 /// Adds to `held` what the peer has reported of this node. Until it has, the peer gets only as many
 /// of this node's entries as a request for its report would cost.
@@ -227,8 +185,7 @@ delta_exchange::request& delta_exchange::send_own(peer& target, state_delta delt
 
 /// Where no node pushes, a peer often lacks an entry. A small delta then goes without a question.
 bool delta_exchange::start_round(peer& target) {
-  if (!reports_held(target))
-    return send_delta(target, true);
+  assert(!target.remote_zone);
   std::vector<held_writes> known;
   if (!can_push()) {
     node_id no_heartbeats;
@@ -250,8 +207,7 @@ bool delta_exchange::send_step(peer& target, std::vector<held_writes> known, std
   lacking.held_at = began_at;
   if (leaves_own_to_push(target))
     std::erase_if(known, [self](const held_writes& held) { return held.owner == self; });
-  has_omitted_host_entries_ |= omits_host_entries();
-  auto delta = node_.store.delta_for(lacking, message_limits(node_.cfg), heartbeat_cursor_);
+  auto delta = delta_for(lacking);
   lacking.watermark = std::max(target.watermark, delta.up_to);
   state_summary summary{node_.store.held_of_lacking(lacking, state_summary::owners_max - 2)};
   if (delta.entries == 0 && !delta.is_full && summary.held.empty()) {
@@ -282,14 +238,13 @@ void delta_exchange::send_next_step(const ended_request& ended, const gossip_res
   auto* to = find(ended.to.peer.id);
   if (to == nullptr || to->token != 0 || to->watermark >= ended.began_at)
     return;
-  if (!response.summary)
-    return void(send_delta(*to, true));
-  if (response.summary->is_loading || (ended.was_full && !response.wants_more))
+  const auto& summary = detail::summary_of(response);
+  if (summary.is_loading || (ended.was_full && !response.wants_more))
     return;
   std::vector<held_writes> known;
   known.reserve(ended.owners.size());
   for (const auto owner : ended.owners) {
-    const auto* held = find_owner(response.summary->held, owner);
+    const auto* held = find_owner(summary.held, owner);
     known.push_back(held == nullptr ? held_writes{owner} : *held);
   }
   (void)send_step(*to, std::move(known), ended.began_at, false);
@@ -313,8 +268,7 @@ void delta_exchange::send_push(peer& target) {
   std::vector<held_writes> held;
   auto lacking = target_with_own(target, held);
   lacking.is_own_only = true;
-  has_omitted_host_entries_ |= omits_host_entries();
-  auto delta = node_.store.delta_for(lacking, message_limits(node_.cfg), heartbeat_cursor_);
+  auto delta = delta_for(lacking);
   if (delta.entries > 0 || delta.is_full)
     (void)send_own(target, std::move(delta), {.is_direct = true}, question::push);
   else if (target.has_own_up_to() < node_.store.last_own_arrival())
@@ -423,13 +377,13 @@ bool delta_exchange::send_rest(const node_id& id) {
   if (to == nullptr)
     return false;
   return to->token != 0
-         || (to->has_own_up_to() < node_.store.last_own_arrival() && send_delta(*to, false));
+         || (to->has_own_up_to() < node_.store.last_own_arrival() && send_delta(*to));
 }
 
 void delta_exchange::send_more(const node_id& id) {
   if (auto* to = find(id);
       to != nullptr && to->token == 0 && (has_heartbeat() || to->gets_own_only()))
-    (void)(to->remote_zone ? send_delta(*to, false) : start_round(*to));
+    (void)(to->remote_zone ? send_delta(*to) : start_round(*to));
 }
 
 void delta_exchange::send_comparison(const node_id& id, gossip_request what) {
@@ -445,11 +399,6 @@ void delta_exchange::send_offer(const node_id& id, gossip_request offer) {
 void delta_exchange::send_host_repair(const node_id& id, gossip_request body) {
   if (auto* to = find(id); to != nullptr)
     send(*to, std::move(body), 0, question::host_repair);
-}
-
-void delta_exchange::include_host_entries(const node_id& id) {
-  if (auto* to = find(id); to != nullptr && !std::exchange(to->needs_host_entries, true))
-    to->watermark = to->own_watermark = 0;
 }
 
 void delta_exchange::confirm_host_entries() {
@@ -477,12 +426,10 @@ void delta_exchange::ask_for_page(const node_id& id, state_position after) {
     }
   std::vector<held_writes> held;
   has_omitted_host_entries_ |= omits_host_entries();
-  auto target = reports_held(*to) ? target_with_own(*to, held) : target_of(*to);
-  target.own_bytes_max =
-      reports_held(*to) ? broadcast_limits(node_.cfg).bytes : target.own_bytes_max;
-  auto delta = has_heartbeat()
-                   ? node_.store.delta_for(target, message_limits(node_.cfg), heartbeat_cursor_)
-                   : state_delta{{}, to->watermark};
+  auto target = to->remote_zone ? target_of(*to) : target_with_own(*to, held);
+  if (!to->remote_zone)
+    target.own_bytes_max = broadcast_limits(node_.cfg).bytes;
+  auto delta = has_heartbeat() ? delta_for(target) : state_delta{{}, to->watermark};
   send(*to, {{}, std::move(delta.state), {}, std::move(after), std::move(summary)}, delta.up_to,
        question::page);
 }
@@ -492,33 +439,28 @@ bool delta_exchange::has_heartbeat() const {
   return node_.store.find(node_.store.self(), heartbeat_key) != nullptr;
 }
 
-gossip_response delta_exchange::answer(const node_id& id,
-                                       const std::optional<state_summary>& summary) {
+gossip_response delta_exchange::answer(const node_id& id, const state_summary& summary) {
   auto* to = find(id);
   gossip_response result;
-  if (to == nullptr || to->remote_zone || (summary && summary->held.empty()))
+  if (to == nullptr || to->remote_zone || summary.held.empty())
     return result;
+  auto& own_summary = result.summary.emplace();
+  for (const auto& asked : summary.held) // One place stays free for the requester.
+    if (asked.owner != node_.store.owner_hash(id)
+        && own_summary.held.size() + 1 < state_summary::owners_max)
+      own_summary.held.push_back(node_.store.held_of(asked.owner));
+  own_summary.is_direct = can_push();
+  if (summary.is_loading)
+    return result;
+  auto known = summary.held;
+  if (leaves_own_to_push(*to) || (to->token != 0 && !to->has_failed))
+    std::erase_if(known, [self = node_.store.owner_hash(node_.self.id)](const auto& held) {
+      return held.owner == self;
+    });
   auto target = target_of(*to);
-  std::vector<held_writes> known;
-  if (summary) {
-    auto& own_summary = result.summary.emplace();
-    for (const auto& asked : summary->held) // One place stays free for the requester.
-      if (asked.owner != node_.store.owner_hash(id)
-          && own_summary.held.size() + 1 < state_summary::owners_max)
-        own_summary.held.push_back(node_.store.held_of(asked.owner));
-    own_summary.is_direct = can_push();
-    if (summary->is_loading)
-      return result;
-    known = summary->held;
-    if (leaves_own_to_push(*to) || (to->token != 0 && !to->has_failed))
-      std::erase_if(known, [self = node_.store.owner_hash(node_.self.id)](const auto& held) {
-        return held.owner == self;
-      });
-    target.held = &known;
-    target.own_watermark = to->has_own_up_to();
-  }
-  has_omitted_host_entries_ |= omits_host_entries();
-  auto delta = node_.store.delta_for(target, message_limits(node_.cfg), heartbeat_cursor_);
+  target.held = &known;
+  target.own_watermark = to->has_own_up_to();
+  auto delta = delta_for(target);
   if (delta.entries > 0)
     result.state = std::move(delta.state);
   else
@@ -560,8 +502,7 @@ std::optional<delta_exchange::ended_request> delta_exchange::answered(std::uint6
   auto& watermark = sent->is_own_only ? from.own_watermark : from.watermark;
   watermark = std::max(watermark, sent->up_to);
   from.own_watermark = std::max(from.own_watermark, sent->own_up_to);
-  return ended_request{{from.ref, from.source}, sent->asked,   false,
-                       sent->has_rest,          sent->digest,  sent->owners,
+  return ended_request{{from.ref, from.source}, sent->asked,   false, sent->has_rest, sent->owners,
                        sent->began_at,          sent->was_full};
 }
 

@@ -4,9 +4,11 @@
 /// answer or an equal hash moves the watermark. So the entries of a lost request are sent again. A
 /// peer has one pending request at a time. The other protocols send through this one.
 ///
-/// A peer has usually got most of a delta from others. So a round first asks which writes of their
-/// owners the peer holds, and then sends the rest. A peer of 0.7.0 cannot say that, and gets the
-/// whole delta. A peer of unknown release counts as new once any peer has sent a summary.
+/// Sending everything above the watermark would waste most bytes, because a peer has usually got
+/// those entries from others. In a zone of 50 members, each write would reach a member up to 49
+/// times. So every request and response has a summary, and a round takes two steps. The first step
+/// asks which sequence numbers of each owner the peer holds, say 1 to 40 of the owner's 42. The
+/// second step sends the writes 41 and 42.
 ///
 /// Invariant: a peer whose last response had a refusal is no holder, whatever its watermark.
 ///
@@ -51,7 +53,7 @@ public:
     page,
     offer,
     host_repair,
-    /// A step of a round, with a peer that reports what it holds.
+    /// A step of a round.
     held,
     push,
     retry,
@@ -68,10 +70,8 @@ public:
     question asked = question::nothing;
     /// It was not answered, or it was rejected.
     bool has_failed = false;
-    /// The peer lacks more than had room in it.
+    /// Its delta ended below the store's revision, so the peer may lack further entries.
     bool has_rest = false;
-    /// The sums that it had in place of a large delta (owner_digest.hpp).
-    std::vector<hash_range> digest{};
     /// The owners that a step has asked about, and the revision at which its round began; 0 = it
     /// was the last step.
     std::vector<std::uint64_t> owners{};
@@ -95,11 +95,9 @@ public:
   /// This node has accepted a request of a peer, which will accept requests too. Returns the mark
   /// for the entries of the peer.
   std::uint32_t request_received(const node_id& id);
-  /// Some node has sent a summary.
-  void summary_seen() { has_seen_summary_ = true; }
   /// Takes the summary of a request or response, after its entries were merged.
   void request_merged(const node_id& id, const state_summary& summary);
-  void response_merged(const node_id& id, const std::optional<state_summary>& summary);
+  void response_merged(const node_id& id, const state_summary& summary);
 
   // -- what is sent -----------------------------------------------------------------------------
 
@@ -110,8 +108,6 @@ public:
   bool send_rest(const node_id& id);
   /// Sends a peer the next delta at once, if it lacks something and no request is pending.
   void send_more(const node_id& id);
-  /// After the response to a digest: sends the part of the delta that the peer has not confirmed.
-  void send_unconfirmed(const ended_request& ended, const std::optional<state_findings>& findings);
   /// After the response to a step: sends what the peer has reported to lack.
   void send_next_step(const ended_request& ended, const gossip_response& response);
   /// This node has written an entry that the next `push` will carry.
@@ -130,8 +126,6 @@ public:
   void send_offer(const node_id& id, gossip_request offer);
   /// The same for a request of `host_entry_repair`.
   void send_host_repair(const node_id& id, gossip_request body);
-  /// The peer's release compares no ranges, so its deltas have to carry the host entries.
-  void include_host_entries(const node_id& id);
   /// From now on deltas carry the host entries of this node, so that `holders` covers them.
   void confirm_host_entries();
   [[nodiscard]] bool confirms_host_entries() const { return confirms_host_entries_; }
@@ -141,7 +135,7 @@ public:
   /// Sends entries in a datagram, which nobody answers.
   void send_broadcast(const member_ref& target, gossip_state entries);
   /// Returns what a peer lacks, as the answer to its request.
-  gossip_response answer(const node_id& id, const std::optional<state_summary>& summary);
+  gossip_response answer(const node_id& id, const state_summary& summary);
   /// Completes the summary of a response.
   void summarize(const node_id& id, gossip_response& response) const;
   /// A peer has everything up to this revision, unless an answer gets lost.
@@ -186,10 +180,9 @@ public:
   [[nodiscard]] bool has_omitted_host_entries() const {
     return has_omitted_host_entries_ || omits_host_entries();
   }
-  /// Is this zone small enough for pushes, and free of peers that are known to run 0.7.0?
+  /// Is this zone small enough for pushes? A node without peers may yet join a large zone.
   [[nodiscard]] bool can_push() const {
-    return has_seen_summary_ && older_count_ == 0 && local_size() <= push_peers_max
-           && node_.cfg.dissemination_bursts > 0;
+    return size() > 0 && local_size() <= push_peers_max && node_.cfg.dissemination_bursts > 0;
   }
   [[nodiscard]] bool has_unpushed() const { return has_unpushed_; }
   /// Returns the number of peers in the zone of this node.
@@ -235,7 +228,6 @@ private:
     std::uint64_t own_watermark = 0;
     /// See `require_all`.
     std::uint64_t required = 0;
-    bool needs_host_entries = false;
     /// The revision at which the peer last showed an equal hash.
     std::uint64_t equal_at = 0;
     /// The writes of this node that its last response has listed.
@@ -244,8 +236,6 @@ private:
     time_point refusal_poll = never;
     /// `own_held` is from a response without `is_loading`.
     bool has_reported = false;
-    /// It is in this zone, and has responded without a summary.
-    bool is_older = false;
     /// The last request to it has failed.
     bool has_failed = false;
     /// These wait for the response to the pending request.
@@ -264,7 +254,6 @@ private:
     bool has_rest = false;
     /// `up_to` is about the entries of this node only.
     bool is_own_only = false;
-    std::vector<hash_range> digest{};
     /// The same as `up_to` for `own_watermark`.
     std::uint64_t own_up_to = 0;
     std::vector<std::uint64_t> owners{};
@@ -274,12 +263,9 @@ private:
 
   [[nodiscard]] peer* find(const node_id& id);
   [[nodiscard]] delta_target target_of(const peer& target) const;
-  [[nodiscard]] state_delta delta_for(const peer& target);
+  [[nodiscard]] state_delta delta_for(const delta_target& target);
   [[nodiscard]] envelope head_for(const member_ref& target, std::uint64_t correlation) const;
-  bool send_delta(peer& target, bool may_ask_first);
-  [[nodiscard]] bool reports_held(const peer& target) const {
-    return has_seen_summary_ && !target.is_older && !target.remote_zone;
-  }
+  bool send_delta(peer& target);
   [[nodiscard]] bool leaves_own_to_push(const peer& target) const {
     return has_unpushed_ && !target.has_failed;
   }
@@ -290,7 +276,6 @@ private:
                  bool is_first);
   void send_push(peer& target);
   request& send_own(peer& target, state_delta delta, state_summary summary, question asked);
-  void set_older(peer& of, bool is_older);
   void stamp(const peer& target, state_summary& summary) const;
   [[nodiscard]] bool has_heartbeat() const;
   void send(peer& target, gossip_request what, std::uint64_t up_to, question asked);
@@ -303,9 +288,6 @@ private:
   random_source random_;
   std::map<node_id, peer> peers_;
   std::size_t remote_count_ = 0;
-  /// Peers with `is_older`.
-  std::size_t older_count_ = 0;
-  bool has_seen_summary_ = false;
   /// See `expect_push`.
   bool has_unpushed_ = false;
   bool has_omitted_host_entries_ = false;

@@ -130,7 +130,7 @@ void first_transfer::tick() {
     if (known != asked_.end() && is_over(known->second))
       continue;
     is_everybody_over = false;
-    if (exchange_.is_free(id) && (known == asked_.end() || known->second.next <= node_.now))
+    if (exchange_.is_free(id))
       candidates.push_back(id);
   }
   if (is_everybody_over)
@@ -139,9 +139,7 @@ void first_transfer::tick() {
   if (candidates.empty())
     return;
   asked_.try_emplace(candidates.front(), asked_member{node_.now});
-  auto after = position_;
-  after.revision = 0; // that of another member
-  ask(candidates.front(), std::move(after));
+  ask(candidates.front(), position_);
 }
 
 /// Nobody has everything, but each member has sent what it has published. Members that do not
@@ -164,16 +162,14 @@ void first_transfer::ask(const node_id& whom, state_position after) {
 void first_transfer::answered(const peer_source& from, const gossip_response& what) {
   if (source_ != from.peer.id)
     return;
+  if (!what.page)
+    return failed(from.peer.id);
   source_.clear();
   auto& who = asked_[from.peer.id];
   who.has_answered = true;
   pause_ = pause_min;
   next_ = node_.now + pause_;
-  node_.is_paging = expected_ > 0 || (what.page && what.page->is_whole);
-  if (!what.page) { // a node before 1.5: nothing is all that it can say
-    who.next = node_.now + node_.cfg.gossip_interval;
-    return what.state ? void() : finish(from.peer.id);
-  }
+  node_.is_paging = expected_ > 0 || what.page->is_whole;
   who.silent_since = node_.now;
   note_held(what);
   const auto& [next, is_whole, entries] = *what.page;
@@ -258,23 +254,15 @@ gossip_response first_transfer::answer(const peer_source& from, const gossip_req
   if (!is_whole && !after.is_own)
     after = {{}, {}, true};
   page.is_whole = !after.is_own;
-  if (after.owner.empty())
-    after.revision = node_.store.revision();
   delta_target target{from.peer.id, from.source};
-  target.held = request.summary ? &request.summary->held : nullptr;
+  target.held = &detail::summary_of(request).held;
   delta_builder state{target, message_limits(node_.cfg), node_.store.revision()};
   page.next = node_.store.add_page(after, state);
-  // If this answer gets lost, the peer asks for it again. A peer with summaries may still refuse
-  // entries, and tells the next round what it holds.
-  if (!page.next && !after.is_own && !request.summary)
-    exchange_.acknowledged(from.peer.id, after.revision);
-  if (request.summary) {
-    auto& held = result.summary.emplace().held;
-    for (const auto& [id, entries] : state.delta().state.members)
-      if (const auto owner = node_.store.owner_hash(id);
-          held.size() + 1 < state_summary::owners_max)
-        set_owner(held, {owner, 0, ranges_up_to(prefix_of(node_.store.held_of(owner).ranges))});
-  }
+  // A page moves no watermark, because the peer may refuse entries. The next round asks the peer.
+  auto& held = result.summary.emplace().held;
+  for (const auto& [id, entries] : state.delta().state.members)
+    if (const auto owner = node_.store.owner_hash(id); held.size() + 1 < state_summary::owners_max)
+      set_owner(held, {owner, 0, ranges_up_to(prefix_of(node_.store.held_of(owner).ranges))});
   if (!state.delta().state.members.empty())
     result.state = std::move(state.delta().state);
   return result;

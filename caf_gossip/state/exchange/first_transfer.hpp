@@ -87,7 +87,6 @@ private:
   struct asked_member {
     /// When it was asked first, or has sent its last page.
     time_point silent_since{};
-    time_point next{};
     std::uint32_t pages = 0;
     bool has_answered = false;
     bool has_given_its_own = false;

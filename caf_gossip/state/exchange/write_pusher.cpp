@@ -38,14 +38,12 @@ void write_pusher::tick() {
   if (node_.now < due_)
     return;
   assert(attempts_left_ > 0);
-  // A node that has just joined may not know yet whether it can push.
-  const bool may_push = exchange_.has_unpushed() || exchange_.can_push();
-  const bool has_pushed = may_push && exchange_.push();
+  const bool has_pushed = (exchange_.has_unpushed() || exchange_.can_push()) && exchange_.push();
   if (has_pushed) {
     last_push_ = node_.now;
     pushes_drained_ = std::max(pushes_drained_, node_.now) + pause;
   }
-  due_ = --attempts_left_ > 0 && (has_pushed || !may_push) ? node_.now + pause : never;
+  due_ = --attempts_left_ > 0 && has_pushed ? node_.now + pause : never;
 }
 
 void write_pusher::clear() {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "caf_gossip/state/exchange/owner_digest.hpp"
 #include "caf_gossip/state/repair/state_ranges.hpp"
 #include "caf_gossip/state/store/key.hpp"
 
@@ -63,13 +62,13 @@ void host_entry_repair::hash_received(const node_id& peer, std::uint64_t state_h
   send_sums();
 }
 
-void host_entry_repair::answered(const peer_source& from, const gossip_response& response) {
+void host_entry_repair::answered(const gossip_response& response) {
   const auto& findings = response.findings;
-  if (!findings)
-    exchange_.include_host_entries(from.peer.id);
-  else if (phase_ == phase::sums && !findings->different.empty() && is_valid(*findings))
+  if (!findings || !is_valid(*findings))
+    return finish();
+  if (phase_ == phase::sums && !findings->different.empty())
     return send_list(findings->different);
-  else if (phase_ == phase::list && !findings->wanted.empty() && is_valid(*findings))
+  if (phase_ == phase::list && !findings->wanted.empty())
     return send_entries(findings->wanted);
   finish();
 }
@@ -87,10 +86,12 @@ void host_entry_repair::send(phase next, gossip_request request) {
 
 void host_entry_repair::send_sums() {
   const auto members = node_.store.members();
-  gossip_state owners;
-  while (owners.members.size() < std::min(members.size(), state_question::ranges_max))
-    owners.members.try_emplace(members[cursor_++ % members.size()]);
-  send(phase::sums, {{}, {}, state_question{owner_digest(node_.store, owners), {round_scope}, {}}});
+  std::vector<hash_range> sums;
+  while (sums.size() < std::min(members.size(), state_question::ranges_max))
+    sums.push_back(node_.store.range_of(members[cursor_++ % members.size()]));
+  std::ranges::sort(sums, {}, &hash_range::first);
+  sums.erase(std::unique(sums.begin(), sums.end()), sums.end()); // Members may share a range.
+  send(phase::sums, {{}, {}, state_question{std::move(sums), {round_scope}, {}}});
 }
 
 void host_entry_repair::send_list(const std::vector<hash_range>& different) {

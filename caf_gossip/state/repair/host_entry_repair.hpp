@@ -35,7 +35,7 @@ public:
 
   void hash_received(const node_id& peer, std::uint64_t state_hash);
   /// Takes the response to a request of this class, after its entries were merged.
-  void answered(const peer_source& from, const gossip_response& response);
+  void answered(const gossip_response& response);
   void finish();
 
 private:

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "caf_gossip/state/exchange/owner_digest.hpp"
-
 namespace caf_gossip {
 
 namespace {

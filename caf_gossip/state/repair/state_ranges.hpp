@@ -37,7 +37,14 @@ struct state_offer {
   [[nodiscard]] bool empty() const { return listed.empty() && request.state.members.empty(); }
 };
 
-/// Is this the question of a `state_offer` or of a round, and not a step of a comparison?
+namespace detail {
+/// The first scope of each question of `host_entry_repair`. A node of 0.8.0 also sends it with the
+/// sums of a large delta, until that node has seen a summary.
+inline constexpr hash_range round_scope{0, 0, 0};
+} // namespace detail
+
+/// Is this the question of a `state_offer`, or one with `round_scope`, and not a step of a
+/// comparison?
 [[nodiscard]] bool is_offer(const state_question& question);
 
 /// A view of one store. It must not be used after the store has changed. For members that lie in a

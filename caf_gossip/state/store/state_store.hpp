@@ -11,7 +11,7 @@
 ///
 /// In a large cluster, a member without a heartbeat counts as having an empty one, for readers and
 /// in the hash. So members that publish nothing have equal hashes without any exchange. The hash is
-/// that of a store which has these heartbeats, as in earlier releases.
+/// that of a store which has these heartbeats.
 #pragma once
 
 #include <algorithm>
@@ -194,11 +194,11 @@ struct delta_target {
   bool omits_host_entries = false;
   /// Except for those of this member.
   std::string_view confirmed_host{};
-  /// Heartbeats that were implied do not count. A peer of an earlier release gets them from their
+  /// Heartbeats that were implied do not count. A peer that implies none gets them from their
   /// owners, or by a comparison.
   bool omits_implied_heartbeats = false;
 
-  // -- only for a peer that reports what it holds -----------------------------------------------
+  // -- only with the summary of a peer -----------------------------------------------------------
 
   /// Sorted by owner. A delta ends before the first entry of an owner that is not listed.
   const std::vector<held_writes>* held = nullptr;

@@ -3,7 +3,6 @@
 
 #include <chrono>
 #include <cstddef>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -97,25 +96,6 @@ BOOST_AUTO_TEST_CASE(a_host_with_more_entries_than_one_list_holds_is_repaired_so
   BOOST_REQUIRE(nodes.converges_within(30s));
   lose_datagrams();
   BOOST_TEST(nodes.converges_within(3s));
-}
-
-BOOST_FIXTURE_TEST_CASE(a_peer_that_cannot_compare_gets_the_host_entries_in_deltas, one_gossiper) {
-  std::vector<member_ref> members;
-  for (char id = 'a'; id <= 'l'; ++id)
-    members.push_back(node({id}));
-  sut.set_topology(members, now);
-  settle();
-  BOOST_REQUIRE(sut.set_entry(map_entry_key("caf.hosts", "type"), bytes("v"), now).has_value());
-  std::set<node_id> receivers;
-  for (int round = 0; round < 20; ++round) {
-    sut.heard(node("b"), 12345, now);
-    for (const auto& request : tick()) {
-      if (carries(request.what, "a", map_entry_key("caf.hosts", "type")))
-        receivers.insert(request.target.id);
-      sut.answered(request.token, {}, now);
-    }
-  }
-  BOOST_TEST((receivers == std::set<node_id>{"b"}));
 }
 
 BOOST_AUTO_TEST_CASE(a_holder_has_acknowledged_the_host_entries) {

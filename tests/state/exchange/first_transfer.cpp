@@ -246,24 +246,14 @@ BOOST_AUTO_TEST_CASE(tells_when_it_is_over) {
   BOOST_TEST(only<gossip_update>(one.events).size() == 2U);
 }
 
-BOOST_AUTO_TEST_CASE(ends_with_members_that_know_no_pages) {
+BOOST_AUTO_TEST_CASE(asks_again_after_a_response_without_a_page) {
   one_newcomer one;
-  one.answer(one_newcomer::with("x", 1, {}));
-  BOOST_TEST(!one.sut.is_whole(), "there may be more");
-  for (int i = 0; i < 8 && !one.sut.is_whole(); ++i) {
-    one.now += 100ms;
-    one.sut.tick(one.now);
-    one.answer({});
-  }
-  BOOST_TEST(one.sut.is_whole(), "there is nothing more");
-
-  one_newcomer busy;
-  for (std::uint64_t i = 1; i < 100 && !busy.sut.is_whole(); ++i) {
-    busy.answer(one_newcomer::with("x", i, {}));
-    busy.now += 100ms;
-    busy.sut.tick(busy.now);
-  }
-  BOOST_TEST(busy.sut.is_whole(), "others change for ever");
+  one.answer({});
+  BOOST_TEST(!one.sut.is_whole());
+  one.now += 100ms;
+  one.sut.tick(one.now);
+  one.answer(one_newcomer::with("x", 1, state_page{{}, true, 1}));
+  BOOST_TEST(one.sut.is_whole());
 }
 
 BOOST_AUTO_TEST_CASE(gives_up_a_member_whose_pages_do_not_go_on) {

@@ -22,6 +22,11 @@ std::vector<member_ref> many(std::size_t count) {
   return result;
 }
 
+/// A burst of other keys would be pushed instead of broadcast.
+std::string library_key(std::size_t number) {
+  return "caf." + std::to_string(number);
+}
+
 /// One round takes a minute, so that everything before it is due to broadcasts.
 config slow() {
   config cfg;
@@ -50,7 +55,7 @@ struct member_of_many : one_gossiper {
   }
 
   void set(const std::string& key, std::string_view value = "v") {
-    BOOST_REQUIRE(sut.set_state(key, bytes(value), now));
+    BOOST_REQUIRE(sut.set_entry(key, bytes(value), now));
   }
 
   /// Returns the broadcasts of the next burst.
@@ -161,8 +166,8 @@ BOOST_AUTO_TEST_CASE(contain_no_heartbeats, *description("S2.6.1")) {
 }
 
 BOOST_AUTO_TEST_CASE(fit_into_a_datagram) {
-  for (int i = 0; i < 100; ++i)
-    set("k" + std::to_string(i), std::string(50, 'v'));
+  for (std::size_t i = 0; i < 100; ++i)
+    set(library_key(i), std::string(50, 'v'));
   set("large", std::string(5000, 'v'));
   std::set<std::string> seen;
   for (const auto& one : updates_of(2s)) {
@@ -183,12 +188,12 @@ BOOST_DATA_TEST_CASE(fill_a_datagram_of_the_configured_size, data::make({576U, 1
   settings.datagram_bytes_max = datagram_bytes;
   member_of_many member{10, settings};
   const std::string value(50, 'v');
-  for (int i = 100; i < 300; ++i)
-    member.set(std::to_string(i), value);
+  for (std::size_t i = 100; i < 300; ++i)
+    member.set(library_key(i), value);
   std::size_t most = 0;
   for (const auto& broadcast : member.updates_of(2s))
     most = std::max(most, broadcast.what.state.members.at("a").entries.size());
-  BOOST_TEST(most == (datagram_bytes - 200) / entry_bytes("100", bytes(value)));
+  BOOST_TEST(most == (datagram_bytes - 200) / entry_bytes(library_key(100), bytes(value)));
 }
 
 BOOST_AUTO_TEST_CASE(leave_what_is_too_much_to_the_rounds, *description("S2.8.3")) {
@@ -196,15 +201,16 @@ BOOST_AUTO_TEST_CASE(leave_what_is_too_much_to_the_rounds, *description("S2.8.3"
   large.state_keys_max = 10'000;
   large.state_message_bytes_max = 4U << 20U;
   member_of_many one{2, large};
+  one.settle(1);
   const auto most = caf_gossip::entry_broadcasts::broadcasts_max;
   for (std::size_t i = 0; i < most + 8; ++i)
-    one.set("k" + std::to_string(i));
+    one.set(library_key(i));
   BOOST_TEST(one.sut.metrics().broadcasts_deferred == 8U);
   const auto requests = one.tick();
   BOOST_REQUIRE(requests.size() == 1U);
   const auto& own = requests[0].what.state.members.at("a").entries;
   for (std::size_t i = most; i < most + 8; ++i)
-    BOOST_TEST(own.contains("k" + std::to_string(i)));
+    BOOST_TEST(own.contains(library_key(i)));
 }
 
 BOOST_AUTO_TEST_CASE(contain_as_many_members_as_configured, *description("S2.8.6")) {

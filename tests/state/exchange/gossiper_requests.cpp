@@ -1,6 +1,7 @@
 /// Requests and answers of the gossiper core.
 #include <boost/test/unit_test.hpp>
 
+#include <map>
 #include <set>
 
 #include "tests/support/state/gossiper_fixture.hpp"
@@ -30,6 +31,7 @@ std::vector<member_ref> many(std::size_t count) {
 config with_fan_out(std::uint32_t fan_out) {
   config cfg;
   cfg.gossip_fan_out = fan_out;
+  cfg.dissemination_bursts = 0; // no pushes
   cfg.heartbeat_expiration.reset();
   return cfg;
 }
@@ -128,13 +130,23 @@ BOOST_AUTO_TEST_CASE(count_failures_to_send) {
 
 BOOST_AUTO_TEST_CASE(are_answered_with_what_the_sender_lacks,
                      *description("S2.8.2 S5.3.1 S5.3.2")) {
-  BOOST_TEST(!receive(node("b"), {}).state.has_value(), "nothing new: no state");
+  const auto ask_about_a = [this](std::uint64_t held_up_to) {
+    envelope head;
+    head.sender = node("b");
+    gossip_request request{"b", {}};
+    request.summary.emplace().held = {{sut.store().owner_hash("a"), 0, ranges_up_to(held_up_to)}};
+    return sut.receive(head, request, now);
+  };
+  BOOST_TEST(!ask_about_a(0).state.has_value(), "nothing new: no state");
   set("k", "v");
-  const auto response = receive(node("b"), {{"x", entry("v", 1)}});
+  set("l", "w");
+  BOOST_TEST(!receive(node("b"), {}).state.has_value(), "it has asked about no owner");
+  const auto response = ask_about_a(1);
   BOOST_TEST(response.rejected == errc::none);
   BOOST_REQUIRE(response.state.has_value());
   BOOST_TEST(response.state->members.size() == 1U);
-  BOOST_TEST(response.state->members.at("a").entries.count("k") == 1U);
+  BOOST_TEST(response.state->members.at("a").entries.count("k") == 0U);
+  BOOST_TEST(response.state->members.at("a").entries.count("l") == 1U);
   BOOST_TEST(gossip_response{} != (gossip_response{errc::none, gossip_state{}}), "absent or empty");
 }
 
@@ -175,15 +187,15 @@ BOOST_AUTO_TEST_CASE(are_rejected_from_unknown_members, *description("S2.8.2 S2.
 BOOST_AUTO_TEST_CASE(do_not_return_what_came_from_the_target) {
   receive(node("b"), node("c"), {{"x", entry("v", 1)}});
   receive(node("b"), node("b"), {{"y", entry("v", 1)}});
-  const auto requests = tick();
-  BOOST_REQUIRE(!requests.empty());
-  for (const auto& request : requests) {
-    BOOST_TEST(request.what.state.members.count(request.target.id) == 0U);
-    if (request.target.id == "b")
-      BOOST_TEST(request.what.state.members.count("c") == 0U);
-    else
-      BOOST_TEST(request.what.state.members.count("b") == 1U);
-  }
+  std::map<node_id, std::set<node_id>> owners_sent_to;
+  for (auto requests = tick(); !requests.empty(); requests = take())
+    for (const auto& request : requests) {
+      for (const auto& [owner, entries] : request.what.state.members)
+        owners_sent_to[request.target.id].insert(owner);
+      sut.answered(request.token, {}, now);
+    }
+  BOOST_TEST((owners_sent_to["b"] == std::set<node_id>{"a"}));
+  BOOST_TEST((owners_sent_to["c"] == std::set<node_id>{"a", "b"}));
 }
 
 BOOST_AUTO_TEST_CASE(have_as_many_targets_as_configured, *description("S2.8.5")) {
@@ -233,6 +245,14 @@ BOOST_AUTO_TEST_CASE(bring_a_new_member_everything, *description("S2.7.1 S2.7.2"
   BOOST_REQUIRE(alone.sut.set_state("k", {}, alone.now));
   alone.join({node("b")});
   BOOST_TEST(alone.take().size() == 1U, "the first peers are sent to at once");
+}
+
+BOOST_AUTO_TEST_CASE(are_not_pushed_to_a_large_zone_that_a_busy_writer_joins) {
+  one_gossiper writer;
+  for (int i = 0; i < 20; ++i)
+    BOOST_REQUIRE(writer.sut.set_state("k" + std::to_string(i), {}, writer.now));
+  writer.sut.set_topology(many(100), writer.now);
+  BOOST_TEST(writer.run_for(10ms).size() == writer.cfg.gossip_fan_out);
 }
 
 BOOST_AUTO_TEST_CASE(do_not_go_to_those_who_left, *description("S2.7.3 D15")) {

@@ -114,8 +114,10 @@ BOOST_AUTO_TEST_CASE(lets_only_entries_of_others_wait_while_it_is_busy) {
 }
 
 BOOST_AUTO_TEST_CASE(counts_its_changes_across_a_round_that_is_left_out) {
-  for (int i = 0; i < 31; ++i)
+  for (int i = 0; i < 31; ++i) {
+    store.admit("m" + std::to_string(i), 1);
     exchange.changed({peer_change::added, node("m" + std::to_string(i))});
+  }
   const auto requests_after_writes = [this](const std::string& prefix) {
     for (int i = 0; i < 200; ++i) {
       set(prefix + std::to_string(i));
@@ -125,9 +127,10 @@ BOOST_AUTO_TEST_CASE(counts_its_changes_across_a_round_that_is_left_out) {
     sut.tick();
     return requests().size();
   };
-  BOOST_TEST(requests_after_writes("k") == 0U);
+  // The keys of a program would be pushed.
+  BOOST_TEST(requests_after_writes("caf.k") == 0U);
   BOOST_TEST(round() == 0U);
-  BOOST_TEST(requests_after_writes("l") == 3U);
+  BOOST_TEST(requests_after_writes("caf.l") == 3U);
 }
 
 BOOST_FIXTURE_TEST_SUITE(entry_broadcasts, queue_of_a)

@@ -60,14 +60,6 @@ BOOST_AUTO_TEST_CASE(leaves_a_write_after_a_pause_to_the_broadcasts) {
   BOOST_TEST(is_broadcast("m", 100ms));
 }
 
-BOOST_AUTO_TEST_CASE(stops_beside_a_peer_of_the_previous_release) {
-  nodes.older_nodes = {2};
-  BOOST_TEST(is_broadcast("m", 100ms), "that peer forwards the push");
-  const auto before = nodes.at(1).core->metrics().broadcasts_sent;
-  BOOST_TEST(is_broadcast("m", 100ms));
-  BOOST_TEST(nodes.at(1).core->metrics().broadcasts_sent > before);
-}
-
 BOOST_AUTO_TEST_CASE(collects_the_writes_of_a_busy_writer_for_a_limited_time) {
   int pushes = 0;
   nodes.on_request = [&](const state_node& from, const state_outbound& request) {

@@ -283,7 +283,9 @@ BOOST_FIXTURE_TEST_CASE(refuses_and_counts_malformed_questions, asked_gossiper) 
 
 BOOST_FIXTURE_TEST_CASE(answers_an_empty_question_with_nothing, asked_gossiper) {
   const auto answer = ask({});
-  BOOST_TEST(answer == (gossip_response{errc::none, std::nullopt, state_findings{}}));
+  BOOST_TEST(answer
+             == (gossip_response{
+                 .state = std::nullopt, .findings = state_findings{}, .summary = state_summary{}}));
 }
 
 BOOST_FIXTURE_TEST_CASE(refuses_and_counts_findings_that_were_not_asked_for, asked_gossiper) {

@@ -267,7 +267,9 @@ BOOST_AUTO_TEST_CASE(bound_what_ten_thousand_writes_leave) {
   BOOST_TEST(sut.metrics().bytes == entry_bytes("k", bytes("9999")));
   const auto requests = tick();
   BOOST_TEST_REQUIRE(requests.size() == 1U);
-  BOOST_TEST(requests[0].what.state.members.at("a").entries.size() == 2U);
+  const auto& pushed = requests[0].what.state.members.at("a").entries;
+  BOOST_TEST(pushed.size() == 1U);
+  BOOST_TEST(pushed.at("k").value == bytes("9999"));
 }
 
 // The answer to each of them takes a look at the store.

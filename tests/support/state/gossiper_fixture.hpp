@@ -142,11 +142,15 @@ struct one_gossiper {
     return take();
   }
 
-  /// Runs so many rounds and answers all requests.
+  /// Runs so many rounds and answers all requests, as peers without further entries.
   void settle(int rounds = 5) {
     for (int i = 0; i < rounds; ++i)
-      for (const auto& request : tick())
-        sut.answered(request.token, {}, now);
+      for (const auto& request : tick()) {
+        gossip_response response;
+        if (request.what.page_after)
+          response.page = state_page{{}, true, 0};
+        sut.answered(request.token, response, now);
+      }
   }
 
   /// Delivers a request of `from` with entries of `owner`.

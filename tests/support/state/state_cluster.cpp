@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
-#include "tests/support/state/older_release.hpp"
 
 namespace caf_gossip::test {
 
@@ -36,14 +35,7 @@ void add_to(content_hash& sum, const gossip_state& what) {
 } // namespace
 
 state_cluster::state_cluster(std::uint64_t seed, network_model how)
-    : numbered_nodes(seed, std::move(how), stream_model::like_datagrams) {
-  on_send = [this](sim_message& message) {
-    if (std::ranges::any_of(older_nodes, [&](int number) {
-          return message.from == host_of(number) || message.target == address_of(host_of(number));
-        }))
-      remove_summary(message);
-  };
-}
+    : numbered_nodes(seed, std::move(how), stream_model::like_datagrams) {}
 
 // -- nodes ----------------------------------------------------------------------------------------
 

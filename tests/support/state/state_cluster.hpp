@@ -40,6 +40,7 @@ class state_cluster : public numbered_nodes<state_node> {
 public:
   using node = state_node;
   using simulator::counted;
+  using simulator::on_send;
 
   /// Losses, duplicates and delays apply to requests, answers, broadcasts and frames. A lost
   /// request or answer ends as a timeout. A lost broadcast has no consequence.
@@ -52,8 +53,6 @@ public:
   std::size_t frames = 0;
   /// The nodes of zone 0 take all peers for local ones, as versions before 0.4.0 do.
   bool has_older_zone = false;
-  /// These nodes neither send nor receive summaries, like those of 0.7.0.
-  std::set<int> older_nodes;
   /// Checks accounting and invariants after every input. Otherwise it checks only the bounds of
   /// messages.
   bool thorough = true;

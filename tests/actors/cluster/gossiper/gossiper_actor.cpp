@@ -283,6 +283,19 @@ struct with_membership : lonely_gossiper {
   }
 };
 
+/// It sends only the requests of its rounds.
+struct founder_without_pushes : with_membership {
+  founder_without_pushes() : with_membership(tuned()) {
+    state->with([](gossiper& core, time_point now) { core.formed_cluster(true, now); });
+  }
+
+  static config tuned() {
+    config result;
+    result.dissemination_bursts = 0;
+    return result;
+  }
+};
+
 struct easily_defeated : with_membership {
   easily_defeated() : with_membership(tuned()) {}
 
@@ -564,7 +577,7 @@ BOOST_AUTO_TEST_CASE(all_interfaces_without_a_route_need_an_advertised_address) 
 
 // -- what the loop passes on ---------------------------------------------------------------------
 
-BOOST_FIXTURE_TEST_CASE(sends_one_request_per_interval, with_membership,
+BOOST_FIXTURE_TEST_CASE(sends_one_request_per_interval, founder_without_pushes,
                         *description("S2.2.1 S2.2.2")) {
   set_members({self(), peer(1)});
   reply_to_all();
@@ -779,7 +792,13 @@ BOOST_FIXTURE_TEST_CASE(counts_answers_that_nobody_waits_for, with_two_peers,
 
 BOOST_FIXTURE_TEST_CASE(answers_a_request_at_the_address_of_its_sender, with_two_peers,
                         *description("S2.8.2")) {
-  arrive(frame_of(peer(1), state_payload{request_of(peer(1), "news", "n")}, 4711));
+  reply_to_all();
+  set("later", "value");
+  const auto own_hash =
+      state->read([](const gossiper& core) { return core.store().owner_hash("alone"); });
+  auto asking = request_of(peer(1), "news", "n");
+  asking.summary.emplace().held.push_back({own_hash});
+  arrive(frame_of(peer(1), state_payload{asking}, 4711));
   BOOST_REQUIRE(network->sent.size() == 1U);
   const auto& sent = network->sent.front();
   BOOST_TEST(sent.target == peer(1).address);
