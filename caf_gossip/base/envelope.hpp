@@ -24,6 +24,9 @@ struct envelope {
   /// Is it sure that the sender has sent this? Not on the wire: the transport of the receiver says
   /// so (net/keys/frame_proof.hpp).
   bool is_proven = true;
+  /// Is the sender's release too old to work with this node? The decoder derives that from the
+  /// protocol version in the frame's header.
+  bool is_outdated = false;
 
   /// False = it was meant for an earlier run of `receiver`, or for another node. Somebody may have
   /// recorded it, so it does not show that its sender lives.

@@ -51,7 +51,8 @@ enum class errc : std::uint8_t {
   disabled = 15,
   /// The peer belongs to another cluster. Nothing was merged.
   wrong_cluster = 16,
-  /// The peer speaks a newer major version of the protocol. Nothing was merged.
+  /// The peer speaks a newer major version of the protocol, or its release is too old. Nothing was
+  /// merged.
   wrong_protocol = 17,
   /// The sender runs under an incarnation that has been replaced. Start again with a higher one.
   stale_incarnation = 18,

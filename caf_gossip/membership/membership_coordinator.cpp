@@ -8,6 +8,7 @@
 
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/highest_version.hpp"
+#include "caf_gossip/base/outdated_peer.hpp"
 #include "caf_gossip/membership/admission/admission.hpp"
 #include "caf_gossip/membership/admission/joining.hpp"
 #include "caf_gossip/membership/admission/seed_beacons.hpp"
@@ -761,7 +762,7 @@ expected<void> membership_coordinator::on(const envelope& head, const suspicion_
 
 expected<void> membership_coordinator::on(const envelope& head, const join_request& what) {
   parts_->self_check.reached_by_stranger();
-  if (what.is_for(node_.self.id))
+  if (what.is_for(node_.self.id) && !head.is_outdated)
     parts_->joining.asked_by(head.sender);
   return parts_->admission.handle(head, what);
 }
@@ -769,8 +770,14 @@ expected<void> membership_coordinator::on(const envelope& head, const join_reque
 expected<void> membership_coordinator::on(const envelope& head, const join_response& what) {
   if (auto awaited = parts_->joining.awaits(head); !awaited)
     return awaited;
-  if (what.refused) {
-    refused_by_seed(head.correlation, head.sender.address, head.sender.id, *what.refused);
+  auto refused = what.refused;
+  // A node that has only taken the address of a former member is no seed, whatever its release.
+  if (head.is_outdated && !(refused && refused->code == errc::unknown_authority)) {
+    const auto reason = detail::outdated_peer(head.sender.id);
+    refused = refusal{reason.code, reason.text};
+  }
+  if (refused) {
+    refused_by_seed(head.correlation, head.sender.address, head.sender.id, *refused);
     return {};
   }
   if (!head.is_for(node_.self))
@@ -819,10 +826,15 @@ expected<void> membership_coordinator::on(const envelope& head, const roster_res
   }
   if (parts_->admission.has_asked(head.correlation))
     return parts_->admission.answered(head, what.page);
-  auto awaited = parts_->joining.take_page(head);
-  if (awaited)
+  if (auto awaited = parts_->joining.take_page(head); !awaited)
+    return awaited;
+  if (head.is_outdated && node_.is<life::client>()) {
+    const auto reason = detail::outdated_peer(head.sender.id);
+    node_.emit(join_refused{{}, head.sender.address, reason.code, reason.text});
+  } else {
     merge_page(head, what.page);
-  return awaited;
+  }
+  return {};
 }
 
 void membership_coordinator::rejected(std::uint64_t correlation, const authority& by,

@@ -199,7 +199,7 @@ void memory_transport::implementation::receive(const wire::frame& what, std::siz
              && rejects.allow(network.now())) {
     ++numbers[&transport_stats::rejects_sent];
     if (auto* stranger = network.at(from))
-      stranger->implementation_->receive(name.refusal_of_stranger(what.head), 0, *bound, via);
+      stranger->implementation_->receive(name.refusal_of(what.head), 0, *bound, via);
   }
 }
 

@@ -19,6 +19,8 @@ namespace caf_gossip::wire {
 /// become errc::invalid_state), a newer major one refused.
 inline constexpr std::uint8_t protocol_major = 1;
 inline constexpr std::uint8_t protocol_minor = 6;
+/// A frame of an earlier minor version is read, but marked `envelope::is_outdated`.
+inline constexpr std::uint8_t protocol_minor_min = 6;
 
 inline constexpr std::size_t header_bytes = 24;
 

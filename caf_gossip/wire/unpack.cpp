@@ -452,6 +452,7 @@ tl::expected<frame, decode_error> unpack(std::span<const std::uint8_t> body, std
   tl::expected<frame, decode_error> result;
   if (!reader{body.size(), minor}.read(*schema::Getframe(body.data()), *result))
     return tl::unexpected{decode_error::invalid};
+  result->head.is_outdated = minor < protocol_minor_min;
   return result;
 }
 

@@ -13,9 +13,10 @@ namespace {
 constexpr std::size_t bytes_max = test::frame_bytes_max;
 
 void check_decoded(input data) {
-  const auto read = wire::decode(data, bytes_max);
+  auto read = wire::decode(data, bytes_max);
   if (!read)
     return;
+  read->head.is_outdated = false; // The encoder writes the present version.
   // Other writers may need fewer bytes, so ours may be above the bound.
   const auto written = wire::encode(*read, 4 * bytes_max);
   require(written.has_value(), "what was read can be written");

@@ -11,7 +11,6 @@
 #include <fstream>
 #include <iterator>
 #include <map>
-#include <set>
 #include <span>
 #include <sstream>
 
@@ -80,7 +79,9 @@ std::size_t check_version(unsigned minor) {
     BOOST_TEST_REQUIRE(known.contains(name), name);
     BOOST_TEST_REQUIRE(data.size() > wire::header_bytes, name);
     BOOST_TEST((data[4] == 1 && data[5] == minor), name);
-    BOOST_TEST(wire::decode(data, frame_bytes_max) == known.at(name), name);
+    auto message = known.at(name);
+    message.head.is_outdated = minor < wire::protocol_minor_min;
+    BOOST_TEST(wire::decode(data, frame_bytes_max) == message, name);
     ++count;
   }
   return count;
@@ -108,16 +109,7 @@ BOOST_AUTO_TEST_CASE(bytes_are_read_as_ever, *boost::unit_test::description("S4.
   }
 }
 
-BOOST_AUTO_TEST_CASE(bytes_of_version_1_3_still_mean_the_same,
-                     *boost::unit_test::description("S4.7")) {
-  BOOST_TEST(check_version(3) == 54U);
-}
-
-BOOST_AUTO_TEST_CASE(bytes_of_version_1_4_still_mean_the_same,
-                     *boost::unit_test::description("S4.7")) {
-  BOOST_TEST(check_version(4) == 55U);
-}
-
+// A node has to read the frames of 0.7.0 in order to refuse that release with a reason.
 BOOST_AUTO_TEST_CASE(bytes_of_version_1_5_still_mean_the_same,
                      *boost::unit_test::description("S4.7")) {
   BOOST_TEST(check_version(5) == 66U);
@@ -127,18 +119,11 @@ BOOST_AUTO_TEST_CASE(bytes_of_version_1_5_still_mean_the_same,
 BOOST_AUTO_TEST_CASE(bodies_of_earlier_versions_are_written_as_ever,
                      *boost::unit_test::description("S4.7")) {
   const auto known = messages();
-  // These had a value in a field that is deprecated.
-  const std::set<std::string> shorter{"delta_all_statuses", "delta_unusual", "ping", "ping_updates",
-                                      "probe_report"};
-  for (const auto* version : {"/1.3", "/1.4", "/1.5"})
+  for (const auto* version : {"/1.5"})
     for (const auto& file : std::filesystem::directory_iterator{golden_folder + version}) {
       const auto old = from_hex(read_file(file.path()));
       const auto name = file.path().stem().string();
       const auto data = wire::encode(known.at(name), frame_bytes_max).value();
-      if (old[5] < 5 && shorter.contains(name)) {
-        BOOST_TEST(data.size() < old.size(), name);
-        continue;
-      }
       BOOST_TEST(std::ranges::equal(std::span{old}.subspan(wire::header_bytes),
                                     std::span{data}.subspan(wire::header_bytes)),
                  name);

@@ -64,6 +64,16 @@ void check_members(const membership_snapshot& now, const event_log& events, find
   }
 }
 
+void check_releases(const event_log& events, findings& to) {
+  std::map<node_id, authority> outdated;
+  for (const auto& refusal : recent<rejoin_refused>(events, refusals_count_for))
+    if (refusal.code == errc::wrong_protocol)
+      outdated[refusal.member.id] = refusal.member.address;
+  for (const auto& [id, address] : outdated)
+    to.push_back({id + " at " + to_string(address) + " cannot join, because its release is too old",
+                  "upgrade that node; see docs/operate/upgrading.md"});
+}
+
 /// Whoever has the name of a member asks to come in again and again.
 void check_names(const membership_snapshot& now, const event_log& events, findings& to) {
   std::map<node_id, authority> namesakes;
@@ -189,6 +199,7 @@ std::vector<finding> told_by_events(const membership_snapshot& now, const event_
   findings result;
   check_members(now, events, result);
   check_names(now, events, result);
+  check_releases(events, result);
   return result;
 }
 

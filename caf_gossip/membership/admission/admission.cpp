@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "caf_gossip/base/highest_version.hpp"
+#include "caf_gossip/base/outdated_peer.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/time.hpp"
 
@@ -143,6 +144,10 @@ expected<void> admission::handle(const envelope& head, const join_request& what)
     return refuse(who, {errc::unknown_authority,
                         "'" + what.receiver + "' is no longer at " + to_string(node_.self.address)
                             + "; that address now belongs to '" + node_.self.id + "'"});
+  if (head.is_outdated) {
+    const auto reason = detail::outdated_peer(head.sender.id);
+    return refuse(who, {reason.code, reason.text});
+  }
   if (ref_of(what.self) != head.sender)
     return refuse(who, {errc::invalid_config, "the record does not belong to the sender"});
   if (auto why = reason_to_refuse(what.self))

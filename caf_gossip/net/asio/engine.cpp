@@ -224,7 +224,7 @@ void engine::receive(std::span<const std::uint8_t> data, stream_connection* from
   const auto* stream_to = from != nullptr && from->target() ? &*from->target() : nullptr;
   const auto found = accounting_.classify(*decoded, parts_.cfg.cluster_name, stream_to);
   if (found.what == reception::action::refuse)
-    refuse(parts_.name.refusal_of_stranger(decoded->head), from);
+    refuse(parts_.name.refusal_of(decoded->head), from);
   if (!found.is_delivered())
     return;
   // A frame that names another run may be a recording. One that names none may be, too.

@@ -13,6 +13,7 @@
 #include <string>
 #include <variant>
 
+#include "caf_gossip/base/outdated_peer.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/net/links/flush_timer.hpp"
 #include "caf_gossip/net/links/hello_signer.hpp"
@@ -202,6 +203,8 @@ void transport_links::receive(wire::frame what) {
     return;
   if (call == called_.end())
     return answer(what, *hello);
+  if (what.head.is_outdated)
+    return fail_call(correlation, caf_gossip::detail::outdated_peer(sender.id));
   auto& with = call->second;
   const auto keys = agree(with.secret, hello->key, true);
   if (!keys)
@@ -225,7 +228,9 @@ void transport_links::answer(const wire::frame& what, const wire::link_hello& he
   auto trust = signer_.verifier(hello, sender, how_.self().id, no_link_key);
   caller guest{sender, hello.is_client, trust()};
   const std::uint8_t features = hello.features & how_.features;
-  const auto allowed = host_.may_come(guest);
+  const expected<void> allowed = what.head.is_outdated
+                                     ? tl::unexpected{caf_gossip::detail::outdated_peer(sender.id)}
+                                     : host_.may_come(guest);
   if (allowed && accepted_.size() >= accepted_max)
     accepted_.erase(accepted_.begin());
   if (allowed)

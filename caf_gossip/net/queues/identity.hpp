@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/base/outdated_peer.hpp"
 #include "caf_gossip/wire/frame.hpp"
 
 namespace caf_gossip::net {
@@ -46,10 +47,13 @@ public:
     return result;
   }
 
-  /// Returns the refusal of a frame of another cluster.
-  [[nodiscard]] wire::frame refusal_of_stranger(const envelope& answered) const {
-    return refusal(errc::wrong_cluster, "this node belongs to the cluster '" + cluster_name_ + "'",
-                   answered);
+  /// Returns the refusal of a frame of another cluster, or else of an outdated node.
+  [[nodiscard]] wire::frame refusal_of(const envelope& answered) const {
+    auto reason = answered.cluster == cluster_name_
+                      ? caf_gossip::detail::outdated_peer(answered.sender.id)
+                      : error{errc::wrong_cluster,
+                              "this node belongs to the cluster '" + cluster_name_ + "'"};
+    return refusal(reason.code, std::move(reason.text), answered);
   }
 
 private:

@@ -72,6 +72,12 @@ reception queue_accounting::classify(const wire::frame& what, const std::string&
   counters_[&transport_stats::wrong_cluster] += is_ours ? 0 : 1;
   if (!is_ours && !std::holds_alternative<wire::reject>(what.body))
     return {action::refuse};
+  // An old seed sends this request before it admits a node, and an old client in order to start.
+  // Only a reject makes either of them show a reason.
+  if (const auto* payload = std::get_if<membership_payload>(&what.body);
+      what.head.is_outdated && payload != nullptr
+      && std::holds_alternative<roster_request>(*payload))
+    return {action::refuse};
   if (const auto waiting = answered_by(what.head, stream_to)) {
     outbox_.release_request();
     return {action::deliver_answer, *waiting};

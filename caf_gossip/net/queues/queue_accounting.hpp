@@ -19,8 +19,8 @@ struct reception {
     deliver,
     /// The frame answers a request and goes to the inbox that waits for it.
     deliver_answer,
-    /// The frame is from another cluster. The transport counts it and, as the rate limit allows,
-    /// answers it with a reject.
+    /// The frame is from another cluster, or an outdated node asks for the member list. As the rate
+    /// limit allows, the transport responds with `identity::refusal_of`.
     refuse,
     /// The frame is a reject of another cluster that answers nothing. The transport only counts it:
     /// rejects are never answered.

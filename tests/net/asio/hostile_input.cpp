@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "tests/support/net/attacked_transport.hpp"
+#include "tests/support/net/outdated_frame.hpp"
 
 using namespace caf_gossip;
 using namespace caf_gossip::test;
@@ -234,6 +235,27 @@ BOOST_AUTO_TEST_CASE(a_newer_protocol_is_told_so_before_the_connection_is_closed
   BOOST_TEST(node.counts(decode_error::wrong_version, 2));
   BOOST_TEST(node.transport.stats().rejects_sent == 1U, "a datagram is not answered");
   node.check_service();
+}
+
+BOOST_AUTO_TEST_CASE(an_outdated_node_gets_a_reason_instead_of_the_member_list) {
+  attacked_transport node;
+  auto client = node.connect();
+  BOOST_REQUIRE(client.send(outdated_frame(frame_from(stranger, roster_request{}, 17))));
+  const auto answer = client.receive_frame();
+  BOOST_TEST(answer.head.correlation == 17U);
+  const auto& refusal = std::get<wire::reject>(answer.body);
+  BOOST_TEST(refusal.reason == errc::wrong_protocol);
+  BOOST_TEST(refusal.text.find("0.7.0 or older") != std::string::npos, refusal.text);
+  BOOST_TEST(node.transport.poll().empty());
+}
+
+BOOST_AUTO_TEST_CASE(the_other_frames_of_an_outdated_node_arrive_with_a_mark) {
+  attacked_transport node;
+  auto client = node.connect();
+  BOOST_REQUIRE(client.send(outdated_frame(frame_from(stranger))));
+  collector got{node.transport};
+  BOOST_REQUIRE(got.wait_for_frames(1));
+  BOOST_TEST(got.frames[0].head.is_outdated);
 }
 
 BOOST_AUTO_TEST_CASE(rejects_are_never_answered) {

@@ -26,6 +26,7 @@
 #include "caf_gossip/wire/compact_envelope.hpp"
 #include "tests/support/net/certificates.hpp"
 #include "tests/support/net/eventually.hpp"
+#include "tests/support/net/outdated_frame.hpp"
 #include "tests/support/net/raw_socket.hpp"
 
 namespace caf_gossip::test {
@@ -249,6 +250,34 @@ BOOST_AUTO_TEST_CASE(rotate_keys_only_if_both_nodes_can) {
   BOOST_TEST(!survives(all_features, all_features));
   BOOST_TEST(survives(all_features, 0));
   BOOST_TEST(survives(0, all_features));
+}
+
+BOOST_AUTO_TEST_CASE(refuse_an_outdated_caller) {
+  const endpoint server{"server"};
+  auto caller = raw_socket::connected_to(server.self.address);
+  const envelope head{patient_config().cluster_name, {"old", 1, {"127.0.0.1", 1}}, 0, 17};
+  BOOST_REQUIRE(caller.send(outdated_frame({head, hello{.key = {9}}})));
+  const auto refusal = std::get<wire::reject>(caller.receive_frame().body);
+  BOOST_TEST(refusal.reason == errc::wrong_protocol);
+  BOOST_TEST(refusal.text.starts_with("node 'old' runs caf_gossip 0.7.0 or older"), refusal.text);
+}
+
+BOOST_AUTO_TEST_CASE(refuse_an_outdated_callee) {
+  std::promise<expected<connection>> promise;
+  const endpoint client{"client"};
+  auto listener = raw_socket::listening();
+  const member_ref old{"old", 1, listener.bound()};
+  client.connections->connect(old, client.reader,
+                              [&promise](const auto& stream) { promise.set_value(stream); });
+  auto callee = listener.accept();
+  const auto request = callee.receive_frame().head;
+  const envelope head{request.cluster, old, 0, request.correlation};
+  BOOST_REQUIRE(callee.send(outdated_frame({head, hello{.key = {9}}})));
+  auto result = promise.get_future();
+  BOOST_REQUIRE(result.wait_for(patience) == std::future_status::ready);
+  const auto stream = result.get();
+  BOOST_REQUIRE(!stream);
+  BOOST_TEST(stream.error().code == errc::wrong_protocol);
 }
 
 BOOST_AUTO_TEST_CASE(use_compact_envelopes_only_if_both_nodes_can) {

@@ -94,6 +94,18 @@ BOOST_AUTO_TEST_CASE(counts_suspicions_and_finds_namesakes) {
                        "the node at d:1 uses the node id of c"}));
 }
 
+BOOST_AUTO_TEST_CASE(names_an_outdated_node_once) {
+  const auto today =
+      std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
+  event_log events;
+  for (const auto& [id, code] : {std::pair{"old", errc::wrong_protocol},
+                                 {"old", errc::wrong_protocol},
+                                 {"other", errc::quarantined}})
+    events.add({"", id, "", rejoin_refused{{0, today}, {id, 1, {"host", 1}}, code, ""}});
+  BOOST_TEST(read(told_by_events({}, events))
+             == texts{"old at host:1 cannot join, because its release is too old"});
+}
+
 BOOST_AUTO_TEST_CASE(names_the_clocks_that_are_off) {
   BOOST_TEST(read(std::map<node_id, std::chrono::milliseconds>{}) == texts{});
   BOOST_TEST(read({{"b", -300s}, {"c", 7s}})
