@@ -24,9 +24,9 @@ struct reject {
 
 /// Asks for a stream for the messages of actors (letter.hpp), or agrees to it.
 struct link_hello {
-  /// The keys of the records rotate.
+  /// The keys of the records rotate. This release always rotates, but 0.8.0 needs the bit.
   static constexpr std::uint8_t rekeying = 1;
-  /// If the hellos travel over TLS, so do the records.
+  /// If the hellos travel over TLS, so do the records. Only 0.8.0 needs this bit, too.
   static constexpr std::uint8_t tls = 2;
   /// Inside TLS the records are not encrypted a second time.
   static constexpr std::uint8_t tls_only = 4;

@@ -51,7 +51,7 @@ private:
   const member_ref self_;
   const member_ref peer_;
   const bool is_initiator_;
-  const key_limit rotation_;
+  const std::uint64_t bytes_per_key_;
 
   // Until the session is established.
   link_secret secret_ = make_link_secret();
@@ -75,7 +75,7 @@ hello_session::hello_session(const node_credentials& credentials, member_ref sel
       self_(std::move(self)),
       peer_(std::move(peer)),
       is_initiator_(is_initiator),
-      rotation_{credentials.bytes_per_key} {
+      bytes_per_key_{credentials.bytes_per_key} {
   if (credentials.tls)
     tls_ = credentials.tls->secure_in_memory(is_initiator ? std::optional{peer_.address}
                                                           : std::nullopt);
@@ -166,8 +166,8 @@ expected<void> hello_session::receive_hello() {
     if (auto sent = send_hello(hello->key); !sent)
       return sent;
   verify_peer_ = std::move(verify);
-  encryptor_.emplace(keys->sending, true, rotation_);
-  decryptor_.emplace(keys->receiving, false, rotation_);
+  encryptor_.emplace(keys->sending, true, bytes_per_key_);
+  decryptor_.emplace(keys->receiving, false, bytes_per_key_);
   return {};
 }
 

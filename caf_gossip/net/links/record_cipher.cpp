@@ -46,8 +46,11 @@ void record_cipher::deleter::operator()(evp_cipher_ctx_st* what) const {
   EVP_CIPHER_CTX_free(what);
 }
 
-record_cipher::record_cipher(const link_key& key, bool encrypts, key_limit limit)
-    : context_(EVP_CIPHER_CTX_new()), encrypts_(encrypts ? 1 : 0), limit_(limit), key_(key) {
+record_cipher::record_cipher(const link_key& key, bool encrypts, std::uint64_t bytes_per_key)
+    : context_(EVP_CIPHER_CTX_new()),
+      encrypts_(encrypts ? 1 : 0),
+      bytes_per_key_(bytes_per_key),
+      key_(key) {
   if (!context_
       || EVP_CipherInit_ex(context_.get(), EVP_aes_256_gcm(), nullptr, key.data(), nullptr,
                            encrypts_)
@@ -74,14 +77,9 @@ bool record_cipher::rotate_key() {
 }
 
 bool record_cipher::begin(std::span<const std::uint8_t> head, std::size_t content_bytes) {
-  if (!is_usable_)
+  if (!is_usable_ || (bytes_under_key_ >= bytes_per_key_ && !rotate_key()))
     return false;
-  if (bytes_under_key_ >= limit_.bytes) {
-    is_exhausted_ = !limit_.rotates;
-    if (is_exhausted_ || !rotate_key())
-      return false;
-  }
-  bytes_under_key_ += content_bytes + key_limit::record_overhead_bytes;
+  bytes_under_key_ += content_bytes + record_overhead_bytes;
   std::array<std::uint8_t, 12> nonce{};
   auto number = next_++;
   for (std::size_t i = 4; i < nonce.size(); ++i, number >>= 8U)

@@ -26,24 +26,11 @@ struct link_secret {
   link_key secret{};
 };
 
-/// How much one AES-GCM key may protect.
-struct key_limit {
-  /// Each record counts with its content and `record_overhead_bytes`.
-  std::uint64_t bytes = default_bytes_per_key;
-  /// Does a new key follow? If not, the cipher refuses all further records.
-  bool rotates = true;
-
-  static constexpr std::uint64_t record_overhead_bytes = 64;
-};
-
-/// For a peer that cannot rotate keys. The connection closes, and the next one has new keys.
-inline constexpr key_limit fixed_key_limit{std::uint64_t{128} << 30U, false};
-
 /// One key for each direction.
 struct link_keys {
   link_key sending{};
   link_key receiving{};
-  key_limit limit{};
+  std::uint64_t bytes_per_key = default_bytes_per_key;
 };
 
 [[nodiscard]] link_secret make_link_secret();
@@ -61,22 +48,22 @@ struct link_keys {
 class record_cipher {
 public:
   static constexpr std::size_t tag_bytes = 16;
+  /// For `bytes_per_key`, each record counts with its content and this overhead.
+  static constexpr std::uint64_t record_overhead_bytes = 64;
 
-  record_cipher(const link_key& key, bool encrypts, key_limit limit);
+  record_cipher(const link_key& key, bool encrypts, std::uint64_t bytes_per_key);
   ~record_cipher();
   record_cipher(const record_cipher&) = delete;
   record_cipher& operator=(const record_cipher&) = delete;
 
   /// Encrypts `from` to the beginning of `to`, which may be the same place, and writes the tag
   /// behind it. `head` travels as it is, and is authenticated. Returns false if OpenSSL has
-  /// failed or the key is exhausted; `to` may hold plaintext then, and must not be sent.
+  /// failed; `to` may hold plaintext then, and must not be sent.
   [[nodiscard]] bool seal(std::span<const std::uint8_t> head, std::span<const std::uint8_t> from,
                           std::span<std::uint8_t> to);
   /// Decrypts `from` to `to`, which may be the same place. Returns false if anything has changed.
   [[nodiscard]] bool open(std::span<const std::uint8_t> head, std::span<const std::uint8_t> from,
                           std::uint8_t* to, std::span<const std::uint8_t> tag);
-  /// Has a record been refused because a key that does not rotate has reached its limit?
-  [[nodiscard]] bool is_exhausted() const { return is_exhausted_; }
 
 private:
   struct deleter {
@@ -88,12 +75,11 @@ private:
 
   std::unique_ptr<evp_cipher_ctx_st, deleter> context_;
   const int encrypts_;
-  const key_limit limit_;
+  const std::uint64_t bytes_per_key_;
   link_key key_;
   std::uint64_t bytes_under_key_ = 0;
   std::uint64_t next_ = 0;
   bool is_usable_ = true;
-  bool is_exhausted_ = false;
 };
 
 } // namespace caf_gossip::net

@@ -33,9 +33,6 @@ constexpr std::size_t read_bytes_min = std::size_t{4} << 10U;
 constexpr std::size_t tls_record_bytes = std::size_t{16} << 10U;
 constexpr int reads_in_a_row = 4;
 
-constexpr const char* key_exhausted =
-    "the key of the connection is exhausted, and the peer cannot rotate keys; upgrade the peer";
-
 } // namespace
 
 // -- writing --------------------------------------------------------------------------------------
@@ -43,7 +40,7 @@ constexpr const char* key_exhausted =
 record_writer::record_writer(int socket, const std::optional<link_keys>& keys, tls_channel* tls)
     : socket_(socket), tls_(tls) {
   if (keys)
-    cipher_.emplace(keys->sending, true, keys->limit);
+    cipher_.emplace(keys->sending, true, keys->bytes_per_key);
 }
 
 expected<void> record_writer::begin() {
@@ -53,8 +50,7 @@ expected<void> record_writer::begin() {
                          now_.lane};
   std::memcpy(now_.front.data(), &head, head_bytes);
   if (cipher_ && !seal())
-    return fail(errc::network_error,
-                cipher_->is_exhausted() ? key_exhausted : "OpenSSL cannot encrypt a record");
+    return fail(errc::network_error, "OpenSSL cannot encrypt a record");
   if (tls_ == nullptr) {
     unwritten_ = {std::span{now_.front}, bytes_in(now_.piece)};
     return {};
@@ -105,7 +101,7 @@ record_reader::record_reader(int socket, const std::optional<link_keys>& keys, t
                              std::size_t message_bytes_max)
     : socket_(socket), tls_(tls), message_bytes_max_(message_bytes_max), read_size_(read_bytes) {
   if (keys)
-    cipher_.emplace(keys->receiving, false, keys->limit);
+    cipher_.emplace(keys->receiving, false, keys->bytes_per_key);
 }
 
 expected<std::size_t> record_reader::receive(std::span<std::uint8_t> buffer) const {
@@ -157,8 +153,7 @@ expected<std::size_t> record_reader::read(letter_reader& to) {
     have += *size;
     const auto used = take_records(buffer.first(have));
     if (!used)
-      return fail(errc::network_error,
-                  cipher_ && cipher_->is_exhausted() ? key_exhausted : "invalid record stream");
+      return fail(errc::network_error, "invalid record stream");
     have -= *used;
     consumed += *used;
     if (*used > 0)

@@ -253,9 +253,8 @@ void transport_links::begin(const link_opened& what) {
   if (!with.trust) // The answer was no hello.
     return with.done(fail(errc::send_failed, "invalid handshake response"));
   const auto uses = [&](std::uint8_t feature) { return (with.features & feature) != 0; };
-  auto tls = uses(wire::link_hello::tls) ? what.socket->take_tls() : nullptr;
-  with.keys.limit =
-      uses(wire::link_hello::rekeying) ? key_limit{how_.bytes_per_key} : fixed_key_limit;
+  auto tls = what.socket->take_tls();
+  with.keys.bytes_per_key = how_.bytes_per_key;
   const bool is_sealed = how_.is_encrypted && !(tls && uses(wire::link_hello::tls_only));
   reader_pool::loop* loop = nullptr;
   std::shared_ptr<link> connection;

@@ -372,19 +372,6 @@ BOOST_AUTO_TEST_CASE(believes_nobody_without_its_keys) {
   BOOST_TEST(reader->wait_for(0).empty());
 }
 
-BOOST_AUTO_TEST_CASE(closes_when_a_key_that_cannot_rotate_is_exhausted) {
-  for (const bool is_sender_limited : {true, false}) {
-    auto keys = agreed_keys();
-    (is_sender_limited ? keys.first : keys.second).limit = {100'000, false};
-    pair_of_links both;
-    both.connect(keys);
-    both.to->start(both.reader);
-    (void)send(*both.from, 1, 2, 1, 1'000'000);
-    const auto reason = (is_sender_limited ? both.caller : both.reader)->wait_for_end();
-    BOOST_TEST(reason.find("cannot rotate keys") != std::string::npos, reason);
-  }
-}
-
 BOOST_AUTO_TEST_CASE(waits_longer_for_a_frozen_member_than_a_stream_of_frames) {
   const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
   const auto sut =

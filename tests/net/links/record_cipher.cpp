@@ -15,7 +15,8 @@ namespace {
 constexpr net::link_key first_key{1, 2, 3};
 constexpr std::size_t content_bytes = 36;
 /// Three records.
-constexpr std::uint64_t small_limit = 3 * (content_bytes + net::key_limit::record_overhead_bytes);
+constexpr std::uint64_t small_limit =
+    3 * (content_bytes + net::record_cipher::record_overhead_bytes);
 constexpr std::array<std::uint8_t, 2> header{4, 5};
 
 using record = std::array<std::uint8_t, content_bytes + net::record_cipher::tag_bytes>;
@@ -30,7 +31,7 @@ bool open(net::record_cipher& cipher, record data) {
 }
 
 /// Returns how many of ten records arrive.
-int transfer(net::key_limit sender_limit, net::key_limit receiver_limit) {
+int transfer(std::uint64_t sender_limit, std::uint64_t receiver_limit) {
   net::record_cipher sender{first_key, true, sender_limit};
   net::record_cipher receiver{first_key, false, receiver_limit};
   int arrived = 0;
@@ -45,9 +46,9 @@ int transfer(net::key_limit sender_limit, net::key_limit receiver_limit) {
 BOOST_AUTO_TEST_SUITE(record_cipher)
 
 BOOST_AUTO_TEST_CASE(rotates_at_the_same_record_on_both_ends) {
-  BOOST_TEST(transfer({small_limit}, {small_limit}) == 10);
-  BOOST_TEST(transfer({small_limit}, {}) == 3);
-  BOOST_TEST(transfer({small_limit + 1}, {}) == 4);
+  BOOST_TEST(transfer(small_limit, small_limit) == 10);
+  BOOST_TEST(transfer(small_limit, net::default_bytes_per_key) == 3);
+  BOOST_TEST(transfer(small_limit + 1, net::default_bytes_per_key) == 4);
 }
 
 BOOST_AUTO_TEST_CASE(derives_the_next_key_as_the_wire_format_says) {
@@ -56,8 +57,8 @@ BOOST_AUTO_TEST_CASE(derives_the_next_key_as_the_wire_format_says) {
                                      0x2a, 0x7f, 0xa6, 0x60, 0x58, 0xb5, 0x94, 0xb5,
                                      0x40, 0x6a, 0x51, 0x33, 0x39, 0x3f, 0xfd, 0xe5,
                                      0xff, 0x41, 0xb6, 0xbb, 0x9b, 0x13, 0x01, 0x12};
-  net::record_cipher rotating{first_key, true, {small_limit}};
-  net::record_cipher reference{second_key, true, {}};
+  net::record_cipher rotating{first_key, true, small_limit};
+  net::record_cipher reference{second_key, true, net::default_bytes_per_key};
   std::vector<bool> is_equal;
   for (int i = 0; i < 7; ++i) {
     record actual{};
@@ -68,14 +69,8 @@ BOOST_AUTO_TEST_CASE(derives_the_next_key_as_the_wire_format_says) {
   BOOST_TEST((is_equal == std::vector{false, false, false, true, true, true, false}));
 }
 
-BOOST_AUTO_TEST_CASE(stops_at_the_limit_of_a_key_that_cannot_rotate) {
-  BOOST_TEST(transfer({small_limit, false}, {}) == 3);
-  BOOST_TEST(transfer({}, {small_limit, false}) == 3);
-  BOOST_TEST(net::fixed_key_limit.bytes < 175'000'000'000U);
-}
-
 BOOST_AUTO_TEST_CASE(reports_a_failure_of_openssl) {
-  net::record_cipher decryptor{first_key, false, {}}; // has no tag to give
+  net::record_cipher decryptor{first_key, false, net::default_bytes_per_key}; // has no tag to give
   record data{};
   BOOST_TEST(!seal(decryptor, data));
 }

@@ -218,38 +218,42 @@ std::vector<int> tcp_options(std::uint16_t port, int name) {
 
 BOOST_AUTO_TEST_SUITE(transport_links)
 
-BOOST_AUTO_TEST_CASE(stay_inside_tls_unless_a_peer_is_older) {
+BOOST_AUTO_TEST_CASE(stay_inside_tls) {
   const certificate_authority ca;
   const auto files = ca.issue("node");
   constexpr std::uint8_t with_keyring = hello::rekeying | hello::tls;
-  const std::vector<std::pair<std::uint8_t, std::uint8_t>> offers{{all_features, all_features},
-                                                                  {all_features, with_keyring},
-                                                                  {with_keyring, all_features},
-                                                                  {all_features, 0},
-                                                                  {0, all_features}};
+  const std::vector<std::pair<std::uint8_t, std::uint8_t>> offers{
+      {all_features, all_features}, {all_features, with_keyring}, {with_keyring, all_features}};
   for (const auto& [client_offer, server_offer] : offers) {
     endpoint client{"client", offering(client_offer), files};
     endpoint server{"server", offering(server_offer), files};
     wiretap tap{server.self};
     BOOST_TEST(exchange_messages(client, server, tap.via()));
     for (const auto& direction : tap.finish()) {
-      BOOST_TEST(consists_of_tls_records(direction) == (client_offer != 0 && server_offer != 0));
+      BOOST_TEST(consists_of_tls_records(direction));
       const auto plaintext = std::search_n(direction.begin(), direction.end(), 10, filler);
       BOOST_TEST((plaintext == direction.end()));
     }
   }
 }
 
-BOOST_AUTO_TEST_CASE(rotate_keys_only_if_both_nodes_can) {
-  // The limits differ, so the connection breaks if the keys rotate.
-  const auto survives = [](std::uint8_t client_offer, std::uint8_t server_offer) {
-    endpoint client{"client", offering(client_offer, 100'000)};
-    endpoint server{"server", offering(server_offer, 500'000)};
+BOOST_AUTO_TEST_CASE(rotate_keys_at_the_configured_limit) {
+  const auto survives = [](std::uint64_t client_limit, std::uint64_t server_limit) {
+    endpoint client{"client", offering(all_features, client_limit)};
+    endpoint server{"server", offering(all_features, server_limit)};
     return exchange_messages(client, server, server.self);
   };
-  BOOST_TEST(!survives(all_features, all_features));
-  BOOST_TEST(survives(all_features, 0));
-  BOOST_TEST(survives(0, all_features));
+  BOOST_TEST(survives(100'000, 100'000));
+  BOOST_TEST(!survives(100'000, 500'000));
+}
+
+// Without these bits, a node of 0.8.0 would neither rotate its keys nor stay inside TLS.
+BOOST_AUTO_TEST_CASE(offer_rekeying_and_tls_by_default) {
+  const endpoint client{"client"};
+  auto listener = raw_socket::listening();
+  client.connections->connect({"server", 1, listener.bound()}, client.reader, [](const auto&) {});
+  const auto offer = std::get<hello>(listener.accept().receive_frame().body);
+  BOOST_TEST(offer.features == (hello::rekeying | hello::tls));
 }
 
 BOOST_AUTO_TEST_CASE(refuse_an_outdated_caller) {
