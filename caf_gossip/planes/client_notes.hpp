@@ -14,12 +14,6 @@
 
 namespace caf_gossip {
 
-namespace detail {
-/// Clients number their questions from here. A lower number makes a member of 0.7.0 suspend all
-/// weights and drains.
-inline constexpr std::uint64_t weighted_questions_from = std::uint64_t{1} << 48U;
-} // namespace detail
-
 /// Is answered once, as soon as the member has something else than the client. It replaces the
 /// question before.
 struct client_question {

@@ -100,7 +100,7 @@ private:
   /// The mirror has not heard yet that the upstream has come or gone.
   bool is_upstream_new_ = false;
   /// The number of the last question.
-  std::uint64_t asked_ = detail::weighted_questions_from;
+  std::uint64_t asked_ = 0;
   /// The roster whose members the mirror has.
   std::shared_ptr<const membership_snapshot> mirrored_;
   client_sync_outcome out_;

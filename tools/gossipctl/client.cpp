@@ -161,8 +161,6 @@ nlohmann::json node::get_entries(const std::string& path, bool may_be_missing) c
       break;
     require(response);
     auto page = nlohmann::json::parse(response.body);
-    if (page.is_array()) // A node of 0.7.0 has no pages.
-      return page;
     for (auto& entry : page.at("entries"))
       entries.push_back(std::move(entry));
     cursor = page.at("next");
