@@ -13,7 +13,7 @@
 namespace caf_gossip {
 
 /// A member's entries vanish with it, so the oldest members each publish the whole list. Any other
-/// member publishes only what they have lacked for `fallback_delay`, as when they run 0.7.0. So the
+/// member publishes only what they have lacked for `fallback_delay`, as at their key limit. So the
 /// number of entries does not grow with the size of the cluster.
 class death_publisher {
 public:

@@ -1,4 +1,4 @@
-/// Spreads an operator's `down` to all members, including those of 0.7.0.
+/// Spreads an operator's `down` to all members.
 ///
 /// A notice is a key/value entry of the node that got the command: the prefix and the member's id,
 /// with its incarnation as the value. Receivers record it in their list of deaths, so it may expire
@@ -19,7 +19,7 @@
 namespace caf_gossip {
 
 inline constexpr std::string_view down_notice_prefix = "caf.down/";
-/// Long enough for members of 0.7.0 that are briefly unreachable.
+/// Long enough for members that are briefly unreachable.
 inline constexpr std::chrono::hours down_notice_ttl{1};
 
 /// Errors: those of `set_state`.

@@ -4,8 +4,7 @@
 /// unnamed zone are its successors. Of the observers of a member in a named zone, half are in other
 /// zones, so that they outlive its zone, and half are in its own zone.
 ///
-/// Invariant: a member in the unnamed zone observes exactly its predecessors. Versions before 0.4.0
-/// rely on that.
+/// Invariant: a member in the unnamed zone observes exactly its predecessors.
 #pragma once
 
 #include <cstddef>

@@ -263,7 +263,7 @@ BOOST_AUTO_TEST_CASE(three_members_publish_a_death_once) {
 
 BOOST_AUTO_TEST_CASE(other_members_publish_what_the_oldest_do_not) {
   start_all("abcdef");
-  // Like nodes of 0.7.0, the three oldest members publish no death.
+  // The three oldest members publish no death.
   for (const std::size_t place : {0U, 1U, 2U})
     for (const auto& actor : nodes.at(place)->owner().actors())
       if (const auto& object = *actor->get();
