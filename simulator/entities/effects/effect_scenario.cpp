@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,28 +39,43 @@ void expect_responses(simulator& nodes, effect_world& all, const std::vector<std
       all.history.report(id, "is late or has failed " + situation);
 }
 
-/// A host was killed during the last attempt of a message, which still has that attempt's mark.
-bool awaits_killed_host(const effect_world& all) {
-  return std::ranges::any_of(all.store.inboxes.all(), [&](const inbox_message& message) {
-    return message.mark == message_mark::isolated
-           && all.history.killed_in_isolation.contains(ledger::number_in(message.payload));
-  });
+/// Returns the receivers of the messages that wait for a host, which was killed during their last
+/// attempt.
+std::set<row_id> receivers_awaiting_killed_host(const effect_world& all) {
+  std::set<row_id> receivers;
+  for (const auto& receiver : all.store.inboxes.receivers())
+    for (const auto& [position, message] : all.store.inboxes.messages_of(receiver))
+      if (message.mark == message_mark::isolated
+          && all.history.killed_in_isolation.contains(ledger::number_in(message.payload)))
+        receivers.insert(receiver);
+  return receivers;
+}
+
+/// Names a receipt, a reminder, or a message to an account outside `excused`; empty if none is
+/// left.
+std::string unfinished_work(const effect_world& all, const std::set<row_id>& excused = {}) {
+  if (all.store.receipts.empty())
+    return all.history.unfinished(excused);
+  const auto& account = all.store.receipts.begin()->first.first;
+  return "a receipt of " + account.type + " " + account.key;
 }
 
 void expect_completion(simulator& nodes, effect_world& all) {
   const auto is_complete = [&] {
     if (all.history.poison != 0 || all.history.has_parked())
       all.resume_parked();
-    return all.history.unfinished().empty() && all.store.receipts.empty();
+    return unfinished_work(all).empty();
   };
   constexpr auto limit = 90s;
-  bool has_completed = nodes.run_until(is_complete, limit, 500ms);
-  if (!has_completed && awaits_killed_host(all))
-    has_completed = nodes.run_until(is_complete, parking_limit_without_return - limit, 500ms);
-  if (has_completed)
+  nodes.run_until(is_complete, limit, 500ms);
+  auto stranded = unfinished_work(all, receivers_awaiting_killed_host(all));
+  if (stranded.empty()
+      && !nodes.run_until(is_complete, parking_limit_without_return - limit, 500ms))
+    stranded = unfinished_work(all);
+  if (stranded.empty())
     all.history.check_total();
   else
-    all.report("work is stranded, or receipts stay: " + all.history.unfinished());
+    all.report("work is stranded: " + stranded);
 }
 
 /// No loan is left, and no activation is suspended.

@@ -174,9 +174,9 @@ void ledger::aborted(std::size_t operation) {
     decide(request.outcome);
 }
 
-std::string ledger::unfinished() const {
+std::string ledger::unfinished(const std::set<row_id>& excused) const {
   for (const auto& [accounts, queue] : in_transit_)
-    if (!queue.empty())
+    if (!queue.empty() && !excused.contains(accounts.front()))
       return "message " + std::to_string(queue.front());
   for (const auto& [account, entity] : store_.entities)
     if (wake_times_of(entity.row.state).reminder != no_wake)

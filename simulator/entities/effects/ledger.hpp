@@ -119,7 +119,8 @@ public:
   void acknowledged(std::size_t operation, std::size_t execution);
   void aborted(std::size_t operation);
   /// Names a durable message or a reminder that has not taken effect; empty if there is none.
-  [[nodiscard]] std::string unfinished() const;
+  /// Messages to the `excused` accounts do not count.
+  [[nodiscard]] std::string unfinished(const std::set<row_id>& excused = {}) const;
   [[nodiscard]] bool has_parked() const { return !parked_.empty(); }
   /// Requires that nothing is `unfinished`.
   void check_total();
