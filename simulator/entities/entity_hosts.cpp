@@ -16,7 +16,8 @@ entity_hosts::entity_hosts(simulator& nodes, std::size_t shards)
   wires_.on_called = [this](host number) { settle(*processes_.at(number)); };
   world_.on_hand_over = [this](const sim_node& who) { hand_over(who.number); };
   world_.on_end = [this](const sim_node& who) {
-    processes_.erase(who.number);
+    if (const auto ended = processes_.extract(who.number))
+      failed_leaves_ += ended.mapped()->is_leave_incomplete ? 1U : 0U;
     on_exit(who.number);
     for (const auto& [other, one] : processes_)
       break_connection(other, who.number);
@@ -74,6 +75,8 @@ void entity_hosts::start_again(host number, const std::vector<host>& seeds) {
 
 void entity_hosts::leave(host number) {
   std::erase(staying_, number);
+  processes_.at(number)->is_leave_incomplete = true;
+  partitioned_leaves_ += world_.network.is_whole() ? 0U : 1U;
   if (const auto begun = world_.stop(number); !begun)
     report("node " + std::to_string(number) + " cannot stop: " + begun.error().text);
 }
@@ -170,11 +173,14 @@ void entity_hosts::leave_if_empty(process& self) {
   const auto number = self.number;
   if (is_awaited(number) || !std::ranges::all_of(self.cores, &entity_core::is_empty))
     return later(number, 5ms, [this](process& again) { leave_if_empty(again); });
-  for (auto* core : self.cores) // A host without a majority can hand nothing over, and says so.
-    if (const auto count = core->finish_leave();
-        count > 0 && disputed_.empty() && !core->is_stopped())
+  self.is_leave_incomplete = false;
+  for (auto* core : self.cores) { // A host without a majority can hand nothing over, and says so.
+    const auto count = core->finish_leave();
+    self.is_leave_incomplete |= count > 0;
+    if (count > 0 && disputed_.empty() && !core->is_stopped())
       report("node " + std::to_string(number) + " leaves with " + std::to_string(count)
              + " states");
+  }
   world_.handed_over(number);
 }
 
@@ -293,7 +299,7 @@ void entity_hosts::follow(process& self) {
   if (self.knows != before)
     self.calm_since = std::max(self.calm_since, world_.now());
   const auto is_common = [&](const member_ref& who) { return self.knows.contains(who); };
-  if (!disputed_.empty())
+  if (!disputed_.empty() || !second_cluster_.empty())
     for (const auto& [number, other] : processes_)
       if (std::none_of(other->knows.begin(), other->knows.end(), is_common))
         strangers_.insert(std::minmax({self.name, other->name}));

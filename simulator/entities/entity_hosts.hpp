@@ -49,6 +49,10 @@ public:
   void settle_down();
   /// An operator gives up the states of the lost shards, after the cluster has come to rest.
   virtual void accept_losses() {}
+  /// These hosts are about to restart behind a partition, without a trace of their cluster.
+  virtual void begin_second_cluster(const std::set<host>& hosts) { second_cluster_ = hosts; }
+  /// Requires that the cluster has come to rest.
+  virtual void end_second_cluster() { second_cluster_.clear(); }
   void report(const std::string& what) { world_.report(world_.node(0), what); }
 
   [[nodiscard]] host any() { return staying_[world_.random().below(staying_.size())]; }
@@ -91,6 +95,8 @@ protected:
     detail::view_schedule views{0};
     bool is_view_due = false;
     bool has_founded = false;
+    /// It leaves, and has not handed over all its states.
+    bool is_leave_incomplete = false;
     std::map<node_id, time_point> met_at;
   };
 
@@ -127,8 +133,14 @@ protected:
   std::set<member_ref> disputed_;
   /// Pairs that have had no member in common since then.
   std::set<std::pair<member_ref, member_ref>> strangers_;
+  /// The hosts that may run a second cluster.
+  std::set<host> second_cluster_;
   time_point last_cut_{};
   std::size_t crashes_ = 0;
+  /// Leaves that have begun during a partition.
+  std::size_t partitioned_leaves_ = 0;
+  /// Leaves that have lost states or run out of time, so that the process would exit with status 1.
+  std::size_t failed_leaves_ = 0;
 
 private:
   void publish(host number, bool is_host);

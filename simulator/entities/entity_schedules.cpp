@@ -3,7 +3,6 @@
 #include <cassert>
 #include <chrono>
 #include <cstddef>
-#include <limits>
 #include <numeric>
 #include <set>
 #include <vector>
@@ -129,17 +128,14 @@ void shift_partitions(simulator& nodes, entity_hosts& all) {
   all.run(20s, 50ms);
 }
 
-void restart_together(simulator& nodes, entity_hosts& all, const std::set<host>& victims,
-                      std::size_t leaves_max = std::numeric_limits<std::size_t>::max()) {
+void restart_together(simulator& nodes, entity_hosts& all, const std::set<host>& victims) {
   for (const auto victim : victims) {
-    if (const auto fault = nodes.random().below(4); fault == 0 && leaves_max > 0) {
-      --leaves_max;
+    if (const auto fault = nodes.random().below(4); fault == 0)
       all.leave(victim);
-    } else if (fault == 1) {
+    else if (fault == 1)
       all.lose_host(victim);
-    } else {
+    else
       all.kill(victim);
-    }
   }
   for (const auto victim : victims) {
     all.run(all.up_to(nodes.random().below(2) == 0 ? 100ms : 4s), 25ms);
@@ -216,8 +212,8 @@ void restart_several(simulator& nodes, entity_hosts& all) {
   restart_together(nodes, all, choose_hosts(nodes, all, count));
 }
 
-/// Hosts of a minority restart while it is cut off. If they could not know of their cluster, the
-/// partition ends first.
+/// Hosts of a minority restart while it is cut off. If they cannot know of their cluster, they
+/// found a second cluster.
 void restart_cut_off(simulator& nodes, entity_hosts& all) {
   const auto minority = choose_hosts(nodes, all, 1 + nodes.random().below(2));
   for (const auto number : minority)
@@ -226,9 +222,8 @@ void restart_cut_off(simulator& nodes, entity_hosts& all) {
   const auto victims = nodes.random().below(3) == 0 ? std::set{*minority.begin()} : minority;
   if (victims == minority && all.arranged_seeds->has_all_seeds(minority)
       && !may_hide_survivors(nodes))
-    nodes.network.heal();
-  // A minority cannot hand its shards over, so two leaves would lose a shard without a crash.
-  restart_together(nodes, all, victims, 1);
+    all.begin_second_cluster(victims);
+  restart_together(nodes, all, victims);
   all.run(all.up_to(12s), 25ms);
   nodes.network.heal();
 }
@@ -293,6 +288,7 @@ void suffer_outages(simulator& nodes, entity_hosts& all) {
       restart_cut_off(nodes, all);
     all.run(3s, 50ms);
     all.settle_down();
+    all.end_second_cluster();
     if (nodes.random().below(3) == 0)
       all.accept_losses();
   }

@@ -144,9 +144,34 @@ public:
     }
     settle_down();
     is_accepting_ = false;
-    if (std::exchange(accepted_crashes_, crashes_) == crashes_ && accepted > 0)
-      report(std::to_string(accepted) + " shards stay lost, although no host has crashed");
+    const bool has_crashed = std::exchange(accepted_crashes_, crashes_) != crashes_;
+    // A shard's owner and replica can both leave a minority, but then a leave must report a
+    // failure.
+    const bool have_copies_left = partitioned_leaves_ > cfg_.replicas && failed_leaves_ > 0;
+    partitioned_leaves_ = failed_leaves_ = 0;
+    if (accepted > 0 && !has_crashed && !have_copies_left)
+      report(std::to_string(accepted) + " shards stay lost without a crash or a failed leave");
     totals_.accepted_shards += accepted;
+  }
+
+  void begin_second_cluster(const std::set<host>& hosts) override {
+    entity_hosts::begin_second_cluster(hosts);
+    second_cluster_since_ = requests_.size();
+    if (hosts.size() <= cfg_.replicas && crashes_ == accepted_crashes_ && failed_leaves_ == 0)
+      return;
+    for (std::size_t type = 0; type < stores.size(); ++type)
+      for (std::size_t shard = 0; shard < cfg_.shards; ++shard)
+        replaceable_shards_.emplace(type, static_cast<shard_id>(shard));
+  }
+
+  void end_second_cluster() override {
+    if (!second_cluster_.empty())
+      world_.run_for(cfg_.wait); // until the earlier requests have their results
+    entity_hosts::end_second_cluster();
+    for (const auto& shard : std::exchange(replaceable_shards_, {})) {
+      lost_shards_.insert(shard);
+      give_up(shard);
+    }
   }
 
   /// Drains can leave all entities to one host, which may run only four at a time.
@@ -202,7 +227,7 @@ public:
       if (requests_[id].is != result::answered || requests_[id].is_read || is_kept[id])
         continue;
       poorer.insert(requests_[id].key);
-      if (!is_given_up(requests_[id].key, id))
+      if (!is_given_up(requests_[id].key, id) && !requests_[id].is_forked)
         unexcused.insert(requests_[id].key);
     }
     for (const auto& key : poorer)
@@ -263,6 +288,8 @@ private:
     std::size_t life = 0;
     bool deletes = false;
     bool is_rolled_back = false;
+    /// Its state was started by a second cluster, so it may be stale, and may lose the merge.
+    bool is_forked = false;
     time_point sent{};
     std::optional<duration> latency{};
   };
@@ -293,18 +320,25 @@ private:
   using action = std::function<void(part&)>;
   /// Each type is one client of the store scheduler.
   using type_index = detail::store_client_id;
+  using typed_shard = std::pair<std::size_t, shard_id>;
 
   static std::size_t type_of(const std::string& key, std::size_t types) {
     return std::stoul(key) % types;
   }
+  [[nodiscard]] typed_shard shard_with(const std::string& key) const {
+    return {type_of(key, stores.size()), shard_of(key, cfg_.shards)};
+  }
   [[nodiscard]] bool is_reported_lost(const std::string& key) const {
-    return lost_shards_.contains({type_of(key, stores.size()), shard_of(key, cfg_.shards)});
+    return lost_shards_.contains(shard_with(key));
   }
   /// Has an operator accepted the loss of the entity's shard after the request `id`?
   [[nodiscard]] bool is_given_up(const std::string& key, std::size_t id) const {
-    const auto accepted =
-        accepted_losses_.find({type_of(key, stores.size()), shard_of(key, cfg_.shards)});
+    const auto accepted = accepted_losses_.find(shard_with(key));
     return accepted != accepted_losses_.end() && id < accepted->second;
+  }
+  void give_up(const typed_shard& shard) {
+    accepted_losses_[shard] = requests_.size();
+    std::erase_if(acknowledged_, [&](const auto& item) { return shard_with(item.first) == shard; });
   }
   [[nodiscard]] bool is_of_local_fault(const std::string& key) const {
     return std::stoul(key) >= entity_count;
@@ -440,6 +474,10 @@ private:
     done.latency = world_.now() - done.sent;
     if (done.is_rolled_back)
       report("request " + std::to_string(id) + " has succeeded, although its handler has failed");
+    if (done.is_forked) {
+      ++totals_.forked;
+      return;
+    }
     if (is_deletable(done.key))
       return check_deletable(id);
     if (is_linearizable && done.writes < done.writes_acknowledged + (done.is_read ? 0 : 1))
@@ -550,6 +588,20 @@ private:
     return entity.state.empty() ? 0 : std::stoul(entity.state);
   }
 
+  /// Notes the shards that the survivors run, and returns `request::is_forked` for this turn.
+  bool note_side(const model_context& entity) {
+    if (second_cluster_.empty())
+      return false;
+    const auto shard = shard_with(entity.id.key);
+    const bool is_on_founder = second_cluster_.contains(entity.environment.number);
+    if (!is_on_founder && !world_.network.is_whole())
+      replaceable_shards_.erase(shard);
+    const auto last = last_write(entity);
+    return replaceable_shards_.contains(shard)
+           || (last == 0 ? is_on_founder
+                         : last >= second_cluster_since_ && requests_[last].is_forked);
+  }
+
   /// Makes the request or reminder `id` the last write of the entity's state.
   void apply_write(model_context& entity, std::size_t id) {
     requests_[id].life = entity.state.empty() ? id : requests_[last_write(entity)].life;
@@ -622,6 +674,7 @@ private:
                          requests_[before].writes + 1,
                          0,
                          {reminder_step::kind::fire, std::stoul(reminder.values)}});
+    requests_.back().is_forked = note_side(entity);
     apply_write(entity, requests_.size() - 1);
   }
 
@@ -652,6 +705,7 @@ private:
     const auto& previous = requests_[current.before];
     current.writes = previous.writes + (current.is_read ? 0 : 1);
     current.life = previous.life;
+    current.is_forked = note_side(entity);
     if (previous.is_rolled_back)
       report("entity " + entity.id.key + " has the change of a failed handler");
     if (has_slow_entities && !is_checking_ && world_.random().below(200) == 0) {
@@ -804,10 +858,7 @@ private:
     if (!is_accepting_)
       return;
     for (const auto shard : step.shards)
-      accepted_losses_[{type, shard}] = requests_.size();
-    std::erase_if(acknowledged_, [this](const auto& item) {
-      return is_given_up(item.first, requests_.size() - 1);
-    });
+      give_up({type, shard});
   }
 
   static void carry_out(part&, const entity_action::warn&) {}
@@ -827,7 +878,7 @@ private:
   const std::size_t host_count_;
   std::map<host, part> parts_;
   /// The types and shards of all loss events.
-  std::set<std::pair<std::size_t, shard_id>> lost_shards_;
+  std::set<typed_shard> lost_shards_;
   /// The requests that one node has sent to another.
   std::map<std::pair<host, host>, std::set<std::size_t>> open_;
   std::vector<request> requests_{1};
@@ -839,7 +890,12 @@ private:
   /// By `request::life`: the first request after the deletion was acknowledged.
   std::map<std::size_t, std::size_t> deleted_lives_;
   /// By type and shard: the first request after an operator has last accepted its loss.
-  std::map<std::pair<std::size_t, shard_id>, std::size_t> accepted_losses_;
+  std::map<typed_shard, std::size_t> accepted_losses_;
+  /// The first request beside the second cluster.
+  std::size_t second_cluster_since_ = 0;
+  /// The survivors beside a second cluster may have no copy of these shards. The merge then gives
+  /// them the states of the second cluster, without a report.
+  std::set<typed_shard> replaceable_shards_;
   bool is_accepting_ = false;
   std::size_t accepted_crashes_ = 0;
   std::uint64_t jobs_ = 0;

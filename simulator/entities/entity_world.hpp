@@ -50,6 +50,8 @@ struct entity_totals {
   std::uint64_t losses = 0;
   /// Lost shards that an operator has had to start.
   std::uint64_t accepted_shards = 0;
+  /// Responses from the states of a second cluster.
+  std::uint64_t forked = 0;
   /// Responses that a store's conflict or refusal, or a lost ownership, has turned into errors.
   std::uint64_t fenced = 0;
   std::uint64_t reminders_fired = 0;

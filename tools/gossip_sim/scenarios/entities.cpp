@@ -41,6 +41,7 @@ void measure_entities(test::simulator& world, test::entity_schedule which, const
   result.add("resurrected entities", static_cast<double>(totals.resurrected), "");
   result.add("entities that lost changes", static_cast<double>(totals.losses), "");
   result.add("accepted lost shards", static_cast<double>(totals.accepted_shards), "");
+  result.add("responses of a second cluster", static_cast<double>(totals.forked), "");
   add_control_traffic("control", totals.traffic, result);
 }
 
