@@ -6,12 +6,12 @@ import json
 import os
 import pathlib
 import re
-import subprocess
 import sys
 import tempfile
 import threading
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from node_process import NodeProcess  # noqa: E402
 from timing import backstop  # noqa: E402
 
 TIMEOUT = backstop(120)  # seconds without progress
@@ -37,24 +37,20 @@ def show(label, actual, expected):
         raise Failure(f"{label}: expected {expected!r}, got {actual!r}")
 
 
-class Node:
+class Node(NodeProcess):
     def __init__(self, command, directory):
-        self.process = subprocess.Popen(["setpriv", "--pdeathsig=KILL", *command], cwd=directory, text=True,
-                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=1)
+        super().__init__(pathlib.Path(command[0]).name)
         self.output = ""
         self.is_open = True
         self.changed = threading.Condition()
         self.rounds = 0
-        threading.Thread(target=self._read, daemon=True).start()
+        self.launch(["setpriv", "--pdeathsig=KILL", *command], cwd=directory)
 
-    def _read(self):
-        with self.process.stdout as stream:
-            while self.is_open:
-                line = stream.readline()
-                with self.changed:
-                    self.output += line
-                    self.is_open = bool(line)
-                    self.changed.notify_all()
+    def on_line(self, line):
+        with self.changed:
+            self.output += line
+            self.is_open = bool(line)
+            self.changed.notify_all()
 
     def expect(self, pattern, start=0):
         """Waits for a match in the node's output, including its past output. Each line counts as progress."""
@@ -67,11 +63,12 @@ class Node:
     def execute(self, command):
         """Enters a line, and returns the response that follows an arrow."""
         start = len(self.output)
-        self.process.stdin.write(command + "\n")
+        self.send(command)
         return self.expect("-> (.*)\n", start)[1]
 
     def run_rounds(self, count, meanwhile=lambda: None):
-        self.process.stdin.write("\n" * count)
+        for _ in range(count):
+            self.send("")
         self.rounds += count
         meanwhile()
         self.expect(f"round {self.rounds} done")
@@ -79,19 +76,13 @@ class Node:
     @contextlib.contextmanager
     def summary(self, pattern):
         """Closes the node's input, yields the numbers that the pattern captures, and then checks the exit code."""
-        self.process.stdin.close()
+        self.close_input()
         yield [int(number) for number in self.expect(pattern + "\n").groups()]
-        check(self.process.wait(TIMEOUT), 0)
+        check(self.wait(), 0)
 
     def leave(self):
         self.process.terminate()
-        check(self.process.wait(TIMEOUT), 0)
-
-    def kill(self):
-        self.process.kill()
-        self.process.wait()
-        with contextlib.suppress(BrokenPipeError):
-            self.process.stdin.close()
+        check(self.wait(), 0)
 
     def connect(self):
         return contextlib.closing(http.client.HTTPConnection(self.expect(r"http://(\S+)")[1], timeout=TIMEOUT))

@@ -7,12 +7,11 @@ import json
 import os
 import queue
 import re
-import subprocess
-import threading
 
 from cluster import PATIENCE, PORT, Failure
 from credentials import security_options
 from gossipd import Connection
+from node_process import NodeProcess
 from postgres_server import connection_string
 from timing import patient_options, wait_until
 
@@ -40,34 +39,25 @@ class Call:
         return " ".join(map(str, (self.command, *self.values)))
 
 
-class Host:
+class Host(NodeProcess):
     """Puts each call into `responses` when its response has come."""
 
-    def __init__(self, command, environment, log, responses):
+    def __init__(self, name, command, environment, log, responses):
+        super().__init__(name, log)
         self.is_ready = False
-        self._calls = []
-        with log.open("a") as errors:
-            self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors,
-                                            env={**os.environ, **environment}, text=True)
-        threading.Thread(target=self._read, args=[responses], daemon=True).start()
+        self._calls, self._responses = [], responses
+        self.launch(command, log_mode="a", env={**os.environ, **environment})
 
-    def _read(self, responses):
-        with self.process.stdout as lines:
-            for line in lines:
-                if match := re.fullmatch(r"(\d+): (.*)\n", line):
-                    call = self._calls[int(match[1]) - 1]
-                    call.response = match[2]
-                    responses.put(call)
-                self.is_ready |= line.startswith("ready at")
+    def on_line(self, line):
+        if match := re.fullmatch(r"(\d+): (.*)\n", line):
+            call = self._calls[int(match[1]) - 1]
+            call.response = match[2]
+            self._responses.put(call)
+        self.is_ready |= line.startswith("ready at")
 
-    def send(self, call):
+    def call(self, call):
         self._calls.append(call)
-        print(call, file=self.process.stdin, flush=True)
-
-    def kill(self):
-        self.process.kill()
-        self.process.wait()
-        self.process.stdin.close()
+        self.send(call)
 
 
 class CellCluster:
@@ -107,7 +97,7 @@ class CellCluster:
         command = ["setpriv", "--pdeathsig=KILL", self.programs[host], *patient_options(),
                    *(f"--{name}={value}" for name, value in options.items())]
         environment = {f"CELL_{cell}": connection_string(self.servers[cell]) for cell in CELLS}
-        self.hosts[host] = Host(command, environment, self.directory / f"n{host}.log", self.responses)
+        self.hosts[host] = Host(f"n{host}", command, environment, self.directory / f"n{host}.log", self.responses)
         self.wait(f"n{host} is ready", lambda: self.hosts[host].is_ready)
         expected = {(f"caf.{name}-{cell}", f"n{member}") for cell in CELLS for member in self.hosts
                     for name in ("transaction/transfer", "entities/account", "entities/relay")}
@@ -166,7 +156,7 @@ class Load:
             for cell, calls in self._waiting.items():
                 while calls and self._in_flight[cell] < self.window:
                     self._callers.rotate()
-                    self.cluster.hosts[self._callers[0]].send(calls.popleft())
+                    self.cluster.hosts[self._callers[0]].call(calls.popleft())
                     self._in_flight[cell] += 1
             if condition():
                 return

@@ -145,7 +145,7 @@ def check_contending_callers(cluster, randomness):
     def send(host):
         call, = accounts.local_calls(["transfer"], [1], 1)
         callers[id(call)] = host
-        cluster.hosts[host].send(call)
+        cluster.hosts[host].call(call)
 
     for host in [*counts] * 8:
         send(host)

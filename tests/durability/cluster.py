@@ -7,14 +7,13 @@ import itertools
 import json
 import os
 import signal
-import subprocess
-import threading
 import time
 
 from credentials import security_options
 from gossipd import Connection
 from history import DELETE, LeaseTick, Request
 from network import Network
+from node_process import NodeProcess
 from postgres_server import PostgresServer, connection_string, pgbouncer
 from timing import Progress, backstop, backstop_setting
 
@@ -47,32 +46,28 @@ def pause_delivery(directory, host, is_paused):
             raise Failure(f"n{host} cannot pause or resume its wakeups: {response.read().decode()}")
 
 
-class Node:
+class Node(NodeProcess):
     """One process of durability_node. `on_event` is called in the thread that reads its output."""
 
+    patience = PATIENCE
+
     def __init__(self, name, command, log, on_event):
-        self.name, self.log = name, log
+        super().__init__(name, log)
+        self.on_event = on_event
         self.members = 0
         self.frozen_since = None
-        self.is_stopping = False
         self.in_flight = {}  # when each request without a result was sent
-        self.input_lock = threading.Lock()
-        with log.open("a") as errors:
-            self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors)
+        self.launch(command, log_mode="a")
         os.set_blocking(self.process.stdin.fileno(), False)
-        self.reader = threading.Thread(target=self._read, args=[on_event], daemon=True)
-        self.reader.start()
 
-    def _read(self, on_event):
-        with self.process.stdout as output:
-            for line in output:
-                if line.endswith(b"\n"):  # a kill may cut the last line
-                    on_event(self, json.loads(line))
+    def on_line(self, line):
+        if line:
+            self.on_event(self, json.loads(line))
 
     def send(self, line):
         """Drops the line, and returns false, if the process has exited or its pipe is full."""
         with self.input_lock, contextlib.suppress(BrokenPipeError, BlockingIOError):
-            if not self.is_stopping:
+            if not self.process.stdin.closed:
                 os.write(self.process.stdin.fileno(), line.encode() + b"\n")
                 return True
         return False
@@ -82,18 +77,8 @@ class Node:
         if not self.send(line):
             del self.in_flight[request_id]
 
-    def close_input(self):
-        with self.input_lock:
-            self.is_stopping = True
-            self.process.stdin.close()
-
-    def wait(self):
-        code = self.process.wait(PATIENCE)
-        self.reader.join(PATIENCE)
-        return code
-
     def exit_failure(self):
-        return Failure(f"{self.name} exited with {self.process.returncode}:\n{self.log.read_text()[-2000:]}")
+        return Failure(self.describe())
 
 
 class Cluster(contextlib.ExitStack):
@@ -197,8 +182,7 @@ class Cluster(contextlib.ExitStack):
         for node in nodes:
             node.process.kill()
         for node in nodes:
-            node.close_input()
-            node.wait()
+            node.kill()
 
     def leave(self, index):
         """Fails if `cluster::stop` reports an error."""

@@ -11,14 +11,13 @@ import contextlib
 import itertools
 import os
 import pathlib
-import subprocess
 import sys
 import tempfile
 import time
 import unittest
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from line_reader import LineReader
+from node_process import NodeProcess
 from skipping import require_programs
 from timing import backstop, patient_options
 
@@ -29,25 +28,16 @@ PATIENCE = backstop(120)
 ROUNDS_MIN = 100  # of requests to all ledgers, before a wait may fail; they measure the speed of the machine
 
 
-class Node:
+class Node(NodeProcess):
     def __init__(self, command, name, directory):
-        self.log = directory / f"{name}.log"
-        with self.log.open("w") as log:
-            self.process = subprocess.Popen(
-                ["setpriv", "--pdeathsig=KILL", *command, f"--gossip.node-id={name}", "--gossip.actors-enabled=true",
-                 *patient_options(), "--gossip.log-file=stderr"],
-                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
-        self.output = LineReader(self.process.stdout, PATIENCE)
+        super().__init__(name, directory / f"{name}.log")
+        self.launch(["setpriv", "--pdeathsig=KILL", *command, f"--gossip.node-id={name}",
+                     "--gossip.actors-enabled=true", *patient_options(), "--gossip.log-file=stderr"])
 
     def read_line(self):
-        line = self.output.read_line()
-        assert line, f"a node has exited or hangs:\n{self.log.read_text()}"
+        line = super().read_line()
+        assert line, f"no output; {self.describe()}"
         return line
-
-    def close(self):
-        self.process.kill()
-        self.process.wait()
-        self.process.stdin.close()
 
 
 class Cluster(contextlib.ExitStack):
@@ -74,7 +64,7 @@ class Cluster(contextlib.ExitStack):
 
     def start(self, command):
         node = Node(command, next(self.names), self.directory)
-        self.callback(node.close)
+        self.callback(node.kill)
         return node
 
     def start_host(self, program):
@@ -82,8 +72,7 @@ class Cluster(contextlib.ExitStack):
 
     def request_all(self, amounts):
         """Sends one request to each ledger at once, and checks the responses."""
-        self.sender.process.stdin.write("".join(f"{name} {key} {next(amounts)}\n" for name, key in LEDGERS))
-        self.sender.process.stdin.flush()
+        self.sender.send("\n".join(f"{name} {key} {next(amounts)}" for name, key in LEDGERS))
         for _ in LEDGERS:
             name, key, amount, outcome, rest = self.sender.read_line().split(maxsplit=4)
             if outcome == "ok":
@@ -111,7 +100,7 @@ class Cluster(contextlib.ExitStack):
         """Restarts these hosts with another program, one after the other and under load."""
         for index in indexes:
             leaving = self.hosts[index]
-            leaving.process.stdin.close()
+            leaving.close_input()
             self.book_until(lambda: leaving.process.poll() is not None)
             assert leaving.process.returncode == 0, leaving.log.read_text()
             self.hosts[index] = self.start_host(program)

@@ -5,25 +5,23 @@ import itertools
 import json
 import pathlib
 import socket
-import subprocess
 import threading
 import time
 
-from gossipd import PATIENCE, Node
+from gossipd import PATIENCE, AdminNode
 from timing import patient_options
 
 IN_FLIGHT_MAX = 10
 
 
-class EntityHost(Node):
+class EntityHost(AdminNode):
     """All hosts with the same `folder` share one SQLite file."""
 
     def __init__(self, program, name, zone, folder, seeds=(), types=("sqlite", "replicas")):
-        self.name, self.headers = name, {}
-        self.errors = pathlib.Path(folder, f"{name}.errors")
+        super().__init__(name, folder)
         self.database = pathlib.Path(folder, "entities.db")
         # The program does not print its admin address. This socket reserves a port without listening on it.
-        with socket.socket() as reservation, self.errors.open("w") as errors:
+        with socket.socket() as reservation:
             reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             reservation.bind(("127.0.0.1", 0))
             admin_address = f"127.0.0.1:{reservation.getsockname()[1]}"
@@ -32,21 +30,16 @@ class EntityHost(Node):
                        "gossip.seeds": json.dumps(list(seeds)), "gossip.admin-address": admin_address, "gossip.roles": '["host"]'}
             if zone:
                 options["gossip.zone"] = zone
-            self.process = subprocess.Popen(
-                [pathlib.Path(program).resolve(), *self.program_options(types), *patient_options(),
-                 *(f"--{key}={value}" for key, value in options.items())],
-                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, cwd=folder)
             self._sent = self._completed = 0
-            threading.Thread(target=self._count_results, daemon=True).start()
+            self.launch([pathlib.Path(program).resolve(), *self.program_options(types), *patient_options(),
+                         *(f"--{key}={value}" for key, value in options.items())], cwd=folder)
             self._wait_until_ready()
 
     def program_options(self, types):
         return ["--patient", f"--types={json.dumps(list(types))}", f"--sqlite={self.database}"]
 
-    def _count_results(self):
-        with self.process.stdout as output:
-            for line in output:
-                self._completed += b'"id":' in line
+    def on_line(self, line):
+        self._completed += '"id":' in line
 
     def _wait_until_ready(self):
         deadline = time.monotonic() + PATIENCE
@@ -57,11 +50,11 @@ class EntityHost(Node):
                     return
             time.sleep(0.05)
         self.stop()
-        raise RuntimeError(f"{self.name} is not ready: {self.errors.read_text()}")
+        raise RuntimeError(f"the node is not ready; {self.describe()}")
 
     def request(self, entity_type, key, value):
         self._sent += 1
-        self.process.stdin.raw.write(f"1 {entity_type} {key} {value}\n".encode())
+        self.send(f"1 {entity_type} {key} {value}")
 
     @contextlib.contextmanager
     def load(self, entity_types, keys):
@@ -84,9 +77,7 @@ class EntityHost(Node):
             sender.join()
 
     def stop(self):
-        self.process.kill()
-        self.process.wait(PATIENCE)
-        self.process.stdin.close()
+        self.kill()
 
 
 class FaultyHost(EntityHost):
@@ -95,7 +86,7 @@ class FaultyHost(EntityHost):
 
     def command(self, entity_type, command, *entity_ids):
         for entity_id in entity_ids:
-            self.process.stdin.raw.write(f"{entity_type} {command} {entity_id}\n".encode())
+            self.send(f"{entity_type} {command} {entity_id}")
 
     @contextlib.contextmanager
     def repeating(self, *command):

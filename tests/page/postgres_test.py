@@ -25,9 +25,9 @@ RANKING = "by-region-and-week-v12"
 FOLLOWER = "best-sellers-" + RANKING
 
 
-class ShopNode(gossipd.Node):
+class ShopNode(gossipd.AdminNode):
     def __init__(self, shop, name):
-        self.name, self.headers, self.errors = name, {}, pathlib.Path(os.devnull)
+        super().__init__(name)
         self.url = f"http://127.0.0.1:{free_port()}"
         self.shop = shop.start(f"--gossip.node-id={name}", "--gossip.admin-address=" + self.url.removeprefix("http://"))
         self.process = self.shop.process

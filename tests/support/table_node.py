@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import unittest
 
-from gossipd import PATIENCE, Connection, Node
+from gossipd import PATIENCE, AdminNode, Connection
 from timing import patient_options, wait_until
 
 
@@ -16,14 +16,13 @@ def eventually(description, condition):
     return wait_until(description, condition, seconds=120, interval=0.1)
 
 
-class TableNode(Node):
+class TableNode(AdminNode):
     """Keeps its port and its state directory across restarts."""
 
     def __init__(self, program, name, folder, seeds=()):
-        self.program, self.name, self.headers, self.seeds = program, name, {}, [seed.address for seed in seeds]
-        self.errors = pathlib.Path(folder, f"{name}.errors")
+        super().__init__(name, folder)
+        self.program, self.seeds = program, [seed.address for seed in seeds]
         self.state_dir = pathlib.Path(folder, name)
-        self.process = None
         # This socket holds the port without listening on it, so that no other test gets it while the node is down.
         self.reservation = socket.socket()
         self.reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
@@ -39,32 +38,18 @@ class TableNode(Node):
             "admin-address": "127.0.0.1:0",
             "state-dir": self.state_dir,
         }
-        with self.errors.open("w") as errors:
-            # The node inherits that Python ignores SIGXFSZ, so a write beyond RLIMIT_FSIZE fails as on a full disk.
-            self.process = subprocess.Popen(
-                [
-                    self.program,
-                    *(f"--gossip.{key}={value}" for key, value in settings.items()),
-                    *patient_options(),
-                    *options,
-                ],
-                env={**os.environ, **dict(environment)},
-                stdout=subprocess.PIPE,
-                stderr=errors,
-                text=True,
-                restore_signals=False,
-            )
-        admin_address = self.process.stdout.readline().strip()
+        arguments = (f"--gossip.{key}={value}" for key, value in settings.items())
+        # The node inherits that Python ignores SIGXFSZ, so a write beyond RLIMIT_FSIZE fails as on a full disk.
+        self.launch(
+            [self.program, *arguments, *patient_options(), *options],
+            env={**os.environ, **dict(environment)},
+            restore_signals=False,
+        )
+        admin_address = self.read_line().strip()
         if not admin_address:
-            raise RuntimeError(f"{self.name} has not started: {self.errors.read_text()}")
+            raise RuntimeError(f"no start was reported; {self.describe()}")
         self.url = f"http://{admin_address}"
         return self
-
-    def kill(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait(PATIENCE)
-            self.process.stdout.close()
 
     def stop(self):
         self.kill()

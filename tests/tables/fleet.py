@@ -7,14 +7,13 @@ import json
 import pathlib
 import secrets
 import shutil
-import subprocess
 import sys
 import tempfile
 import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from line_reader import LineReader  # noqa: E402
 from network import HUB, Network, ip  # noqa: E402
+from node_process import NodeProcess  # noqa: E402
 from timing import backstop  # noqa: E402
 
 HOSTS = range(5)
@@ -32,17 +31,19 @@ class Silent(Exception):
     """The node has exited, or hangs."""
 
 
-class Node:
+class Node(NodeProcess):
+    patience = PATIENCE
+
     def __init__(self, command, host, name):
-        self.host, self.name = host, name
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
-        self.output = LineReader(self.process.stdout, PATIENCE)
+        super().__init__(name)
+        self.host = host
+        self.launch(command)
 
     def ask(self, *words):
         line = " ".join(map(str, words))
         with contextlib.suppress(BrokenPipeError):
-            self.process.stdin.write(line + "\n")
-        status, _, text = self.output.read_line().strip().partition(" ")
+            self.send(line)
+        status, _, text = self.read_line().strip().partition(" ")
         if status != "ok":
             raise (Refused if status else Silent)(f"{self.name}: {line}: {text}")
         return text
@@ -52,9 +53,8 @@ class Node:
 
     def close(self):
         """The end of the input is a graceful leave. Returns the exit code."""
-        with contextlib.suppress(BrokenPipeError):
-            self.process.stdin.close()
-        return self.process.wait(PATIENCE)
+        self.close_input()
+        return self.wait()
 
 
 class Fleet(contextlib.ExitStack):
@@ -87,7 +87,7 @@ class Fleet(contextlib.ExitStack):
         for host in hosts:
             self.nodes[host].process.kill()
         for host in hosts:
-            self.nodes.pop(host).close()
+            self.nodes.pop(host).kill()
 
     def lose_disk(self, host):
         shutil.rmtree(self.directory / str(host))

@@ -8,12 +8,11 @@ import collections
 import contextlib
 import json
 import pathlib
-import subprocess
 import sys
 import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from line_reader import LineReader
+from node_process import NodeProcess
 from timing import Progress, backstop, patient_options
 
 PATIENCE = backstop(150)
@@ -21,21 +20,19 @@ CREDIT = 5  # seconds that a publisher may run ahead of the last response from i
 Tally = collections.namedtuple("Tally", "count last disorder")
 
 
-class Node:
+class Node(NodeProcess):
+    patience = PATIENCE
+
     def __init__(self, cleanup, program, name, seeds, *options):
-        self.name = name
-        self.process = cleanup.enter_context(subprocess.Popen(
-            [program, f"--gossip.node-id={name}", "--gossip.bind-address=127.0.0.1", "--gossip.port=0",
-             f"--gossip.seeds={json.dumps([seed.address for seed in seeds])}", *patient_options(), *options],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
-        self.output = LineReader(self.process.stdout, PATIENCE)
-        cleanup.callback(self.output.join)
-        cleanup.callback(self.process.kill)
+        super().__init__(name)
+        self.launch([program, f"--gossip.node-id={name}", "--gossip.bind-address=127.0.0.1", "--gossip.port=0",
+                     f"--gossip.seeds={json.dumps([seed.address for seed in seeds])}", *patient_options(), *options])
+        cleanup.callback(self.kill)
         self.address = self("start")
 
     def __call__(self, command):
-        print(command, file=self.process.stdin, flush=True)
-        response = self.output.read_line()
+        self.send(command)
+        response = self.read_line()
         require(response, f"{self.name} has exited or hangs during `{command}`")
         return response.strip()
 
