@@ -127,9 +127,6 @@ class CellCluster:
         pattern = r"^\w*entities_requests_total\{.*\} (\d+)$"
         return [sum(map(int, re.findall(pattern, self._get(host, "/metrics"), re.M))) for host in HOSTS]
 
-    def wal_positions(self):
-        return [int(server.query("SELECT pg_current_wal_insert_lsn() - '0/0'")) for server in self.servers]
-
     def await_empty_inboxes(self, cells=CELLS, type_prefix=""):
         """Parked messages and reports of interrupted work stay in their inbox, so there are none afterwards."""
         count = f"SELECT count(*) FROM caf_gossip_inbox WHERE convert_from(type, 'UTF8') LIKE '{type_prefix}%'"

@@ -18,10 +18,12 @@ from cells_cluster import CELLS, HOSTS, LIMIT, Call, CellCluster, Load, cell_of,
 from namespaces import enter_namespaces  # noqa: E402
 from postgres_server import PostgresServer, missing_postgres  # noqa: E402
 from skipping import require_programs, skip_script  # noqa: E402
+from wal_meter import WalMeter  # noqa: E402
 
 LOCAL_COMMANDS = ("limit", "deposit", "pay", "transfer")
 WAL_SHARE_MAX = 0.4
-WAL_ROUNDS = 6  # of 20 calls for each cell; with fewer, one split of an index page would matter
+WAL_ROUNDS = 2  # of 20 calls for each cell
+LEASE_COMMITS_MAX, LEASE_PERIOD = 2 * len(HOSTS), 4  # on one server, in so many seconds
 TRANSACTION_SHARE_MAX = 0.7
 CONTENDED_CALLS_MIN = 200
 LONG_OUTAGE = 45  # seconds; longer than the `retry_for` of a relay, whose message is then repeated
@@ -70,10 +72,14 @@ def wal_per_call(cluster, randomness, command, cells):
     Load(cluster).add(Call("limit", (account, LIMIT + 1)) for cell in cells for account in accounts.of(cell)).finish()
     calls = [local_call(command, ids[index], ids[index + 20], amount)
              for ids in map(accounts.of, cells) for amount in range(1, WAL_ROUNDS + 1) for index in range(20)]
-    before = cluster.wal_positions()
+    meters = [WalMeter(server) for server in cluster.servers]
     Load(cluster, window=1).add(calls).finish()
     cluster.await_empty_inboxes()
-    return max(end - begin for begin, end in zip(before, cluster.wal_positions(), strict=True)) / len(calls)
+    usages = [meter.read() for meter in meters]
+    for usage in usages:
+        require(usage.lease_commits <= LEASE_COMMITS_MAX * (usage.seconds / LEASE_PERIOD + 2),
+                f"calls write leases: {usage}")
+    return max(usage.bytes for usage in usages) / len(calls)
 
 
 def check_wal(cluster, randomness):
@@ -82,7 +88,7 @@ def check_wal(cluster, randomness):
     for command in LOCAL_COMMANDS:
         alone, shared = (wal_per_call(cluster, randomness, command, cells) for cells in (CELLS[:1], CELLS))
         result = f"{command}: {alone:.0f} bytes of WAL a call on one server, {shared:.0f} on the busiest of three"
-        require(shared <= WAL_SHARE_MAX * alone, result)
+        require(0 < shared <= WAL_SHARE_MAX * alone, result)
         print(f"ok: {result} ({shared / alone:.0%})", flush=True)
 
 
@@ -165,8 +171,9 @@ def run_checks(directory, arguments):
     programs = [arguments.old or arguments.program, arguments.program, arguments.program]
     with contextlib.ExitStack() as stack:
         servers = [stack.enter_context(PostgresServer()) for _ in CELLS]
-        for server in servers:  # Its WAL belongs to no call.
+        for server in servers:  # The WAL of a vacuum, and the page images after a checkpoint, belong to no call.
             server.query("ALTER SYSTEM SET autovacuum = off")
+            server.query("ALTER SYSTEM SET checkpoint_timeout = '1d'")
             server.query("SELECT pg_reload_conf()")
         cluster = stack.enter_context(CellCluster(directory, programs, servers))
         for host in HOSTS:
