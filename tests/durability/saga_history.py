@@ -14,6 +14,7 @@ FLIGHTS, POOL, POINTS = range(200, 204), 210, 211
 SAGA_LEDGERS = (*FLIGHTS, POOL, POINTS)
 PRICE = 100
 REFUSAL = "the card was declined"
+GIVEN_UP = "it is not retried after three lost connections"
 
 
 @dataclasses.dataclass
@@ -31,6 +32,11 @@ class Payment(typing.NamedTuple):
     trip: int
     cents: int  # negative for a refund
     receipt: str
+
+
+def is_given_up(attempt):
+    """`once` ends such a call with an unknown outcome. A repetition of its key must tell the outcome."""
+    return attempt.outcome == FAILED and GIVEN_UP in attempt.reason
 
 
 def trip_violations(trip, payments, entries, clients):
@@ -55,14 +61,15 @@ def trip_violations(trip, payments, entries, clients):
         yield "no outcome"
     elif set(trip.responses()) != {outcome}:
         yield "wrong outcome"
-    if any(attempt.outcome in (FAILED, NOT_DELIVERED) and attempt.node in clients for attempt in trip.attempts):
+    if any(attempt.outcome in (FAILED, NOT_DELIVERED) and attempt.node in clients and not is_given_up(attempt)
+           for attempt in trip.attempts):
         yield "failed call"
 
 
 def check_sagas(trips, payments, ledgers, clients):
     """Returns examples by violation. `ledgers` has the final values by (store, key).
 
-    `clients` names the processes that never stop, so that none of their calls may fail."""
+    `clients` names the processes that never stop, so that their calls may only be given up."""
     paid, entries, violations = (collections.defaultdict(list) for _ in range(3))
     for payment in payments:
         paid[payment.trip].append(payment)

@@ -5,8 +5,8 @@ import unittest
 
 from history import FAILED, NOT_DELIVERED, OK
 from ledger_history import Attempt
-from saga_history import (BOOKED, CARD_DECLINED, EXPIRED, FLIGHTS, NO_POINTS, POINTS, POOL, REFUSAL, Payment, Trip,
-                          check_sagas)
+from saga_history import (BOOKED, CARD_DECLINED, EXPIRED, FLIGHTS, GIVEN_UP, NO_POINTS, POINTS, POOL, REFUSAL, Payment,
+                          Trip, check_sagas)
 
 CHARGE, REFUND = Payment(10, 100, "r1"), Payment(10, -100, "r2")
 COMPLETE = {"fate": BOOKED, "responses": ["booked r1"], "payments": [CHARGE], "seats": [10], "pool": [10],
@@ -18,7 +18,7 @@ UNPAID = UNDONE | {"fate": CARD_DECLINED, "responses": [REFUSAL], "payments": []
 
 def violations(fate, responses, payments, seats, pool, points, failures):
     attempts = [Attempt("client", 0, 1, OK, reason=response) for response in responses]
-    attempts += [Attempt(node, 0, 1, outcome) for node, outcome in failures]
+    attempts += [Attempt(node, 0, 1, outcome, reason=reason) for node, outcome, reason in failures]
     ledgers = {("store", FLIGHTS[1]): seats, ("store", POOL): pool, ("store", POINTS): points}
     return set(check_sagas([Trip("store", 10, fate, attempts)], payments, ledgers, {"client"}))
 
@@ -28,7 +28,7 @@ class Violations(unittest.TestCase):
         self.assertEqual(violations(**history | changes), set(names))
 
     def test_correct_histories(self):
-        self.expect(COMPLETE, responses=["booked r1"] * 2, failures=[("host", FAILED)])
+        self.expect(COMPLETE, responses=["booked r1"] * 2, failures=[("host", FAILED, "timeout")])
         self.expect(UNDONE)
         self.expect(UNDONE, fate=NO_POINTS)
         self.expect(UNPAID)
@@ -57,7 +57,13 @@ class Violations(unittest.TestCase):
         self.expect(COMPLETE, "wrong outcome", responses=["booked r1", "booked r9"])
         self.expect(UNDONE, "wrong outcome", responses=[REFUSAL])
         for outcome in (FAILED, NOT_DELIVERED):
-            self.expect(COMPLETE, "failed call", failures=[("client", outcome)])
+            self.expect(COMPLETE, "failed call", failures=[("client", outcome, "timeout")])
+
+    def test_calls_that_are_given_up(self):
+        given_up = [("client", FAILED, GIVEN_UP)]
+        self.expect(COMPLETE, failures=given_up)
+        self.expect(COMPLETE, "no outcome", failures=given_up, responses=[])
+        self.expect(COMPLETE, "failed call", failures=[("client", NOT_DELIVERED, GIVEN_UP)])
 
     def test_effects_without_a_trip(self):
         self.expect(COMPLETE, "phantom", payments=[CHARGE, Payment(20, 100, "r3")])

@@ -10,7 +10,7 @@ from history import OK
 from ledger_history import Attempt, Step
 from ledgers import REPEATED_SHARE, LedgerScenario, LedgerWorkload
 from provider import FLAWS, Provider
-from saga_history import BOOKED, FATES, REFUSAL, SAGA_LEDGERS, Trip, check_sagas
+from saga_history import BOOKED, FATES, REFUSAL, SAGA_LEDGERS, Trip, check_sagas, is_given_up
 from scenario import Scenario
 from timing import backstop
 from workload import Workload
@@ -123,7 +123,9 @@ class SagaScenario(LedgerScenario):
             self.problems.append(f"sagas: {len(examples)} {violation}, first: {examples[0]}")
         self.problems += [f"no call to the provider met the flaw '{flaw}'"
                           for flaw in FLAWS if not provider.flaws[flaw]]
+        given_up = sum(is_given_up(attempt) for trip in trips for attempt in trip.attempts)
         self.notes.append(f"trips: {dict(collections.Counter(trip.store for trip in trips))}, "
                           f"{len(provider.payments)} payments in {provider.attempts.total()} calls, "
-                          f"{len(provider.repeated)} keys repeated after a response")
+                          f"{len(provider.repeated)} keys repeated after a response, "
+                          f"{given_up} calls given up after three lost connections")
         return Scenario.check(self)
