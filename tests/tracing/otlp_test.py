@@ -24,6 +24,7 @@ PROGRAM = sys.argv.pop(1)
 HOUR = "3600000"
 # The spans request, load, mailbox and handler. Later requests have no load.
 FIRST_SPANS = 4
+FLUSH_LIMIT = 0.75  # seconds that a shutdown waits for the collector
 
 
 def response(status, body="{}", fields=""):
@@ -111,13 +112,21 @@ class Export(NodeTest):
                          ["3" * 32, "4" * 16, "a=b", 2, {"code": 2, "message": "cut \ufffd"}])
 
     def test_the_shutdown_sends_an_incomplete_batch(self):
-        self.start_node(self.start_collector(), BSP_MAX_EXPORT_BATCH_SIZE=512)
-        self.request()
-        self.assertEqual(self.collector.posts, [])
-        begun = time.monotonic()
-        self.stop_node()
-        # Only a stalled machine may use up the time for the flush.
-        self.assertTrue(self.collector.posts or time.monotonic() - begun >= 0.75)
+        def export_at_shutdown():
+            self.start_node(self.start_collector(), BSP_MAX_EXPORT_BATCH_SIZE=512)
+            self.request()
+            self.assertEqual(self.collector.posts, [])
+            begun = time.monotonic()
+            errors = self.stop_node()
+            if not self.collector.posts:
+                self.assertGreaterEqual(time.monotonic() - begun, FLUSH_LIMIT)
+                self.assertIn("dropped", errors)
+            return self.collector.posts
+
+        # No setting lengthens the flush, so a stalled machine needs another node.
+        [post] = wait_until("a shutdown exports its spans", export_at_shutdown, 120, 0)
+        [source] = json.loads(post.body.decode())["resourceSpans"]
+        self.assertEqual(len(source["scopeSpans"][0]["spans"]), FIRST_SPANS)
 
     def test_temporary_failures_are_retried(self):
         self.start_node(self.start_collector(response(429, fields="Retry-After: 1\r\n"), b"", response(503)))
