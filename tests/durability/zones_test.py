@@ -172,7 +172,8 @@ def check_quiet(make_cluster, arguments):
         cluster.idle_for(arguments.quiet_seconds)
         count = cluster.suspicions() - before
         figures = f"{count} suspicions in {arguments.quiet_seconds} s, {cluster.network.dropped_packets} packets dropped"
-        return count == 0 or not miss_counts(figures, SUSPICION_DELAY, begin), figures
+        is_quiet = count == 0 or not miss_counts(figures, SUSPICION_DELAY, begin)
+        return cluster.network.dropped_packets > 0 and is_quiet, figures
 
 
 def check_kill(make_cluster, arguments):

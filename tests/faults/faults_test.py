@@ -104,8 +104,10 @@ class Faults(unittest.TestCase):
         return time.monotonic() - begin
 
     def deaths(self):
-        return sum(int(line.split()[1]) for node in self.nodes.values() for line in node.read("/metrics").splitlines()
-                   if line.startswith("caf_gossip_membership_dead_total "))
+        counts = [int(line.split()[1]) for node in self.nodes.values() for line in node.read("/metrics").splitlines()
+                  if line.startswith("caf_gossip_membership_dead_total ")]
+        self.assertEqual(len(counts), len(self.nodes))
+        return sum(counts)
 
     def expect_deaths(self, expected):
         miss = f"{(deaths := self.deaths())} deaths; expected {expected}"
@@ -242,10 +244,8 @@ class Faults(unittest.TestCase):
         self.end(self.nodes.pop(4))
         node = self.start(4, [f"--gossip.state-dir={disk}/state", f"--gossip.log-file={disk}/log"])
         self.settle()
-        try:
+        with self.assertRaisesRegex(OSError, "No space left"):
             pathlib.Path(disk, "rest").write_bytes(bytes(1 << 20))
-        except OSError:
-            pass  # now it is full
         self.end(self.nodes.pop(3))  # so there is something to save
         self.wait("it warns", lambda: "security_warning" in node.read("/v1/events?follow=false"))
         self.settle()

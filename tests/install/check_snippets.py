@@ -21,7 +21,10 @@ import sys
 
 from snippets import MAIN, first_block, manual_pages, programs, read_blocks
 
-SECONDS_MAX = 60
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from timing import backstop  # noqa: E402
+
+SECONDS_MAX = backstop(60)
 # For the README's durable program and its form for CAF 1.x: the configuration file, the page and the language of
 # the block with its content, and a further setting.
 SETTINGS = {
@@ -40,7 +43,7 @@ STORES = {
 def run(*command, cwd=None):
     """Runs a command and returns what it printed; fails the test with that when it fails."""
     done = subprocess.run(command, cwd=cwd, text=True, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, timeout=600)
+                          stderr=subprocess.STDOUT, timeout=backstop(600))
     if done.returncode != 0:
         sys.exit(f"failed ({done.returncode}): {' '.join(map(str, command))}\n{done.stdout}")
     return done.stdout

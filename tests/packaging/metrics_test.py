@@ -25,11 +25,14 @@ def main():
     offered |= {f"{name}_{series}" for name in histograms for series in ("bucket", "count", "sum")}
     for file in ("prometheus/alerts.yml", "grafana/dashboard.json"):
         text = (ROOT / "packaging" / file).read_text()
-        unknown = set(re.findall(r"\bcaf_gossip_\w+", text)) - offered
-        assert not unknown, f"{file} uses metrics that no node has: {unknown}"
+        used = set(re.findall(r"\bcaf_gossip_\w+", text))
+        assert used, f"{file} uses no metrics"
+        assert used <= offered, f"{file} uses metrics that no node has: {used - offered}"
     dashboard = json.loads((ROOT / "packaging/grafana/dashboard.json").read_text())
     queries = [target["expr"] for panel in dashboard["panels"] for target in panel.get("targets", [])]
-    for name in re.findall(r"^# TYPE (caf_gossip_(?:entities|store)_\w+)", metrics, re.M):
+    entity_metrics = re.findall(r"^# TYPE (caf_gossip_(?:entities|store)_\w+)", metrics, re.M)
+    assert entity_metrics, "the node has no metrics of entities or stores"
+    for name in entity_metrics:
         assert any(name in query for query in queries), f"the Grafana dashboard has no panel for {name}"
     if reason := missing_programs("promtool"):
         return skip_part("the checks of metrics and alerts by Prometheus", reason)

@@ -88,6 +88,7 @@ def finish(publisher, read, stream, may_lose=False):
     count_down(lambda: sum(abs(published - tally.last) for tally in read(stream)), f"the end of {stream} has arrived")
     tallies = read(stream)
     expected = published * len(tallies)
+    require(expected > 0, f"{stream} has no messages or no subscribers")
     lost, disorder = expected - sum(tally.count for tally in tallies), sum(tally.disorder for tally in tallies)
     print(f"{stream}: {expected} deliveries expected, {lost} lost, {disorder} duplicated or reordered", flush=True)
     require(disorder == 0 and (may_lose or lost == 0), f"{stream} has failed")
