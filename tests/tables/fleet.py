@@ -1,6 +1,5 @@
 """Five processes of fleet_node, each on a virtual host, with default settings and a cluster key."""
 
-import collections
 import concurrent.futures
 import contextlib
 import json
@@ -19,8 +18,6 @@ from timing import backstop  # noqa: E402
 HOSTS = range(5)
 PORT = 4711
 PATIENCE = backstop(300)
-
-Traffic = collections.namedtuple("Traffic", "gross net")
 
 
 class Refused(Exception):
@@ -108,10 +105,10 @@ class Fleet(contextlib.ExitStack):
 
 
 class Meter:
-    """Counts the bytes of a phase while host 0 keeps writing. `seconds` is the length of its pauses."""
+    """Counts the bytes of a phase, by default while host 0 keeps writing. `seconds` is the length of its pauses."""
 
-    def __init__(self, fleet, seconds):
-        fleet.nodes[0].ask("steady", "on")
+    def __init__(self, fleet, seconds, steady="on"):
+        fleet.nodes[0].ask("steady", steady)
         time.sleep(seconds)
         begin_bytes, begin = Fleet.traffic()
         time.sleep(seconds)
@@ -120,7 +117,7 @@ class Meter:
         self.seconds = seconds
 
     def measure(self, label, work):
-        """Returns all bytes, and those beyond the heartbeats and steady writes of the same time."""
+        """Returns the bytes beyond the heartbeats and steady writes, of which a slower machine has more."""
         begin_bytes, begin = Fleet.traffic()
         work()
         time.sleep(self.seconds)  # A repair that the work has caused counts too.
@@ -128,4 +125,4 @@ class Meter:
         gross = end_bytes - begin_bytes
         net = gross - self.steady_rate * (end - begin)
         print(f"{label}: {gross / 1e6:.3f} MB, or {net / 1e6:.3f} MB without the steady traffic", flush=True)
-        return Traffic(gross, net)
+        return net

@@ -51,7 +51,7 @@ def await_whole(fleet):
 
 
 def load_revocations(fleet, meter, count):
-    """Each node writes a fifth. Returns the bytes in all, the largest growth of a heap, CPU seconds and seconds."""
+    """Each node writes a fifth. Returns the bytes sent, the largest growth of a heap, CPU seconds and seconds."""
     heap_before, spent = fleet.numbers("heap"), {}
 
     def load(node):
@@ -66,7 +66,7 @@ def load_revocations(fleet, meter, count):
     sent = meter.measure(f"loading {count} revocations", load_all)
     heap = max(after - before for before, after in zip(heap_before, fleet.numbers("heap")))
     print(f"  {spent['seconds']:.2f} s, {spent['cpu']:.2f} CPU s, {heap / 1e6:.1f} MB of heap on a node", flush=True)
-    return {"bytes": sent.gross, "net bytes": sent.net, "heap": heap, **spent}
+    return {"bytes": sent, "heap": heap, **spent}
 
 
 class Scenario:
@@ -161,7 +161,7 @@ class Scenario:
         self.meter = Meter(fleet, 3 if self.is_full_size else 0.2)
         revocations = len(HOSTS) * self.tokens
         cost = load_revocations(fleet, self.meter, revocations)
-        report_cost("MB for 50 000 revocations", cost["bytes"] / revocations / 20, 12, self.is_full_size)
+        report_cost("MB for 50 000 revocations", cost["bytes"] / revocations / 20, 11.5, self.is_full_size)
         report_cost("heap bytes for a revocation", cost["heap"] / revocations, 150, self.is_full_size)
         for host in HOSTS:
             self.expect("revoked", f"t{host}", self.tokens, self.tokens)
@@ -170,8 +170,8 @@ class Scenario:
         counts = self.meter.measure("counting", lambda: fleet.each(self.count))
         self.expect("total", "tenant", self.tenants, 6 * len(HOSTS) * self.tenants)
         # A copy is what one receiver got for one write of each row. Each counter was written six times.
-        self.table_bytes = (cost["net bytes"] + counts.net / 6) / (len(HOSTS) - 1)
-        self.presence_bytes = users.net / (len(HOSTS) - 1)
+        self.table_bytes = (cost["bytes"] + counts / 6) / (len(HOSTS) - 1)
+        self.presence_bytes = users / (len(HOSTS) - 1)
         print(f"one copy: {self.table_bytes / 1e6:.2f} MB of tables, {self.presence_bytes / 1e6:.2f} MB of presence")
         self.write(fleet.nodes[4], "old", 10)
         fleet.nodes[4].ask("stored", len(HOSTS))
@@ -197,12 +197,13 @@ class Scenario:
                 time.sleep(0.2)
             node.ask("converged")
 
-        self.fleet.nodes[0].ask("steady", "off")  # The changes are steady writes themselves.
-        sent = self.meter.measure("changing the presence", lambda: self.fleet.each(change)).gross
+        meter = Meter(self.fleet, self.meter.seconds, steady="off")  # The changes are steady writes themselves.
+        sent = meter.measure("changing the presence", lambda: self.fleet.each(change))
         self.fleet.nodes[0].ask("steady", "on")
         deliveries = rounds * 40 * len(HOSTS) * (len(HOSTS) - 1)
-        # The simulator's limit of 100 bytes is without values, encryption, TCP's acknowledgements and Ethernet.
-        report_cost("bytes for a presence change and receiver", sent / deliveries, 125, self.is_full_size)
+        # tests/wire/state_cost.cpp limits a change without a value to 100 bytes. Here values, encryption, TCP's
+        # acknowledgements and Ethernet add about 20 bytes.
+        report_cost("bytes for a presence change and receiver", sent / deliveries, 120, self.is_full_size)
         self.await_presence()
         for host in HOSTS:
             await_equal("former users", lambda: set(self.fleet.numbers("online", f"u{host}", 0, 20 * rounds)), {0})
@@ -215,7 +216,7 @@ class Scenario:
         await_equal("the owners of 400 paths", lambda: sum(self.fleet.numbers("owned", "path", 0, 400)), 400)
         sent = self.meter.measure("the join of a replacement", lambda: self.fleet.start(4, "h4").ask("joined"))
         state_bytes = self.table_bytes + self.presence_bytes * (len(HOSTS) - 1) / len(HOSTS)
-        report_cost("copies of the state in that join", sent.gross / state_bytes, 1.3, self.is_full_size)
+        report_cost("copies of the state in that join", sent / state_bytes, 1.25, self.is_full_size)
         self.verify(self.fleet.nodes[4])
         self.connect_users(self.fleet.nodes[4])
         self.await_presence()
@@ -247,7 +248,7 @@ class Scenario:
         self.divide([4])
         sent = self.meter.measure("a rejoin", self.heal)
         state_bytes = self.table_bytes + self.presence_bytes
-        report_cost("copies of the state in that rejoin", sent.net / state_bytes, 0.05, self.is_full_size)
+        report_cost("copies of the state in that rejoin", sent / state_bytes, 0.05, self.is_full_size)
         self.await_presence()
 
     def partition(self):
@@ -327,7 +328,7 @@ def run_growth(program, scale):
     """A quadratic cost would grow by 100. The elapsed time depends on the machine, and is only reported."""
     small, large = (cost_of_revocations(program, round(count * scale)) for count in (50_000, 500_000))
     print(f"growth of seconds: {large['seconds'] / small['seconds']:.3g}")
-    for name, limit in ("net bytes", 12), ("heap", 12), ("cpu", 20), ("restart cpu", 20):
+    for name, limit in ("bytes", 12), ("heap", 12), ("cpu", 20), ("restart cpu", 20):
         report_cost(f"growth of {name}", large[name] / small[name], limit, scale >= 1)
 
 
