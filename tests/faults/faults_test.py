@@ -224,14 +224,17 @@ class Faults(unittest.TestCase):
         self.end(self.nodes.pop(4))
         clock = pathlib.Path(self.folder, "clock")
         clock.write_text("+0")
-        self.start(4, environment={
-            "LD_PRELOAD": library, "FAKETIME_TIMESTAMP_FILE": clock, "FAKETIME_NO_CACHE": "1",
-            "FAKETIME_DONT_FAKE_MONOTONIC": "1"}.items())
+        environment = {"LD_PRELOAD": library, "FAKETIME_TIMESTAMP_FILE": clock, "FAKETIME_NO_CACHE": "1",
+                       "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+        node = self.start(4, environment=environment.items())
+        self.assertIn("libfaketime", pathlib.Path(f"/proc/{node.process.pid}/maps").read_text())
         self.settle()
         before = self.deaths()
-        for jump in ("+1h", "-1h", "+0"):
-            clock.with_suffix(".new").write_text(jump)
+        for hours in (1, -1, 0):
+            clock.with_suffix(".new").write_text(f"{hours:+}h")
             clock.with_suffix(".new").replace(clock)
+            faked = int(subprocess.check_output(["date", "+%s"], env=environment))
+            self.assertEqual(round((faked - time.time()) / 3600), hours)
             time.sleep(1)
             self.settle()
         self.expect_deaths(before)
