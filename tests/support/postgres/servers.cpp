@@ -68,6 +68,18 @@ std::string run_sql(const std::string& target, const std::string& text) {
   return PQntuples(result.get()) > 0 ? PQgetvalue(result.get(), 0, 0) : "";
 }
 
+/// Never starts. Servers copy its files, which takes a tenth of the time of initdb.
+struct new_database_cluster : server_process {
+  new_database_cluster() {
+    run({postgres_program("initdb"), "--pgdata=data", "--no-sync", "--auth=trust", "--no-locale",
+         "--encoding=UTF8", "--username=postgres"});
+    std::ofstream{folder_.file("data/postgresql.conf"), std::ios::app} << "autovacuum = off\n";
+    std::ofstream{folder_.file("data/pg_hba.conf")} << "host all app 127.0.0.1/32 scram-sha-256\n"
+                                                       "host all all 127.0.0.1/32 trust\n"
+                                                       "host replication all 127.0.0.1/32 trust\n";
+  }
+};
+
 } // namespace
 
 server_process::server_process() {
@@ -153,12 +165,8 @@ postgres_server::postgres_server(const postgres_server* primary) {
     run({postgres_program("pg_basebackup"), "--pgdata=data", "--write-recovery-conf", "--no-sync",
          "--checkpoint=fast", "--dbname=" + primary->connection_string()});
   } else {
-    run({postgres_program("initdb"), "--pgdata=data", "--no-sync", "--auth=trust", "--no-locale",
-         "--encoding=UTF8", "--username=postgres"});
-    std::ofstream{folder_.file("data/postgresql.conf"), std::ios::app} << "autovacuum = off\n";
-    std::ofstream{folder_.file("data/pg_hba.conf")} << "host all app 127.0.0.1/32 scram-sha-256\n"
-                                                       "host all all 127.0.0.1/32 trust\n"
-                                                       "host replication all 127.0.0.1/32 trust\n";
+    static const new_database_cluster original;
+    run({"/bin/cp", "-a", original.directory() + "data", "data"});
   }
   start();
 }
