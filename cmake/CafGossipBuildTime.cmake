@@ -25,15 +25,20 @@ set(CMAKE_PCH_PROLOGUE "")
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_ABSSTDERR=1 CCACHE_NODEPEND=1)
+  # CI and the builds of developers differ only in this option.
+  set(ignored_options -Werror)
+  if(CAF_GOSSIP_WERROR)
+    list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER "${PROJECT_SOURCE_DIR}/cmake/fail_on_output")
+  endif()
   if(CAF_GOSSIP_PRECOMPILE)
     # A precompiled header holds absolute paths. Without the sloppiness pch_defines, ccache never stores one.
     list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=time_macros CCACHE_PCH_EXTSUM=1)
     # CMake names that header behind -Xclang, where ccache leaves its path absolute.
     if(NOT CMAKE_CXX_FLAGS MATCHES "-Xclang")
-      list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_IGNOREOPTIONS=-Xclang)
+      string(APPEND ignored_options " -Xclang")
     endif()
   endif()
-  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER "${CCACHE_PROGRAM}")
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER "CCACHE_IGNOREOPTIONS=${ignored_options}" "${CCACHE_PROGRAM}")
   add_compile_options("-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 endif()
 

@@ -61,6 +61,18 @@ class BuildTime(CheckoutTest):
         self.compiled("211")
         self.assertEqual(self.cache_hits(), 1)
 
+    def test_ci_takes_objects_from_other_builds_and_still_fails_on_their_warnings(self):
+        self.compiled("111")
+        self.output("scripts/configure", "dev", "build/dev", "-DCAF_GOSSIP_WERROR=ON")
+        self.compiled("111")
+        self.assertEqual(self.cache_hits(), 1)
+        self.write("library/first.cpp", "int first() { int unused; return 1; }\n")
+        self.commit()
+        self.output("scripts/configure", "dev", "build/dev", "-DCAF_GOSSIP_WERROR=OFF")
+        self.compiled("111")
+        self.output("scripts/configure", "dev", "build/dev", "-DCAF_GOSSIP_WERROR=ON")
+        self.assertIn("unused variable", self.output("scripts/test", "tiny", status=1))
+
     def test_an_edited_source_leaves_its_unit_until_it_is_committed(self):
         self.compiled("111")
         self.edit("library/second.cpp", 2)
