@@ -2,48 +2,48 @@
 import contextlib
 import json
 import pathlib
-import subprocess
 import tempfile
 
 from gossipd import Connection
-from line_reader import LineReader
+from node_process import NodeProcess
 from timing import backstop, patient_options, wait_until
 
 PATIENCE = 60  # seconds
 
 
-class Node(contextlib.ExitStack):
+class Node(NodeProcess):
     """A context manager. It kills the process unless `stop` was called, and prints its log after a failure."""
 
-    def __init__(self, program, options):
-        super().__init__()
-        self.directory = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
-        self.log = self.directory / "log"
-        self.url = f"unix:{self.directory}/admin"
-        with self.log.open("w") as log:
-            self.process = self.enter_context(subprocess.Popen(
-                ["setpriv", "--pdeathsig=KILL", program, *options, *patient_options(), "--gossip.actors-enabled=true",
-                 f"--gossip.admin-address={self.url}", "--gossip.log-file=stderr"],
-                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, encoding="utf-8"))
-        self.push(self._end)
-        self.output = LineReader(self.process.stdout, backstop(PATIENCE))
+    patience = backstop(PATIENCE)
 
-    def _end(self, failure, *_):
-        self.process.kill()
-        if failure:
-            print(f"the log of {self.process.args[2:4]}:\n{self.log.read_text('utf-8')}", flush=True)
+    def __init__(self, program, options):
+        self._temporary = tempfile.TemporaryDirectory()
+        self.directory = pathlib.Path(self._temporary.name)
+        super().__init__(" ".join(map(str, [program, *options[:1]])), self.directory / "log")
+        self.url = f"unix:{self.directory}/admin"
+        self.launch(["setpriv", "--pdeathsig=KILL", program, *options, *patient_options(),
+                     "--gossip.actors-enabled=true", f"--gossip.admin-address={self.url}", "--gossip.log-file=stderr"])
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, failure, *_):
+        with self._temporary:
+            if failure:
+                print(self.describe(), flush=True)
+            self.kill()
 
     def await_ready(self):
-        assert self.output.read_line() == "ready\n", "the node has not started"
+        assert self.read_line() == "ready\n", "the node has not started"
 
     def stop(self):
-        self.process.stdin.close()
-        assert self.process.wait(backstop(PATIENCE)) == 0, "the node has not stopped cleanly"
+        self.close_input()
+        assert self.wait() == 0, "the node has not stopped cleanly"
 
     def attempt(self, line):
         """Returns "ok RESULT" or "error CODE CAUSE OUTCOME AWAITS_FAILOVER TEXT"."""
-        print(line, file=self.process.stdin, flush=True)
-        return self.output.read_line().removesuffix("\n")
+        self.send(line)
+        return self.read_line().removesuffix("\n")
 
     def run(self, line):
         response = self.attempt(line)
