@@ -53,6 +53,9 @@ endfunction()
 # caf_gossip_instrument(<target>): compiles the target with the sanitizers of CAF_GOSSIP_SANITIZE.
 function(caf_gossip_instrument target)
   set(options -fsanitize=${CAF_GOSSIP_SANITIZE} -fno-omit-frame-pointer "-fdebug-prefix-map=${PROJECT_SOURCE_DIR}=.")
+  if(CAF_GOSSIP_SANITIZE_LIBRARIES_ONLY)
+    list(APPEND options -g1) # For all targets, it would make the tests differ from those of other builds.
+  endif()
   if(CAF_GOSSIP_SANITIZE MATCHES "undefined")
     list(APPEND options -fno-sanitize-recover=undefined)
   endif()
@@ -128,7 +131,6 @@ function(caf_gossip_layer name)
   # The test kit shares a precompiled header with programs, and so their flags.
   if(CAF_GOSSIP_SANITIZE AND CAF_GOSSIP_SANITIZE_LIBRARIES_ONLY AND NOT name STREQUAL "test_kit")
     caf_gossip_instrument(caf_gossip_${name})
-    target_compile_options(caf_gossip_${name} PRIVATE -g1)
     # The linker takes the first copy of an inline function, such as std::string::size. A test's copy checks nothing,
     # so the library's objects come first. Only programs that use SQLite may get the objects of its store.
     if(NOT name STREQUAL "sqlite")
