@@ -24,6 +24,7 @@
 #include "test_seam/middleman.hpp"
 #include "tests/integration/host.hpp"
 #include "tests/support/net/certificates.hpp"
+#include "tests/support/net/raw_socket.hpp"
 #include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
@@ -176,6 +177,19 @@ BOOST_AUTO_TEST_CASE(are_those_without_a_certificate) {
   BOOST_TEST(!stranger.middleman().connect("127.0.0.1", where.port));
   BOOST_TEST(!is_answered(where, call_for_actors()));
   BOOST_TEST(both.got == 1);
+}
+
+// Without this feature, a node of 0.8.0 would send its errors as tagged texts.
+BOOST_AUTO_TEST_CASE(a_node_agrees_to_the_fields_of_errors) {
+  constexpr auto feature = wire::link_hello::error_fields;
+  host node{{}, true};
+  BOOST_REQUIRE(node.facade().start().has_value());
+  wire::frame hello;
+  hello.head = {"caf-gossip", {"client", 1, {"127.0.0.1", 1}}, 0, 7, 0, 0};
+  hello.body = wire::link_hello{.key = {9}, .is_client = true, .features = feature};
+  auto caller = raw_socket::connected_to(node.facade().self().address);
+  BOOST_REQUIRE(caller.send(wire::encode(hello, 10'000).value()));
+  BOOST_TEST(std::get<wire::link_hello>(caller.receive_frame().body).features == feature);
 }
 
 BOOST_AUTO_TEST_CASE(a_message_may_be_as_long_as_the_setting_says) {
