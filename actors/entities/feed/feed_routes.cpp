@@ -46,7 +46,9 @@ expected<detail::feed_response> request_feed(caf::actor_system& sys,
   if (gates.empty())
     return fail(errc::unreachable, "all hosts of " + in_quotes(request.store_of)
                                        + " are joining or leaving; try again");
-  return ask_gate<detail::feed_response>(sys, gates.front(), request, request.timeout);
+  // If all hosts are refused, the request fails with the reason.
+  const auto gate = std::ranges::min(gates, {}, &listed_actor::is_refused);
+  return ask_gate<detail::feed_response>(sys, gate, request, request.timeout);
 }
 
 /// Returns the report of each database with a feed, or only that of the type `database`.

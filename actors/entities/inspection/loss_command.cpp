@@ -19,6 +19,8 @@ expected<std::size_t> accept_loss_on_hosts(caf::actor_system& sys, const std::st
   if (plan->own_types != nullptr)
     add(execute_on_host(*plan->own_types, request, nullptr).value_or(change_count{}));
   for (const auto& gate : plan->remote_gates) {
+    if (gate->is_refused()) // It owns no shard.
+      continue;
     // Unlike a survey, this also works in the virtual time of the test kit.
     const auto host = caf::actor_cast<caf::actor>(gate->handle());
     if (const auto done = ask_and_wait(sys, host, survey_timeout, request, add); !done)
