@@ -109,9 +109,10 @@ BOOST_AUTO_TEST_CASE(bytes_are_read_as_ever, *boost::unit_test::description("S4.
   }
 }
 
-// A node has to read the frames of 0.7.0 in order to refuse that release with a reason.
-BOOST_AUTO_TEST_CASE(bytes_of_version_1_5_still_mean_the_same,
+// A node has to read the frames of older releases in order to refuse them with a reason.
+BOOST_AUTO_TEST_CASE(bytes_of_earlier_versions_still_mean_the_same,
                      *boost::unit_test::description("S4.7")) {
+  BOOST_TEST(check_version(3) == 3U);
   BOOST_TEST(check_version(5) == 66U);
 }
 
@@ -119,7 +120,7 @@ BOOST_AUTO_TEST_CASE(bytes_of_version_1_5_still_mean_the_same,
 BOOST_AUTO_TEST_CASE(bodies_of_earlier_versions_are_written_as_ever,
                      *boost::unit_test::description("S4.7")) {
   const auto known = messages();
-  for (const auto* version : {"/1.5"})
+  for (const auto* version : {"/1.3", "/1.5"})
     for (const auto& file : std::filesystem::directory_iterator{golden_folder + version}) {
       const auto old = from_hex(read_file(file.path()));
       const auto name = file.path().stem().string();

@@ -55,11 +55,11 @@ auto share_steps(const request_counters& recent) {
   return steps;
 }
 
-/// The text follows "at least 5 % of recent".
 bool is_entity(const std::string& key) {
   return !key.empty() && !detail::is_call_queue(key);
 }
 
+/// The text follows "at least 5 % of recent".
 finding share_finding(request_failure kind) {
   const std::string cause{request_failure_names[static_cast<std::size_t>(kind)]};
   const auto* const reduce_load =

@@ -11,8 +11,8 @@ namespace caf_gossip::test {
 namespace {
 
 /// A client that follows "a", which lists three members.
-struct upstreamd_client : coordinator_fixture {
-  upstreamd_client() {
+struct client_with_upstream : coordinator_fixture {
+  client_with_upstream() {
     core = std::make_unique<membership_coordinator>(cfg, 7, clock);
     BOOST_REQUIRE(core->start_client(self, {a.address}, now));
     collect();
@@ -37,7 +37,7 @@ struct upstreamd_client : coordinator_fixture {
 
 } // namespace
 
-BOOST_FIXTURE_TEST_SUITE(following, upstreamd_client)
+BOOST_FIXTURE_TEST_SUITE(following, client_with_upstream)
 
 BOOST_AUTO_TEST_CASE(asks_for_the_roster_only_without_an_upstream) {
   round();
