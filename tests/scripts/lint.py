@@ -61,6 +61,12 @@ class Lint(CheckoutTest):
                     self.assertNotIn("released", output)
                 self.write(name, released)
 
+    def test_finds_a_warning_in_a_build_that_was_configured_through_a_symbolic_link(self):
+        (self.root / "build/link").symlink_to(self.root)
+        self.write("build/unity.cxx", f'#include "{self.root}/build/link/library/edited.cpp"\n')
+        self.write("library/edited.cpp", warning("planted"))
+        self.assertIn("use nullptr", self.lint(status=1))
+
     def test_finds_a_warning_that_is_committed(self):
         self.write("library/edited.cpp", warning("planted"))
         self.commit()
