@@ -19,7 +19,8 @@ def check_example(example, work, options):
     run("cmake", "--build", build)
     if "--gossip.seeds" not in run(build / example.name, "--long-help", cwd=copy):
         sys.exit(f"{example.name} does not list its settings")
-    run("ctest", "--test-dir", build, "--output-on-failure")
+    if any(copy.glob("*_test.cpp")):
+        run("ctest", "--test-dir", build, "--output-on-failure", "--no-tests=error")
     print(f"{example.name} builds when it is copied")
 
 

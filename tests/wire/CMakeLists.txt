@@ -55,4 +55,4 @@ endforeach()
 # The check has to find what it is for.
 caf_gossip_test(wire.schema.finds_a_changed_field unit flatbuffers::flatc --conform "${schemas}/frame.fbs"
                 "${CMAKE_CURRENT_SOURCE_DIR}/broken_frame.fbs")
-set_tests_properties(wire.schema.finds_a_changed_field PROPERTIES WILL_FAIL TRUE)
+set_tests_properties(wire.schema.finds_a_changed_field PROPERTIES PASS_REGULAR_EXPRESSION "schemas don't conform")
