@@ -72,10 +72,10 @@ class Scenario:
         self.workload = Workload(cluster, plan.rate)
         self.workload.throws = self.workload.deletes = True
         cluster.bootstrap = plan.bootstrap
-        if plan.with_defaults:
-            cluster.options.update({"defaults": True, "gossip.leave-timeout": None})
         if plan.is_patient:
             cluster.options.update(option.removeprefix("--").split("=") for option in patient_options())
+        if plan.with_defaults:
+            cluster.options.update({"defaults": True, "gossip.leave-timeout": None})
         self.alarms = Alarms(cluster, self.workload)
         self.timed_types = cluster.timed_types = timed_types(plan.reminders)
         self.workload.send_alarm = self.alarms.send_next if self.timed_types else None
