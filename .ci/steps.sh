@@ -20,19 +20,20 @@ if [[ -n ${CAF_GOSSIP_CAF_1_PREFIX:-} ]]; then sanitized="caf-1-sanitize"; fi
 needs_caf_1() { # <step>
   case $1 in
     caf-1* | mixed-caf) ;;
-    sanitize-core | sanitize-cluster | sanitize-actors) [[ $mode == release || $sanitized == caf-1-sanitize ]] ;;
+    sanitize-core | sanitize-cluster | sanitize-actors | sanitize-stores) [[ $mode == release || $sanitized == caf-1-sanitize ]] ;;
     *) false ;;
   esac
 }
 
 check_environment() { # <step>...
-  local step prefix=${CAF_GOSSIP_CAF_1_PREFIX:-}
+  local step prefix=${CAF_GOSSIP_CAF_1_PREFIX:-} refused=() others=()
+  [[ $prefix != /* || ! -e $prefix/include/caf/actor_system.hpp ]] || return 0
   for step in "$@"; do
-    if needs_caf_1 "$step" && [[ $prefix != /* || ! -e $prefix/include/caf/actor_system.hpp ]]; then
-      usage_error "the step $step needs CAF 1.x, but CAF_GOSSIP_CAF_1_PREFIX is '$prefix';" \
-        "expected the absolute path of an installation, which has include/caf/actor_system.hpp"
-    fi
+    if needs_caf_1 "$step"; then refused+=("$step"); else others+=("$step"); fi
   done
+  ((${#refused[@]} == 0)) || usage_error "CAF 1.x is needed by ${refused[*]}, but CAF_GOSSIP_CAF_1_PREFIX is '$prefix';" \
+    "expected the absolute path of an installation, which has include/caf/actor_system.hpp." \
+    "${others[*]:+To run only the other steps: $this_command ${others[*]}}"
 }
 
 # -- which steps run when, and in which lane --------------------------------------------------------------------------
@@ -49,7 +50,7 @@ register release main sanitize-core sanitize-cluster sanitize-actors caf-1-manua
 register release,nightly main libraries install manual purity chaos discovery entities effects sagas
 register release main faults transactions saga-faults
 
-register changed main sanitize-caf-0
+register changed main sanitize-stores sanitize-caf-0
 register nightly main programs released-samples sanitize caf-1
 register nightly main core-only newest-gcc newest-clang opentelemetry debian-13 deployment package
 register nightly main caf-1-release mixed-caf includes tsan tsan-actors scenarios tables long-chaos endurance
@@ -146,6 +147,7 @@ step_sanitize() {
 step_sanitize_core() { build_and_test $sanitized -L '^test_(core|tables|threads)$'; }
 step_sanitize_cluster() { build_and_test $sanitized -L '^test_cluster$'; }
 step_sanitize_actors() { build_and_test $sanitized -L '^test_actors$'; }
+step_sanitize_stores() { build_and_test $sanitized -L '^test_(stores|postgres)$'; }
 step_sanitize_caf_0() { build_and_test sanitize-libraries -L '^test_(cluster|actors)$'; }
 
 # The tests below CAF are the same programs as in the step `test`.

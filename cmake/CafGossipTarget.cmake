@@ -62,8 +62,8 @@ function(caf_gossip_instrument target)
   if(CAF_GOSSIP_SANITIZE STREQUAL "address,undefined" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang"
      AND CMAKE_GENERATOR STREQUAL "Ninja")
     # ccache knows only this name of the option, and hashes the path. Ninja runs compilers in the build directory.
-    file(RELATIVE_PATH ignore_list "${CMAKE_BINARY_DIR}" "${PROJECT_SOURCE_DIR}/cmake/sanitizer_ignore_list.txt")
-    list(APPEND options "-fsanitize-blacklist=${ignore_list}" -fsanitize-address-outline-instrumentation)
+    configure_file("${PROJECT_SOURCE_DIR}/cmake/sanitizer_ignore_list.txt" "${CMAKE_BINARY_DIR}" COPYONLY)
+    list(APPEND options -fsanitize-blacklist=sanitizer_ignore_list.txt -fsanitize-address-outline-instrumentation)
   endif()
   if(CAF_GOSSIP_SANITIZE MATCHES "thread")
     target_compile_definitions(${target} PRIVATE CAF_GOSSIP_THREAD_SANITIZER)
@@ -128,8 +128,7 @@ function(caf_gossip_layer name)
                               $<INSTALL_INTERFACE:${CAF_GOSSIP_INCLUDEDIR}>)
   target_include_directories(caf_gossip_${name} SYSTEM PRIVATE ${Boost_INCLUDE_DIRS})
   caf_gossip_options(caf_gossip_${name})
-  # The test kit shares a precompiled header with programs, and so their flags.
-  if(CAF_GOSSIP_SANITIZE AND CAF_GOSSIP_SANITIZE_LIBRARIES_ONLY AND NOT name STREQUAL "test_kit")
+  if(CAF_GOSSIP_SANITIZE AND CAF_GOSSIP_SANITIZE_LIBRARIES_ONLY)
     caf_gossip_instrument(caf_gossip_${name})
     # The linker takes the first copy of an inline function, such as std::string::size. A test's copy checks nothing,
     # so the library's objects come first. Only programs that use SQLite may get the objects of its store.

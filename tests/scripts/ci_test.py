@@ -115,7 +115,8 @@ done
                    "faults transactions saga-faults upgrade")
         self.assertCountEqual(self.steps_run(), plain.split())
         self.assertCountEqual(self.steps_run("--release"), release.split())
-        others = set(self.output(".ci/run", "--list").split()) - {*plain.split(), *release.split(), "sanitize-caf-0"}
+        changed = "sanitize-stores sanitize-caf-0"
+        others = set(self.output(".ci/run", "--list").split()) - set(f"{plain} {release} {changed}".split())
         self.assertCountEqual(self.steps_run("--nightly"), [*others, *f"bootstrap test lint {library}".split()])
 
     def test_each_step_is_documented_and_each_of_a_release_has_its_cost(self):
@@ -142,6 +143,11 @@ done
         self.write("simulator/README.md", "")
         self.assertCountEqual(self.steps_run(f"--changed={first}"), ["bootstrap", "tables"])
         self.assertIn("sanitize-actors", self.steps_run("--changed"))
+
+    def test_without_caf_1_a_change_is_refused_with_the_command_for_its_other_steps(self):
+        self.release()
+        self.write("README.md", "")
+        self.assertTrue(self.output(".ci/run", "--changed", status=2).endswith(": .ci/run manual\n"))
 
     def test_a_deleted_file_counts(self):
         source = self.write("tools/gossip_sim/old.cpp", "")
