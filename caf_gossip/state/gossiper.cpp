@@ -416,7 +416,8 @@ gossip_response gossiper::receive(const envelope& head, const gossip_request& wh
 /// Returns whether it has brought something new.
 bool gossiper::merge_request(const envelope& head, const gossip_request& what) {
   const auto source = exchange_.request_received(head.sender.id);
-  const auto accepted = merge(what.state, source, forwarding_for(detail::summary_of(what)));
+  const auto forwarded = what.summary ? forwarding_for(*what.summary) : forwarding_for({});
+  const auto accepted = merge(what.state, source, forwarded);
   if (what.summary)
     exchange_.request_merged(head.sender.id, *what.summary);
   if (what.question && !is_offer(*what.question)) {
@@ -431,7 +432,8 @@ gossip_response gossiper::answer(const envelope& head, const gossip_request& wha
   const auto& from = head.sender.id;
   if (what.question)
     return repair_.answer(exchange_.source_of(from), what);
-  const auto& summary = detail::summary_of(what);
+  const state_summary nothing_held;
+  const auto& summary = what.summary ? *what.summary : nothing_held;
   if (what.page_after && summary.retained_incarnation != 0)
     return resume_.answer(from, what);
   if (what.page_after)
@@ -479,7 +481,8 @@ void gossiper::merge_resumed() {
 void gossiper::merge_response(const delta_exchange::ended_request& ended,
                               const gossip_response& response) {
   const auto& [peer, source, watermark] = ended.to;
-  const auto& summary = detail::summary_of(response);
+  const state_summary nothing_held;
+  const auto& summary = response.summary ? *response.summary : nothing_held;
   if (ended.asked == question::resume) {
     resume_.answered(peer.id, response);
     merge_resumed();

@@ -1,6 +1,6 @@
 /// The absolute paths of the checkout and the build directory.
 ///
-/// Only paths.cpp knows them, so that ccache can share all other objects of the tests between checkouts.
+/// Only paths.cpp knows them, so that checkouts can share all other objects through ccache.
 #pragma once
 
 #include <string>

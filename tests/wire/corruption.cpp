@@ -113,9 +113,10 @@ struct within_bounds {
 
 /// Whatever is returned has meaning, and can be written again.
 bool is_harmless(std::span<const std::uint8_t> data) {
-  const auto result = decode_alone(data);
+  auto result = decode_alone(data);
   if (!result)
     return true;
+  result->head.is_outdated = false; // The encoder writes the present version.
   return within_bounds{}(*result) && decode_alone(encoded(*result)) == *result;
 }
 

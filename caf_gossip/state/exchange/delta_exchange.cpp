@@ -238,7 +238,8 @@ void delta_exchange::send_next_step(const ended_request& ended, const gossip_res
   auto* to = find(ended.to.peer.id);
   if (to == nullptr || to->token != 0 || to->watermark >= ended.began_at)
     return;
-  const auto& summary = detail::summary_of(response);
+  const state_summary nothing_held;
+  const auto& summary = response.summary ? *response.summary : nothing_held;
   if (summary.is_loading || (ended.was_full && !response.wants_more))
     return;
   std::vector<held_writes> known;

@@ -255,7 +255,8 @@ gossip_response first_transfer::answer(const peer_source& from, const gossip_req
     after = {{}, {}, true};
   page.is_whole = !after.is_own;
   delta_target target{from.peer.id, from.source};
-  target.held = &detail::summary_of(request).held;
+  const std::vector<held_writes> nothing_held;
+  target.held = request.summary ? &request.summary->held : &nothing_held;
   delta_builder state{target, message_limits(node_.cfg), node_.store.revision()};
   page.next = node_.store.add_page(after, state);
   // A page moves no watermark, because the peer may refuse entries. The next round asks the peer.

@@ -140,9 +140,10 @@ BOOST_FIXTURE_TEST_CASE(a_coordinator_accepts_the_bool_that_0_8_0_appends, faili
   const auto own =
       std::ranges::find_if(*listing, [](const auto& listed) { return !!listed->local; });
   BOOST_REQUIRE(own != listing->end());
-  const auto response = nodes[1]->ask<keyed_response>(caf::actor_cast<caf::actor>((*own)->handle()),
-                                                      last_call.get_as<keyed_request>(0), true);
-  BOOST_TEST(await(response).code() == errc::none);
+  auto repetition = last_call.get_as<keyed_request>(0);
+  repetition.needs_lookup = true;
+  const auto coordinator = caf::actor_cast<caf::actor>((*own)->handle());
+  BOOST_TEST(await(nodes[1]->ask<keyed_response>(coordinator, repetition, true)).text() == "");
 }
 
 // As when callers see different members.
