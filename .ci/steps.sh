@@ -143,8 +143,9 @@ step_sanitize() {
   run_tests sanitize
 }
 
-# The step `decoders` has the other tests below CAF.
-step_sanitize_core() { build_and_test $sanitized -L '^test_(core|tables|threads)$'; }
+# The step `decoders` has the other tests below CAF. Its core is not optimized, so simulations would take minutes there.
+wire_simulations='^wire\..*_cost$'
+step_sanitize_core() { build_and_test $sanitized -R "^(core|tables|threads)\\.|$wire_simulations"; }
 step_sanitize_cluster() { build_and_test $sanitized -L '^test_cluster$'; }
 step_sanitize_actors() { build_and_test $sanitized -L '^test_actors$'; }
 step_sanitize_stores() { build_and_test $sanitized -L '^test_(stores|postgres)$'; }
@@ -170,7 +171,7 @@ step_mixed_caf() {
 
 step_decoders() {
   build decoders test_wire test_fuzz test_net
-  run_tests decoders -R '^(wire|fuzz|net)\.'
+  run_tests decoders -R '^(wire|fuzz|net)\.' -E "$wire_simulations"
 }
 
 # g++ sees the tests in the steps core-only and newest-gcc.
