@@ -242,17 +242,6 @@ struct gossip_response {
   friend bool operator==(const gossip_response&, const gossip_response&) = default;
 };
 
-namespace detail {
-
-/// A message without a summary counts as one whose sender holds nothing.
-template <class Message>
-[[nodiscard]] const state_summary& summary_of(const Message& msg) {
-  static const state_summary empty;
-  return msg.summary ? *msg.summary : empty;
-}
-
-} // namespace detail
-
 /// The messages of the key/value plane. The order is the order of the wire's union: append only.
 using state_payload = std::variant<gossip_request, gossip_response>;
 
