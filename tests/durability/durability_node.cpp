@@ -67,6 +67,8 @@ using store_ptr = std::shared_ptr<caf_gossip::entity_store>;
 constexpr auto request_timeout = 8s;
 /// For the same reason, the timeout of a keyed request exceeds its retries by this much.
 constexpr auto retry_margin = 10s;
+/// On a loaded machine, unoptimized hosts need more than the default `wait` to claim their shards.
+constexpr auto patient_wait = 60s;
 
 /// Without a `retry_for`, `once` can wait five minutes for a failover.
 constexpr std::chrono::seconds keyed_timeout(std::chrono::seconds retry_for) {
@@ -87,7 +89,8 @@ struct settings : caf::actor_system_config {
              "entity types; sqlite, postgres, replicas and one-replica configure them")
         .add(ledgers, "ledgers", "those of the types whose store also has ledgers")
         .add(has_feed, "feed", "the ledgers have events, a follower and traces")
-        .add(is_patient, "patient", "no entity is passivated and no lease expires during a test")
+        .add(is_patient, "patient",
+             "entities stay active, leases stay valid, and requests wait long")
         .add(has_defaults, "defaults", "the types and singletons set no option but their store")
         .add(retry_seconds, "retry-seconds", "retry_for of keyed calls to ledgers; 0 omits it")
         .add(provider, "provider",
@@ -215,8 +218,8 @@ void request_trip(caf::event_based_actor* self, const ledgers_by_store& ledgers,
 
 /// Sends each input line as one request, and never retries.
 caf::behavior make_requester(caf::event_based_actor* self, const regions& types,
-                             const ledgers_by_store& ledgers) {
-  return {[self, types, ledgers](const std::string& line) {
+                             const ledgers_by_store& ledgers, std::chrono::seconds timeout) {
+  return {[self, types, ledgers, timeout](const std::string& line) {
     if (line.starts_with("ledger "))
       return request_ledger(self, ledgers, line);
     if (line.starts_with("trip "))
@@ -227,7 +230,7 @@ caf::behavior make_requester(caf::event_based_actor* self, const regions& types,
     std::int32_t value = 0;
     std::istringstream{line} >> id >> type >> key >> value;
     const auto fields = R"("id":)" + id + R"(,"begin":)" + now();
-    compat::request(self, types.at(type), request_timeout, key, value)
+    compat::request(self, types.at(type), timeout, key, value)
         .then(
             [fields](const std::string& values) {
               print("ok", fields + R"(,"values":[)" + values + ']');
@@ -335,6 +338,8 @@ caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const se
   }
   caf_gossip::entity_options options;
   options.idle = cfg.is_patient ? 1h : idle_time;
+  if (cfg.is_patient)
+    options.wait = patient_wait;
   const bool is_timed = type.ends_with("-alarms") || type.ends_with("-remembered");
   const auto base = is_timed ? type.substr(0, type.rfind('-')) : type;
   if (!stores.contains(base))
@@ -420,7 +425,8 @@ int run(settings& cfg) {
   if (const auto started = node.start(); !started)
     throw std::runtime_error{started.error().text};
   const std::jthread reporter{report_members, node};
-  const auto requester = sys.spawn(make_requester, types, ledgers);
+  const auto requester = sys.spawn(make_requester, types, ledgers,
+                                   cfg.is_patient ? 2 * patient_wait : request_timeout);
   for (std::string line; std::getline(std::cin, line);)
     if (line.starts_with("feed "))
       run_feed_command(sys, cfg, ledgers, line);
