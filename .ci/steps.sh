@@ -63,9 +63,11 @@ is_nightly() { [[ $mode == nightly ]]; }
 
 configure() { # <preset> <CMake option>...
   local options=("${strict[@]}" "${@:2}")
+  [[ $1 != release ]] || options+=(-DCAF_GOSSIP_BENCHMARKS=ON)
   case $1 in
-    release) options+=(-DCAF_GOSSIP_BENCHMARKS=ON) ;;
     caf-1*) local -x CMAKE_PREFIX_PATH=$CAF_GOSSIP_CAF_1_PREFIX${CMAKE_PREFIX_PATH:+:$CMAKE_PREFIX_PATH} ;;
+    # CMake would prefer a CAF 1.x in /usr/local or /opt.
+    *) options+=(-DCAF_GOSSIP_REQUIRE_CAF=0.17 "-DCMAKE_IGNORE_PREFIX_PATH=${CAF_GOSSIP_CAF_1_PREFIX:-}") ;;
   esac
   scripts/configure "$1" "build/$1" "${options[@]}"
 }

@@ -95,6 +95,21 @@ class Runner(Steps):
         self.assertEqual(self.steps_run("waits", "signals", "timed", "first"), ["signals", "waits", "timed", "first"])
 
 
+class CafVersions(Steps):
+    steps = (ROOT / ".ci/steps.sh").read_text() + """
+step_bootstrap() { true; }
+step_test() { configure dev; configure release; configure caf-1; }
+"""
+
+    def test_only_the_presets_for_caf_1_can_find_it(self):
+        self.write_program("scripts/configure", 'echo "$* path=$CMAKE_PREFIX_PATH" >>build/ran')
+        *others, caf_1 = self.steps_run("test", CAF_GOSSIP_CAF_1_PREFIX="/opt/caf")
+        self.assertEqual(len(others), 2)
+        for command in others:
+            self.assertRegex(command, "REQUIRE_CAF=0.17 -DCMAKE_IGNORE_PREFIX_PATH=/opt/caf path=$")
+        self.assertRegex(caf_1, "CPU_TIMES=ON path=/opt/caf$")
+
+
 class RealModes(Steps):
     """The real list of steps. Each step must be defined, and is then replaced."""
 
