@@ -111,7 +111,8 @@ class ValuesTest(unittest.TestCase):
     def test_ranks_a_state_by_the_size_on_its_own_page(self):
         host = FaultyHost(FAULTY_NODE, "a", "", self.folder)
         self.addCleanup(host.stop)
-        wait_until("orders are hosted", lambda: any(row["kind"] == "order" for row in host.ask("/v1/entities")))
+        wait_until("orders are hosted",
+                   lambda: any(row["kind"] == "order" and row["slots"] for row in host.ask("/v1/entities")))
         host.command("order", "remind", "7")  # The reminder enlarges the record, but not the state.
         wait_until("the reminder is set", lambda: host.ask("/v1/entity/order?id=7")["reminders"], interval=0.1)
         self.browser.get(host.url + "#type?type=order")

@@ -40,7 +40,7 @@ void add_awkward_values(const trace_span& span) {
 int caf_main(caf::actor_system& sys) {
   auto node = cluster::of(sys);
   // A replica would add a commit span to each request.
-  const auto entities = or_throw(node.entities<int>("echo", echo, {.copies = 0}));
+  const auto entities = or_throw(node.entities<int>("echo", echo, {.wait = 1h, .copies = 0}));
   or_throw(node.start());
   or_throw(node.await_joined(1h));
   std::cout << node.admin_address().value() << std::endl;
