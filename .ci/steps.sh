@@ -66,8 +66,8 @@ configure() { # <preset> <CMake option>...
   [[ $1 != release ]] || options+=(-DCAF_GOSSIP_BENCHMARKS=ON)
   case $1 in
     caf-1*) local -x CMAKE_PREFIX_PATH=$CAF_GOSSIP_CAF_1_PREFIX${CMAKE_PREFIX_PATH:+:$CMAKE_PREFIX_PATH} ;;
-    # CMake would prefer a CAF 1.x in /usr/local or /opt.
-    *) options+=(-DCAF_GOSSIP_REQUIRE_CAF=0.17 "-DCMAKE_IGNORE_PREFIX_PATH=${CAF_GOSSIP_CAF_1_PREFIX:-}") ;;
+    # Without the prefix, CMake would prefer a CAF 1.x in /usr/local or /opt to Debian's.
+    *) options+=(-DCAF_GOSSIP_REQUIRE_CAF=0.17 -DCMAKE_PREFIX_PATH=/usr) ;;
   esac
   scripts/configure "$1" "build/$1" "${options[@]}"
 }

@@ -106,7 +106,7 @@ step_test() { configure dev; configure release; configure caf-1; }
         *others, caf_1 = self.steps_run("test", CAF_GOSSIP_CAF_1_PREFIX="/opt/caf")
         self.assertEqual(len(others), 2)
         for command in others:
-            self.assertRegex(command, "REQUIRE_CAF=0.17 -DCMAKE_IGNORE_PREFIX_PATH=/opt/caf path=$")
+            self.assertRegex(command, "REQUIRE_CAF=0.17 -DCMAKE_PREFIX_PATH=/usr path=$")
         self.assertRegex(caf_1, "CPU_TIMES=ON path=/opt/caf$")
 
 
