@@ -32,8 +32,11 @@ std::vector<placement_member> entity_view::living() const {
   result.reserve(reachable.size());
   for (const auto& entry : reachable)
     if (const auto* rec = find_member(entry.member.id);
-        rec != nullptr && rec->incarnation == entry.member.incarnation && is_active(rec->status))
-      result.emplace_back(entry).zone = zone_of(*rec);
+        rec != nullptr && rec->incarnation == entry.member.incarnation && is_active(rec->status)) {
+      auto& member = result.emplace_back(entry);
+      member.zone = zone_of(*rec);
+      member.machine = rec->address.host;
+    }
   return result;
 }
 

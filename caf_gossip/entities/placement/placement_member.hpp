@@ -22,7 +22,7 @@ struct host_share {
 
 } // namespace detail
 
-/// A living member as this node sees it, without its address. Suspects count as living.
+/// A living member as this node sees it, without its port. Suspects count as living.
 struct placement_member {
   member_ref member;
   /// It may own shards. A leaving member may not.
@@ -30,6 +30,8 @@ struct placement_member {
   /// Empty = the unnamed zone.
   std::string zone{};
   detail::host_share share{};
+  /// The host of its address.
+  std::string machine{};
 
   friend bool operator==(const placement_member&, const placement_member&) = default;
 };

@@ -1,21 +1,24 @@
 #include "caf_gossip/entities/placement/replica_choice.hpp"
 
 #include <algorithm>
-#include <utility>
+#include <tuple>
 
 namespace caf_gossip {
 
 std::vector<std::size_t> choose_replicas(std::vector<replica_candidate> candidates,
-                                         std::string_view owner_zone, std::size_t count) {
-  std::vector<std::string_view> zones_with_copy{owner_zone};
+                                         failure_domains owner, std::size_t count) {
+  std::vector<failure_domains> copies{owner};
   const auto rank = [&](const replica_candidate& candidate) {
-    return std::pair{-std::ranges::count(zones_with_copy, candidate.zone), candidate.weight};
+    const auto& [zone, machine] = candidate.domains;
+    return std::tuple{-std::ranges::count(copies, zone, &failure_domains::zone),
+                      -std::ranges::count(copies, machine, &failure_domains::machine),
+                      candidate.weight};
   };
   std::vector<std::size_t> result;
   while (result.size() < count && !candidates.empty()) {
     const auto best = std::ranges::max_element(candidates, {}, rank);
     result.push_back(best->index);
-    zones_with_copy.push_back(best->zone);
+    copies.push_back(best->domains);
     candidates.erase(best);
   }
   return result;

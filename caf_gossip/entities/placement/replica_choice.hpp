@@ -11,18 +11,24 @@
 
 namespace caf_gossip {
 
+/// What a host can fail together with.
+struct failure_domains {
+  std::string_view zone{};
+  std::string_view machine{};
+};
+
 struct replica_candidate {
   /// The rendezvous hash of the host and the shard.
   std::uint64_t weight = 0;
-  std::string_view zone;
+  failure_domains domains;
   /// Identifies the host for the caller.
   std::size_t index = 0;
 };
 
-/// Returns the indexes of up to `count` candidates. Each is the heaviest one in the zones with the
-/// fewest copies so far; the owner's copy counts for `owner_zone`.
+/// Returns the indexes of up to `count` candidates. Each is in a zone with the fewest copies so
+/// far, including the owner's. Among those it is on a machine with the fewest, and then the
+/// heaviest.
 [[nodiscard]] std::vector<std::size_t> choose_replicas(std::vector<replica_candidate> candidates,
-                                                       std::string_view owner_zone,
-                                                       std::size_t count);
+                                                       failure_domains owner, std::size_t count);
 
 } // namespace caf_gossip

@@ -8,7 +8,6 @@
 
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/gossip/inline_mix.hpp"
-#include "caf_gossip/entities/placement/replica_choice.hpp"
 
 namespace caf_gossip::detail {
 
@@ -81,7 +80,7 @@ shard_owners::hosts_among(const std::vector<placement_member>& members) {
     auto share = do_shares_count ? entry->share : host_share{};
     share.weight = std::min(share.weight, weight_max);
     heaviest = std::max(heaviest, share.weight);
-    hosts.push_back({hash, 0, share, entry->member, entry->zone});
+    hosts.push_back({hash, 0, share, entry->member, entry->zone, entry->machine});
   }
   const auto is_lighter = [&](const host& entry) {
     return entry.share.weight > 0 && entry.share.weight < heaviest;
@@ -222,7 +221,7 @@ shard_set shard_owners::owned_by(const member_ref& member) const {
 }
 
 std::vector<member_ref> shard_owners::replicas(shard_id shard, const member_ref& primary,
-                                               std::string_view primary_zone,
+                                               failure_domains primary_domains,
                                                std::size_t count) const {
   const auto own = find(host_id_hash(primary), primary);
   std::vector<member_ref> result;
@@ -232,10 +231,11 @@ std::vector<member_ref> shard_owners::replicas(shard_id shard, const member_ref&
     std::vector<replica_candidate> candidates;
     candidates.reserve(hosts_.size());
     for (host_index index = 0; index < hosts_.size(); ++index)
-      if (index != own && (hosts_[index].share.weight == 0) == is_drained)
-        candidates.push_back({hosts_[index].score(shard), hosts_[index].zone, index});
+      if (const auto& other = hosts_[index];
+          index != own && (other.share.weight == 0) == is_drained)
+        candidates.push_back({other.score(shard), {other.zone, other.machine}, index});
     for (const auto index :
-         choose_replicas(std::move(candidates), primary_zone, count - result.size()))
+         choose_replicas(std::move(candidates), primary_domains, count - result.size()))
       result.push_back(hosts_[index].member);
   }
   return result;

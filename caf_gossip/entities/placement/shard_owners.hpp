@@ -14,11 +14,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/entities/placement/placement_member.hpp"
+#include "caf_gossip/entities/placement/replica_choice.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip::detail {
@@ -43,7 +43,7 @@ public:
   [[nodiscard]] shard_set owned_by(const member_ref& member) const;
   /// Returns up to `count` hosts other than `primary`; drained hosts only for lack of others.
   [[nodiscard]] std::vector<member_ref> replicas(shard_id shard, const member_ref& primary,
-                                                 std::string_view primary_zone,
+                                                 failure_domains primary_domains,
                                                  std::size_t count) const;
   /// Includes drained hosts.
   [[nodiscard]] std::size_t host_count() const { return hosts_.size(); }
@@ -60,6 +60,7 @@ private:
     host_share share;
     member_ref member;
     std::string zone;
+    std::string machine;
 
     /// The host with the highest score is a shard's first choice.
     [[nodiscard]] std::uint64_t score(std::size_t shard) const;

@@ -47,6 +47,7 @@ bool shard_placement::update_peers(const std::vector<placement_member>& members,
   for (const auto& entry : members) {
     if (entry.member == view_.self) {
       view_.own_zone = entry.zone;
+      view_.own_machine = entry.machine;
       continue;
     }
     const auto known = previous.find(entry.member.id);

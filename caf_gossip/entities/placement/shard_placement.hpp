@@ -267,6 +267,7 @@ private:
     bool may_run = false;
     detail::member_hashes hashes;
     std::string own_zone{};
+    std::string own_machine{};
   };
 
   struct phases {

@@ -36,9 +36,9 @@ void shard_placement::renew_replicas(shard_id shard) {
   if (pace_.is_settling() && phases_.owned[shard]
       && shards_[shard].replicas.size() == config_.replicas)
     return;
-  const auto wanted = phases_.owned[shard] && view_.self
-                          ? owners_.replicas(shard, *view_.self, view_.own_zone, config_.replicas)
-                          : std::vector<member_ref>{};
+  const auto wanted = phases_.owned[shard] && view_.self ? owners_.replicas(
+                          shard, *view_.self, {view_.own_zone, view_.own_machine}, config_.replicas)
+                                                         : std::vector<member_ref>{};
   auto& entry = shards_[shard];
   if (std::ranges::equal(wanted, entry.replicas, {}, {}, &replica::member))
     return;

@@ -82,6 +82,17 @@ BOOST_AUTO_TEST_CASE(refuse_requests_until_an_operator_accepts_the_loss) {
   BOOST_TEST(accept_loss() == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(do_not_follow_from_the_loss_of_a_machine_with_two_hosts) {
+  constexpr int entities = 100;
+  machines = {{'a', "x"}, {'b', "x"}, {'c', "y"}, {'d', "y"}, {'e', "z"}};
+  show("abcde");
+  for (int id = 0; id < entities; ++id)
+    BOOST_TEST(ask('e', std::to_string(id)) == "1");
+  crash("ab", "cde");
+  for (int id = 0; id < entities; ++id)
+    BOOST_TEST(ask('e', std::to_string(id)) == "11");
+}
+
 BOOST_AUTO_TEST_CASE(refuse_the_requests_that_have_waited_for_the_claim) {
   use_shard();
   show("abcd", "abcd", "ab");

@@ -110,8 +110,8 @@ BOOST_AUTO_TEST_CASE(a_drained_host_is_the_last_resort) {
   BOOST_TEST(table.set_members(members).none()); // Its shards move at the pace of a rebalance.
   BOOST_TEST((owners_in(table) == owners_for(equal_hosts(2))));
   for (shard_id shard = 0; shard < 50; ++shard) {
-    BOOST_TEST((table.replicas(shard, members[0].member, "", 1) == std::vector{members[1].member}));
-    BOOST_TEST(table.replicas(shard, members[0].member, "", 3).size() == 2U);
+    BOOST_TEST((table.replicas(shard, members[0].member, {}, 1) == std::vector{members[1].member}));
+    BOOST_TEST(table.replicas(shard, members[0].member, {}, 3).size() == 2U);
   }
   BOOST_TEST((owners_for(equal_hosts(3, {0, true})) == owners_for(equal_hosts(3))));
 }
@@ -126,7 +126,7 @@ BOOST_AUTO_TEST_CASE(the_replica_of_a_lost_host_is_its_successor) {
   auto after = before;
   BOOST_TEST((after.set_members(members) == before.owned_by(lost)));
   for_each_shard(before.owned_by(lost), [&](shard_id shard) {
-    BOOST_TEST(before.replicas(shard, lost, "", 1).at(0).id == after.owner(shard)->id);
+    BOOST_TEST(before.replicas(shard, lost, {}, 1).at(0).id == after.owner(shard)->id);
   });
 }
 

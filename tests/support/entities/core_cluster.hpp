@@ -63,6 +63,8 @@ struct core_cluster : row_database {
   partition_policy policy = partition_policy::everybody;
   /// How much later than the others a process has started.
   std::map<char, std::chrono::microseconds> started_after;
+  /// The hosts of the members' addresses.
+  std::map<char, std::string> machines;
 
   member_ref member_named(char name) {
     auto member = lettered(name);
@@ -77,6 +79,7 @@ struct core_cluster : row_database {
       membership.self = member_named(name);
       for (auto& member : membership.members) {
         member.rec.incarnation = member_named(member.rec.id[0]).incarnation;
+        member.rec.address.host = machines[member.rec.id[0]];
         if (policy == partition_policy::majority)
           member.rec.attrs[vote_attribute] =
               to_string(caf_gossip::vote{.generation = 1, .count = vote_count::majority});
