@@ -60,7 +60,8 @@ void singleton_rule::set_state_gaps(const membership_snapshot& membership,
 }
 
 bool singleton_rule::should_start(const node_id& self, time_point now) const {
-  return !must_wait_ && !runs_elsewhere(self) && joined_as_ != 0U && now >= changed_at_ + settle_;
+  const bool is_due = now >= changed_at_ + settle_ && !restarts_.is_paused(now);
+  return is_due && !must_wait_ && !runs_elsewhere(self) && joined_as_ != 0U;
 }
 
 bool singleton_rule::wants_lease(const membership_snapshot& roster, bool is_running,

@@ -10,6 +10,7 @@
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
+#include "caf_gossip/membership/restart_backoff.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 #include "caf_gossip/membership/state_quorum.hpp"
 
@@ -26,8 +27,14 @@ public:
   void came(singleton_part what, const member_ref& who, time_point now);
   /// `is_lost`: the member is gone, and nobody knows whether its actor has ended.
   void went(singleton_part what, const node_id& who, bool is_lost, time_point now);
-  /// The actor of this node has ended, or could not be started.
-  void failed(time_point now) { changed_at_ = now; }
+  /// The actor of this node has ended without an error, or on this node's order.
+  void ended(time_point now) { changed_at_ = now; }
+  /// It has ended with an error of its own, or could not be started.
+  void failed(time_point now) {
+    ended(now);
+    restarts_.failed(now);
+  }
+  [[nodiscard]] const detail::restart_backoff& restarts() const { return restarts_; }
   /// This node has the names of all members as this incarnation; 0 = not yet.
   void joined_as(std::uint64_t incarnation, time_point now);
   /// This incarnation of the node leaves, and does not run the actor any more.
@@ -60,6 +67,7 @@ private:
   std::set<node_id> running_;
   partition_rule side_;
   detail::state_quorum state_quorum_;
+  detail::restart_backoff restarts_;
   bool is_on_right_side_ = true;
   /// As of the last `may_run`: the cluster bootstraps, states are missing, or the votes do not
   /// reflect a loss yet.

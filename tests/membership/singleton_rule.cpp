@@ -59,6 +59,22 @@ BOOST_AUTO_TEST_CASE(waits_for_others_and_after_changes) {
   BOOST_TEST(!sut.should_start("b", at(10)));
 }
 
+BOOST_AUTO_TEST_CASE(doubles_the_pause_while_the_actor_keeps_failing) {
+  offered sut;
+  int now = 1;
+  for (const int pause : {1, 1, 2, 4, 8, 16, 30, 30}) {
+    sut.failed(at(now));
+    now += pause;
+    BOOST_TEST(!sut.should_start("b", at(now) - 1ms));
+    BOOST_TEST(sut.should_start("b", at(now)));
+  }
+  BOOST_TEST(sut.restarts().keeps_failing(at(now + 59)));
+  BOOST_TEST(!sut.restarts().keeps_failing(at(now + 60)));
+  sut.failed(at(now + 60));
+  BOOST_TEST(!sut.restarts().keeps_failing(at(now + 60)), "one failure is no series");
+  BOOST_TEST(sut.should_start("b", at(now + 61)));
+}
+
 BOOST_AUTO_TEST_CASE(runs_nothing_without_the_majority_if_it_needs_that) {
   offered any;
   offered sut{true};

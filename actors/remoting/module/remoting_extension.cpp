@@ -17,6 +17,8 @@
 #include "actors/remoting/links/relay_router.hpp"
 #include "actors/remoting/links/remoting.hpp"
 #include "actors/remoting/node/directory_actor.hpp"
+#include "actors/remoting/singleton/singleton_failures.hpp"
+#include "caf_gossip/cluster.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
 #include "caf_gossip/net/end_to_end_session.hpp"
 #include "caf_gossip/state/store/key.hpp"
@@ -227,6 +229,8 @@ void remoting_extension::diagnose(std::vector<finding>& findings, bool is_poll) 
     std::ranges::move(
         dials_->run(*owner_.view()->snapshot(), is_poll, std::chrono::steady_clock::now()),
         std::back_inserter(findings));
+  std::ranges::move(detail::singleton_findings(cluster::of(owner_.system())),
+                    std::back_inserter(findings));
 }
 
 std::optional<std::string> remoting_extension::describe(const gossip_update& update) const {

@@ -14,8 +14,10 @@
 #include "actors/remoting/directory/published_actor.hpp"
 #include "actors/remoting/directory/state_gaps.hpp"
 #include "actors/remoting/messages/type_ids.hpp"
+#include "actors/remoting/singleton/singleton_failures.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "seam/errors.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -92,15 +94,8 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
     store_ = std::make_unique<lease_client>(system(), std::move(store), name_, node_.self().id,
                                             lease_duration_);
   compat::set_down_handler(*this, [this](caf::scheduled_actor*, const caf::down_msg& what) {
-    if (running_ && what.source == running_.address()) {
-      running_ = nullptr;
-      rule_.failed(clock().now());
-      lease_.terminated();
-      if (store_)
-        look();
-      else if (auto answer = std::exchange(handed_over_, std::nullopt))
-        fulfil(*answer);
-    }
+    if (running_ && what.source == running_.address())
+      on_terminated(what.reason);
   });
 }
 
@@ -149,7 +144,7 @@ caf::result<void> singleton_manager::end() {
   if (store_)
     look();
   else
-    compat::send_exit(running_);
+    stop_actor();
   return promise;
 }
 
@@ -196,11 +191,12 @@ void singleton_manager::look() {
   if (store_)
     follow_lease(compare_lease_stores(*now) && may_run);
   else if (running_ && !may_run)
-    compat::send_exit(running_);
+    stop_actor();
   else if (!running_ && may_run && rule_.should_start(now->self.id, clock().now()))
     run();
   if (running_ && may_run && !is_published_) // The state may have room now.
     is_published_ = publish_(running_).has_value();
+  publish_failure();
 }
 
 bool singleton_manager::compare_lease_stores(const membership_snapshot& membership) {
@@ -240,7 +236,7 @@ void singleton_manager::follow_lease(bool is_wanted) {
     if (order == lease_rule::actor_order::kill)
       kill_actor();
     else
-      compat::send_exit(running_);
+      stop_actor();
   }
   const auto call = lease_.next_call(is_wanted, clock().now());
   const auto on_response = [this, call](const lease_client::result& outcome) {
@@ -275,8 +271,14 @@ void singleton_manager::on_store_response(lease_rule::store_call call,
   look();
 }
 
+void singleton_manager::stop_actor() {
+  is_stopping_ = true;
+  compat::send_exit(running_);
+}
+
 /// The signal overtakes the messages in the actor's mailbox.
 void singleton_manager::kill_actor() {
+  is_stopping_ = true;
   compat::tell<caf::message_priority::high>(running_,
                                             caf::exit_msg{address(), caf::exit_reason::kill});
 }
@@ -288,12 +290,11 @@ void singleton_manager::report(std::string reason) {
 }
 
 void singleton_manager::run() {
-  // A factory that throws is asked again, like one that returns nothing.
   const auto thrown = thrown_by([this] { running_ = make_(system(), lease_.token()); });
-  if (std::exchange(thrown_, thrown) != thrown && thrown)
-    report("the factory has thrown: " + *thrown);
   if (!running_)
-    return rule_.failed(clock().now());
+    return on_failure(thrown ? "the factory has thrown: " + *thrown
+                             : "the factory has returned no actor");
+  is_stopping_ = false;
   if (store_)
     lease_.started();
   compat::monitor(*this, caf::actor_cast<caf::strong_actor_ptr>(running_));
@@ -303,6 +304,34 @@ void singleton_manager::run() {
       directory && !published && published.error().code == errc::limit_reached)
     directory->report_loss("actor " + name_, "not visible until the shared state has capacity: "
                                                  + published.error().text);
+}
+
+void singleton_manager::on_terminated(const caf::error& reason) {
+  running_ = nullptr;
+  if (reason && !is_stopping_)
+    on_failure("the actor has failed: " + compat::render(system(), reason));
+  else
+    rule_.ended(clock().now());
+  lease_.terminated();
+  if (store_)
+    look();
+  else if (auto answer = std::exchange(handed_over_, std::nullopt))
+    fulfil(*answer);
+}
+
+void singleton_manager::on_failure(std::string reason) {
+  const auto now = clock().now();
+  if (!rule_.restarts().has_failed(now) || reason != last_failure_)
+    report(reason);
+  last_failure_ = std::move(reason);
+  rule_.failed(now);
+}
+
+void singleton_manager::publish_failure() {
+  auto failure =
+      rule_.restarts().keeps_failing(clock().now()) ? std::optional{last_failure_} : std::nullopt;
+  if (failure != published_failure_ && detail::publish_singleton_failure(node_, name_, failure))
+    published_failure_ = std::move(failure);
 }
 
 } // namespace caf_gossip

@@ -61,10 +61,14 @@ private:
   /// Publishes this manager when the node has joined.
   void offer();
   void run();
+  void on_terminated(const caf::error& reason);
+  void on_failure(std::string reason);
+  void publish_failure();
   /// Publishes this node's store, and returns whether it may hold the lease.
   bool compare_lease_stores(const membership_snapshot& membership);
   void follow_lease(bool is_wanted);
   void on_store_response(lease_rule::store_call call, const lease_client::result& outcome);
+  void stop_actor();
   void kill_actor();
   void report(std::string reason);
   [[nodiscard]] singleton_part part_of(const std::string& name) const {
@@ -87,8 +91,11 @@ private:
   bool is_store_failing_ = false;
   /// The last signal that the running actor has got under a lease.
   lease_rule::actor_order signalled_ = lease_rule::actor_order::none;
-  /// What the factory has thrown last. A repetition is not reported.
-  std::optional<std::string> thrown_;
+  /// This manager has sent the running actor an exit signal, so its end is no failure.
+  bool is_stopping_ = false;
+  std::string last_failure_;
+  /// What `doctor` shows.
+  std::optional<std::string> published_failure_;
   bool is_offering_ = false;
   bool has_reported_offer_ = false;
   bool is_published_ = false;

@@ -1,4 +1,5 @@
 // One actor in the whole cluster.
+#include <optional>
 #include <set>
 #include <stdexcept>
 #include <string>
@@ -6,6 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/cluster/extension/extension.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
@@ -54,6 +56,33 @@ struct singleton_fixture : started_nodes {
 
   singleton_factory starts_on(std::size_t node) {
     return [this, node](caf::actor_system&) { return note(node, roles[node].in(*nodes[node])); };
+  }
+
+  /// Node 0 offers an actor that quits at once with this reason, while there is one.
+  void offer_quitting(caf::error reason) {
+    quit_reason = std::move(reason);
+    const auto make = [this](caf::actor_system& sys) {
+      ++starts;
+      if (!quit_reason)
+        return starts_on(0)(sys);
+      return spawn_role(
+          sys, [reason = *quit_reason](caf::event_based_actor* self) { self->quit(reason); });
+    };
+    proxies.push_back(facade(0).singleton("leader", make, {}).value());
+  }
+  std::optional<caf::error> quit_reason;
+  int starts = 0;
+
+  /// What `doctor` says about singletons on that node.
+  std::string findings(std::size_t node) {
+    std::vector<finding> found;
+    for (const auto& layer : nodes[node]->owner().extensions())
+      layer->diagnose(found, true);
+    std::string text;
+    for (const auto& entry : found)
+      if (entry.what.starts_with("the singleton"))
+        text += entry.what;
+    return text;
   }
 
   caf::actor note(std::size_t node, caf::actor who) {
@@ -151,6 +180,57 @@ BOOST_AUTO_TEST_CASE(is_started_again_when_its_factory_throws) {
   BOOST_TEST(calls == 2);
   BOOST_TEST(events.told<gossip_input_refused>().at(0).reason.ends_with("thrown: no database"));
   BOOST_TEST(seen->running == std::multiset<std::size_t>{0});
+}
+
+BOOST_AUTO_TEST_CASE(backs_off_and_is_reported_while_it_keeps_failing) {
+  const auto events = nodes[0]->subscribed();
+  offer_quitting(to_caf({errc::invalid_state, "no\nprinter"}));
+  world.advance(20s);
+  BOOST_TEST(starts == 6);
+  const auto reports = events.told<gossip_input_refused>();
+  BOOST_REQUIRE(reports.size() == 1U);
+  BOOST_TEST(reports[0].what == "singleton leader");
+  BOOST_TEST(reports[0].reason.find("printer") != std::string::npos);
+  for (const auto& text : {findings(0), findings(2)}) {
+    BOOST_TEST(text.starts_with("the singleton 'leader' keeps failing on 'a': "), text);
+    BOOST_TEST((text.find("printer") != std::string::npos && text.find('\n') == std::string::npos));
+  }
+  quit_reason.reset();
+  world.advance(20s);
+  BOOST_TEST(seen->running == std::multiset<std::size_t>{0});
+  world.advance(60s);
+  BOOST_TEST(findings(2) == "");
+}
+
+BOOST_AUTO_TEST_CASE(backs_off_while_its_factory_keeps_throwing) {
+  const auto make = [this](caf::actor_system&) -> caf::actor {
+    ++starts;
+    throw std::runtime_error{"no database"};
+  };
+  proxies.push_back(facade(0).singleton("leader", make, {}).value());
+  world.advance(20s);
+  BOOST_TEST(starts == 6);
+  BOOST_TEST(findings(1).ends_with("the factory has thrown: no database"), findings(1));
+}
+
+BOOST_AUTO_TEST_CASE(does_not_back_off_after_a_normal_exit) {
+  const auto events = nodes[0]->subscribed();
+  offer_quitting({});
+  world.advance(20s);
+  BOOST_TEST(starts > 25);
+  BOOST_TEST(events.told<gossip_input_refused>().empty());
+  BOOST_TEST(findings(0) == "");
+}
+
+BOOST_AUTO_TEST_CASE(has_not_failed_when_its_side_stops_it) {
+  const auto events = nodes[0]->subscribed();
+  offer();
+  world.advance(15s);
+  cut_off(0);
+  world.advance(30s);
+  BOOST_REQUIRE(seen->running == std::multiset<std::size_t>{1});
+  for (const auto& report : events.told<gossip_input_refused>())
+    BOOST_TEST(report.what != "singleton leader", report.reason);
 }
 
 // A node that was stopped and started is younger than the others, and has to know it.
