@@ -204,6 +204,8 @@ step_discovery() { sweep discovery 300 6000; }
 step_entities() {
   sweep entities 500 10000
   sweep outages 100 2000
+  sweep seats 300 3000
+  if is_nightly; then tests/simulation/planted_faults.py build/release seats; fi
 }
 
 step_effects() {
@@ -213,7 +215,7 @@ step_effects() {
 
 step_sagas() {
   sweep sagas 500 10000
-  if is_nightly; then tests/simulation/planted_faults.py build/release; fi
+  if is_nightly; then tests/simulation/planted_faults.py build/release sagas; fi
 }
 
 step_tables() {

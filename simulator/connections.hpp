@@ -18,9 +18,9 @@ public:
   explicit connections(simulator& nodes) : world_(nodes) {}
 
   /// Follows each action of a node.
-  std::function<void(host)> on_called;
+  std::function<void(host)> on_called = [](host) {};
   /// What was on the way between these two is lost.
-  std::function<void(host, host)> on_end;
+  std::function<void(host, host)> on_end = [](host, host) {};
 
   /// Calls a node then, or when its pause ends, unless its process has ended.
   void later(host number, duration after, action call);

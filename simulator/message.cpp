@@ -1,5 +1,6 @@
 #include "simulator/message.hpp"
 
+#include <algorithm>
 #include <type_traits>
 
 #include "caf_gossip/membership/message.hpp"
@@ -50,6 +51,21 @@ std::size_t bytes_of(const std::optional<state_summary>& summary) {
   return result;
 }
 
+/// The holders of all entries are mostly those of the longest entry.
+std::size_t bytes_of(const detail::voter_configuration& set) {
+  std::size_t result = 64 * set.voters.size();
+  for (const auto* entries : {&set.data().tables, &set.data().types}) {
+    std::size_t longest = 0;
+    for (const auto& [name, entry] : *entries) {
+      const auto holders = entry.holders.size() + entry.former.size();
+      result += 56 + name.size() + holders;
+      longest = std::max(longest, holders);
+    }
+    result += 56 * longest;
+  }
+  return result;
+}
+
 template <class Payload>
 std::size_t body_bytes(const Payload& what) {
   if constexpr (requires { what.updates; })
@@ -67,6 +83,8 @@ std::size_t body_bytes(const Payload& what) {
     return 16 + 16 * what.digest.size() + 24 * what.scope.size();
   else if constexpr (requires { what.ranges; })
     return 16 + 24 * what.ranges.size();
+  else if constexpr (requires { what.voters; })
+    return 48 + bytes_of(what.voters);
   else
     return 48;
 }

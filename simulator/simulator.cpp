@@ -253,7 +253,7 @@ void simulator::settle(sim_node& who, planes which) {
 /// As in a real node, only the write of a leave blocks. A kill loses a write in flight.
 void simulator::save_voters(sim_node& who, const detail::saved_voters& voters) {
   constexpr std::chrono::milliseconds write_time{20};
-  if (voters.has_left && !who.membership->is_joined()) {
+  if (!who.membership->is_joined()) {
     who.saved_voters = voters;
     return;
   }
@@ -376,7 +376,8 @@ void simulator::launch(std::uint32_t number, const node_id& id, std::uint64_t in
   own.zone = zone_name(number);
   who.core = std::make_unique<node_core>(own, random_.bits(), clock, keys_of(who.self.id));
   who.membership = &who.core->membership();
-  who.membership->announce_actors();
+  if (with_actors)
+    who.membership->announce_actors();
   if (with_state_dir)
     who.membership->persist_voters(who.saved_voters.value_or(detail::saved_voters{}));
   who.state = with_state ? &who.core->state() : nullptr;

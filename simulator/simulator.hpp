@@ -42,6 +42,8 @@ public:
   bool with_state = true;
   /// Nodes that are started from now on keep their voters across restarts.
   bool with_state_dir = false;
+  /// Their votes say that they have actors.
+  bool with_actors = true;
   /// Makes the keys of a node; nothing = as `security-trust` says.
   std::function<std::shared_ptr<node_signatures>(const node_id&)> signatures;
   /// Checks the whole table after every input with events: for small clusters.
@@ -85,6 +87,8 @@ public:
   void launch(std::uint32_t number, const node_id& id, std::uint64_t incarnation);
   /// The next start is at another port of the same host.
   void move(std::uint32_t number);
+  /// The next start has an empty state directory.
+  void wipe(std::uint32_t number) { nodes_[number].saved_voters.reset(); }
   /// The next start is at the address of another node, which has ended.
   void take_address(std::uint32_t number, std::uint32_t of);
   /// The clock of its host is off by so much from the next start on.

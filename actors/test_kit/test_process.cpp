@@ -50,7 +50,7 @@ std::set<caf::actor_id> polling_actors(const cluster_module& node) {
         feed != nullptr && feed->is_idle())
       ids.insert(actor->id());
   if (const auto& tables = *node.find<table_extension>()->registry();
-      std::ranges::all_of(tables.tables(), is_idle_table))
+      std::ranges::all_of(tables.replicas(), is_idle_table))
     ids.insert(tables.actor().id());
   return ids;
 }

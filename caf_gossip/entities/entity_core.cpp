@@ -88,12 +88,16 @@ void entity_core::set_view(const entity_view& view, time_point now) {
   const auto is_self = [&](const placement_member& entry) { return entry.member == self; };
   const bool awaits_states = lacks_states(view, next.living, now);
   awaits_states_since_ = awaits_states ? std::min(awaits_states_since_, now) : never;
+  if (standing_.self != self)
+    listing_.pause();
+  else if (placement_.knows_all_owners())
+    listing_.note_all_owners_known();
   // A node that joins, rejoins or founds a cluster does not know all members yet.
   if (standing_.self != self
       && (!view.is_joined
           || !founder_gate_.may_claim(membership, partition_rule_.awaits_bootstrap(membership),
                                       next.living, now)
-          || awaits_states))
+          || awaits_states || listing_.awaits_record(membership.seats.get(), self)))
     std::erase_if(next.living, is_self);
   if (std::ranges::any_of(next.living, is_self))
     next.self = self;
@@ -104,10 +108,13 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     next_poll_ = now + (awaits_states ? isolation_poll : join_poll);
     return;
   }
+  const auto previous_gate = listing_.gate();
   decide_side(view, next, now);
   has_run_ = next.may_run && (has_run_ || placement_.runs_any());
   next_poll_ = never;
-  if (membership.mode == node_mode::member && !next.self)
+  if (membership.mode == node_mode::member
+      && (!next.self || listing_.expects_change()
+          || listing_.awaits_record(membership.seats.get(), self)))
     next_poll_ =
         now + join_poll
         + detail::placement_pace{config_.small_cluster}.view_delay(membership.members.size());
@@ -115,7 +122,7 @@ void entity_core::set_view(const entity_view& view, time_point now) {
            || (next.self && partition_rule_.policy() != partition_policy::everybody))
     next_poll_ = now + isolation_poll;
   if (next == standing_)
-    return;
+    return previous_gate == listing_.gate() ? void() : settle(now);
   const auto previous = std::exchange(standing_, std::move(next));
   if (previous.self != standing_.self)
     host_.table().hurry_at(never, never);
@@ -131,28 +138,26 @@ void entity_core::set_view(const entity_view& view, time_point now) {
 
 void entity_core::decide_side(const entity_view& view, standing& next, time_point now) {
   const auto& membership = *view.membership;
-  const bool has_paused = !standing_.may_run || standing_.self != next.self;
-  if (!has_paused && placement_.runs_any())
-    history_ = run_history::running;
-  else if (has_paused && history_ == run_history::running)
-    history_ = run_history::returning;
   if (next.self || membership.mode == node_mode::stopped)
     next.may_run = may_run(view, next.living.size(), now);
+  if (next.self && !standing_.may_run && listing_.awaits_record(membership.seats.get(), *next.self))
+    next.may_run = false;
   if (!next.may_run) {
     stop_reason_ = why_stopped(partition_rule_.policy(), membership);
-    return;
+    listing_.pause();
+  } else if (next.self && is_listed_type()) {
+    follow_listing(view, next);
   }
-  // Voters that lack this type can have made a majority with another host, and cannot tell of that.
-  const bool returns_alone =
-      history_ == run_history::returning
-      && std::ranges::none_of(next.living, [&](const placement_member& entry) {
-           return entry.is_host && entry.member.id != membership.self.id;
-         });
-  if (next.self && returns_alone && needs_majority() && config_.refuses_lost_shards())
-    if (auto reason = why_lone_host_waits(membership); !reason.empty()) {
-      next.may_run = false;
-      stop_reason_ = std::move(reason);
-    }
+}
+
+void entity_core::follow_listing(const entity_view& view, standing& next) {
+  const bool had_gap = listing_.has_gap();
+  if (listing_.update(view.membership->seats.get(), config_.type, *next.self, next.living))
+    placement_.forget_old_states();
+  placement_.set_gate(listing_.gate());
+  next.may_run = !listing_.has_gap();
+  if (listing_.has_gap() && !had_gap)
+    actions_.emplace_back(entity_action::report_refusal{config_.shards, placement_.loss_remedy()});
 }
 
 /// A side that has to stop does not wait for states.
@@ -177,7 +182,8 @@ bool entity_core::may_run(const entity_view& view, std::size_t living, time_poin
   const bool is_allowed = partition_rule_.may_go_on(membership, now, do_others_run)
                           && !partition_rule_.awaits_recount(membership);
   allowed_since_ = is_allowed ? std::min(allowed_since_, now) : never;
-  if (!is_allowed || standing_.may_run || membership.mode == node_mode::stopped)
+  if (!is_allowed || standing_.may_run || listing_.has_gap()
+      || membership.mode == node_mode::stopped)
     return is_allowed;
   const auto active = std::ranges::count_if(
       membership.members, [](const auto& member) { return is_active(member.rec.status); });
@@ -194,8 +200,22 @@ void entity_core::receive(const member_ref& from, shard_message message, time_po
 }
 
 std::size_t entity_core::accept_loss(time_point now) {
+  if (listing_.has_gap()) {
+    listing_.accept_gap();
+    placement_.accept_coming_losses();
+    next_poll_ = now;
+    return shards_in_gap();
+  }
   const auto count = placement_.accept_loss();
   settle(now);
+  return count;
+}
+
+std::size_t entity_core::shards_in_gap() const {
+  std::size_t count = 0;
+  for (shard_id shard = 0; listing_.has_gap() && shard < config_.shards; ++shard)
+    if (const auto* owner = placement_.owner(shard); owner != nullptr && *owner == standing_.self)
+      ++count;
   return count;
 }
 
@@ -397,11 +417,14 @@ time_point entity_core::next_work() const {
 }
 
 error entity_core::stopped_error() const {
+  if (listing_.has_gap())
+    return {errc::invalid_state, "the hosts that had the newest states of these entities are gone; "
+                                     + placement_.loss_remedy()};
   return {errc::invalid_state, "no entities run on this side of a partition: " + stop_reason_};
 }
 
 bool entity_core::is_empty() const {
-  return placement_.is_empty() && host_.buffer().buffered() == 0
+  return placement_.is_empty() && !listing_.awaits_successor() && host_.buffer().buffered() == 0
          && !host_.inboxes().is_writing_marks() && !host_.inboxes().calls().holds_leases()
          && (router_.is_empty() || !placement_.has_hosts());
 }
@@ -424,8 +447,10 @@ entity_census entity_core::stats() const {
   result.has_run = standing_.may_run && (has_run_ || placement_.runs_any());
   if (last_input_ > last_progress_ + config_.wait)
     result.stalled_shards = result.coming.size() + result.going.size();
-  if (auto problem = standing_.may_run ? storage_.problem() : stopped_error().text;
-      !problem.empty()) {
+  if (listing_.has_gap()) {
+    result.lost_shards = shards_in_gap();
+  } else if (auto problem = standing_.may_run ? storage_.problem() : stopped_error().text;
+             !problem.empty()) {
     result.problem = std::move(problem);
     result.is_store_problem = standing_.may_run;
   }

@@ -98,6 +98,8 @@ public:
   void receive(const member_ref& from, shard_message message, time_point now);
   /// The shards that this member refuses to run start without their lost states. Returns how many.
   std::size_t accept_loss(time_point now);
+  /// For the membership, after each `set_view`.
+  [[nodiscard]] const std::optional<detail::type_wish>& wish() const { return listing_.wish(); }
   /// This node leaves, and has `limit` for that. Activations and responses get the first half. An
   /// activation that does not react is abandoned after three quarters.
   void begin_leave(duration limit, time_point now) {
@@ -317,6 +319,12 @@ private:
   [[nodiscard]] bool lacks_states(const entity_view& view,
                                   const std::vector<placement_member>& living, time_point now);
   void decide_side(const entity_view& view, standing& next, time_point now);
+  [[nodiscard]] bool is_listed_type() const {
+    return needs_majority() && config_.refuses_lost_shards();
+  }
+  /// Counts the shards that this host would own but for a gap.
+  [[nodiscard]] std::size_t shards_in_gap() const;
+  void follow_listing(const entity_view& view, standing& next);
   [[nodiscard]] bool may_run(const entity_view& view, std::size_t living, time_point now);
   [[nodiscard]] error stopped_error() const;
   /// Lets the parts react to each other until nothing changes any more.
@@ -332,13 +340,12 @@ private:
   partition_rule partition_rule_;
   detail::founder_gate founder_gate_;
   detail::state_quorum state_quorum_;
+  detail::host_listing listing_;
   standing standing_;
   /// As of the last view in which this side had to stop.
   std::string stop_reason_;
   /// `entity_census::has_run` at the last `set_view`.
   bool has_run_ = false;
-  /// `returning`: it has run shards, was stopped or declared dead, and has run none since.
-  enum class run_history : std::uint8_t { none, running, returning } history_ = run_history::none;
   /// A blocked member is still in the cluster, so this node is not the last one.
   bool has_blocked_peer_ = false;
   /// Since then the partition rule has let this side run.

@@ -73,9 +73,10 @@ expected<void> check_against(const member_table& table, const member_ref& self,
 
 /// docs/internals/protocol.md names them; each is a class in the folder of its name.
 struct membership_coordinator::protocol_set {
-  explicit protocol_set(node_context& shared) : node(shared) {}
+  protocol_set(node_context& shared, std::uint64_t token_seed) : node(shared), seed(token_seed) {}
 
   node_context& node;
+  const std::uint64_t seed;
   caf_gossip::dissemination dissemination{node};
   caf_gossip::reconciliation reconciliation{node};
   caf_gossip::self_check self_check{node, dissemination};
@@ -93,7 +94,7 @@ struct membership_coordinator::protocol_set {
   caf_gossip::following following{node, suspicion};
   detail::seed_beacons seed_beacons{node, joining};
   detail::bootstrap bootstrap{node, joining, seed_beacons};
-  caf_gossip::voting voting{node, bootstrap};
+  caf_gossip::voting voting{node, bootstrap, seed};
   caf_gossip::topology_window topology_window{node.cfg.topology_emit_interval};
 
   /// In the order in which they learn of changes, because the same seed has to give the same
@@ -107,7 +108,7 @@ struct membership_coordinator::protocol_set {
 membership_coordinator::membership_coordinator(config cfg, std::uint64_t seed, unix_clock clock,
                                                std::shared_ptr<node_signatures> signatures)
     : node_(std::move(cfg), seed, clock, *this, std::move(signatures)),
-      parts_(std::make_unique<protocol_set>(node_)) {}
+      parts_(std::make_unique<protocol_set>(node_, seed)) {}
 
 membership_coordinator::~membership_coordinator() = default;
 
@@ -220,6 +221,9 @@ expected<void> membership_coordinator::down(const authority& who, time_point now
     return member;
   if (who == node_.self.address)
     return fail(errc::invalid_state, "this node cannot declare itself dead; use leave");
+  if (const auto* known = table().find_newest(who);
+      (known == nullptr || !is_active(known->rec->status)) && parts_->voting.dismiss(who))
+    return {};
   return require_entry(who).and_then([&](const member_entry* entry) {
     return node_.members.transition(*entry, member_status::dead, cause{cause_kind::downed});
   });
@@ -229,7 +233,12 @@ expected<void> membership_coordinator::remove_voter(const authority& address, ti
   if (auto member = proceed_as_member(now); !member)
     return member;
   const auto* known = table().find_newest(address);
-  if (address == node_.self.address || (known != nullptr && is_active(known->rec->status)))
+  const bool is_member =
+      address == node_.self.address || (known != nullptr && is_active(known->rec->status));
+  // A member may have moved to the address of an absent seat.
+  const auto& seats = parts_->voting.seats();
+  if (is_member
+      && (!seats || std::ranges::count(seats->absent, address, &member_ref::address) == 0))
     return fail(errc::invalid_state, to_string(address)
                                          + " is an active member; only a member that is gone can "
                                            "be removed from the voter set");
@@ -254,6 +263,33 @@ void membership_coordinator::enable_voting(time_point now) {
 
 void membership_coordinator::announce_actors() {
   parts_->voting.announce_actors();
+}
+
+void membership_coordinator::wish_table(const std::string& table,
+                                        std::optional<detail::table_wish> wish, time_point now) {
+  if (proceed(now))
+    parts_->voting.wish_table(table, std::move(wish));
+}
+
+void membership_coordinator::wish_type(const std::string& type,
+                                       std::optional<detail::type_wish> wish, time_point now) {
+  if (proceed(now))
+    parts_->voting.wish_type(type, wish);
+}
+
+void membership_coordinator::want_lease(const std::string& singleton, bool is_wanted,
+                                        time_point now) {
+  (void)proceed(now);
+  parts_->voting.want_lease(singleton, is_wanted);
+}
+
+void membership_coordinator::begin_departure(time_point now) {
+  if (proceed(now))
+    parts_->voting.begin_departure();
+}
+
+bool membership_coordinator::awaits_release() const {
+  return parts_->voting.awaits_release();
 }
 
 void membership_coordinator::flush_topology(time_point now) {
@@ -341,6 +377,7 @@ void membership_coordinator::announce_tables(time_point now) {
   has_unpublished_attributes_ = true;
   if (proceed(now))
     publish_attributes();
+  parts_->voting.enable();
 }
 
 /// Waits until this node is up, because the record of its admission replaces each version of a
@@ -353,7 +390,7 @@ void membership_coordinator::publish_attributes() {
   auto next = *own->rec;
   detail::write_labels(next, node_.cfg.labels);
   if (node_.has_tables)
-    next.attrs.try_emplace(tables_attribute);
+    next.attrs.try_emplace(tables_attribute, detail::tables_follow_seats);
   if (next.attrs == own->rec->attrs)
     return;
   ++next.version;
@@ -693,6 +730,16 @@ expected<void> membership_coordinator::on(const envelope& head, const sync_respo
   return {};
 }
 
+expected<void> membership_coordinator::on(const envelope& head, const voters_request& request) {
+  parts_->voting.handle(head, request);
+  return {};
+}
+
+expected<void> membership_coordinator::on(const envelope& head, const voters_response& response) {
+  parts_->voting.handle(head, response);
+  return {};
+}
+
 // -- failure detection --------------------------------------------------------------------------
 
 expected<void> membership_coordinator::on(const envelope& head, const heartbeat& what) {
@@ -723,6 +770,7 @@ expected<void> membership_coordinator::on(const envelope& head, const ping_ack& 
   parts_->clock_check.answered(head, what);
   parts_->probe_relay.handle(head, what);
   parts_->leaving.acknowledged(head);
+  parts_->voting.handle(head, what);
   return {};
 }
 
@@ -1149,6 +1197,7 @@ membership_snapshot membership_coordinator::summary() const {
   result.has_formed = has_formed();
   result.silent_seeds = parts_->seed_beacons.silent_seeds();
   result.lost_voters = parts_->voting.lost_voters();
+  result.seats = parts_->voting.seats();
   result.version = table().version();
   result.roster_hash = table().roster_hash();
   result.phase = phase();

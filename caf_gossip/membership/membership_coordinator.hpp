@@ -18,6 +18,7 @@
 
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/rate_limit.hpp"
+#include "caf_gossip/base/seat_view.hpp"
 #include "caf_gossip/base/signatures/node_signatures.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/membership/admission/quarantine.hpp"
@@ -80,8 +81,9 @@ public:
   /// latest after the leave timeout. Errors: not_started, invalid_state (client).
   expected<void> leave_cluster(time_point now);
 
-  /// Declares a member dead. Errors: not_started, invalid_state (client, or this node itself),
-  /// unknown_authority, invalid_transition.
+  /// Declares a member dead, and lets the next voter set omit its seat, also if it was dead before.
+  /// Errors: not_started, invalid_state (client, or this node itself), unknown_authority,
+  /// invalid_transition.
   expected<void> down(const authority& who, time_point now);
 
   /// Removes the seat of a member that is gone from the voter set. Errors: not_started,
@@ -92,8 +94,18 @@ public:
   void enable_voting(time_point now);
   /// For a shell that publishes actors, before the first start: makes this node's votes say so.
   void announce_actors();
-  /// Adds `tables_attribute` to this node's record, from now on and in later incarnations.
+  /// Adds `tables_attribute` to this node's record, from now on and in later incarnations. Enables
+  /// the voting.
   void announce_tables(time_point now);
+  /// Asks for a change of the holders in the next voter set. Nothing withdraws the wish, and so
+  /// does the end of this incarnation.
+  void wish_table(const std::string& table, std::optional<detail::table_wish> wish, time_point now);
+  void wish_type(const std::string& type, std::optional<detail::type_wish> wish, time_point now);
+  /// While any singleton wants it, this node keeps `seat_view::has_majority_lease` up to date.
+  void want_lease(const std::string& singleton, bool is_wanted, time_point now);
+  /// This node has begun to stop. It should not announce its leave while it `awaits_release`.
+  void begin_departure(time_point now);
+  [[nodiscard]] bool awaits_release() const;
 
   /// For a shell with durable storage, before the first start: continues with the voters that were
   /// saved last, and reports each change in `membership_outcome::voters_to_save`.
@@ -239,6 +251,8 @@ private:
   expected<void> on(const envelope& head, const suspicion_report& what);
   expected<void> on(const envelope& head, const range_request& what);
   expected<void> on(const envelope& head, const range_response& what);
+  expected<void> on(const envelope& head, const voters_request& request);
+  expected<void> on(const envelope& head, const voters_response& response);
 
   /// A seed refused the join request with this number. `by` is empty if it is unknown.
   void refused_by_seed(std::uint64_t correlation, const authority& seed, const node_id& by,

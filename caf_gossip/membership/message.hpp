@@ -39,6 +39,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/gossip/hash_ranges.hpp"
 #include "caf_gossip/membership/members/record.hpp"
+#include "caf_gossip/membership/members/saved_voters.hpp"
 
 namespace caf_gossip {
 
@@ -225,11 +226,26 @@ struct range_response {
   friend bool operator==(const range_response&, const range_response&) = default;
 };
 
+/// Asks for the voter set with this content digest, which the receiver has published.
+struct voters_request {
+  std::uint64_t set_digest = 0;
+
+  friend bool operator==(const voters_request&, const voters_request&) = default;
+};
+
+struct voters_response {
+  /// Without its generation and marks. It has no voters if the sender no longer has the set.
+  detail::voter_configuration voters{};
+
+  friend bool operator==(const voters_response&, const voters_response&) = default;
+};
+
 /// The messages of the membership plane. On the wire each is a member of a union: append only.
 using membership_payload =
     std::variant<heartbeat, delta, ack, join_request, join_response, roster_request,
                  roster_response, sync_request, sync_response, ping, ping_ack, probe_request,
-                 probe_report, suspicion_report, range_request, range_response>;
+                 probe_report, suspicion_report, range_request, range_response, voters_request,
+                 voters_response>;
 
 /// What must be known of every kind of message, in the order of the variant.
 struct message_kind {
@@ -262,6 +278,8 @@ inline constexpr std::array<message_kind, std::variant_size_v<membership_payload
     {.name = "suspicion_report", .proves_receiving = false},
     {.name = "range_request", .is_comparison = true},
     {.name = "range_response"},
+    {.name = "voters_request"},
+    {.name = "voters_response"},
 }};
 static_assert(!message_kinds.back().name.empty(), "a kind of message is not in the table");
 

@@ -41,13 +41,19 @@ std::string lost_voter_advice(const std::vector<member_ref>& lost) {
   for (const auto& voter : lost)
     text.append(&voter == &lost.front() ? ", and has lost " : ", ")
         .append(in_quotes(voter.id) + " at " + to_string(voter.address));
-  return text + "; restart or reconnect the lost voters, or run `gossipctl remove-voter "
-         + (lost.size() == 1 ? to_string(lost.front().address) : "HOST:PORT")
-         + "` for a voter that is gone for good (without gossip.admin-address on this side, "
-           "start a node at that voter's address instead)";
+  return text + "; restart or reconnect the lost voters, or run " + remove_voter_commands(lost)
+         + " for a voter that is gone for good";
 }
 
 } // namespace
+
+std::string remove_voter_commands(const std::vector<member_ref>& lost) {
+  std::string text;
+  for (const auto& voter : lost)
+    text.append(text.empty() ? "`" : " or `")
+        .append("gossipctl remove-voter " + detail::shell_word(to_string(voter.address)) + "`");
+  return text.empty() ? "`gossipctl remove-voter HOST:PORT`" : text;
+}
 
 partition_policy policy_of(const config& cfg, bool needs_majority, bool tolerates_split) {
   if (needs_majority)
@@ -70,15 +76,6 @@ std::string why_stopped(partition_policy policy, const membership_snapshot& memb
                           [](const vote& cast) { return cast.seats == 2; }))
     text += "; with a `gossipd` as third voter, either of two nodes can fail";
   return text;
-}
-
-std::string why_lone_host_waits(const membership_snapshot& membership) {
-  const auto votes = active_votes(membership);
-  const auto newest = std::ranges::max_element(votes, {}, &vote::generation);
-  if (newest == votes.end() || newest->seats <= active_members(membership))
-    return {};
-  return "this node was cut off while another host may have changed the states"
-         + lost_voter_advice(membership.lost_voters);
 }
 
 bootstrap_wait bootstrap_wait_of(const membership_snapshot& membership) {
@@ -108,6 +105,8 @@ std::string why_bootstrap_waits(const membership_snapshot& membership) {
       return "a seed of the member " + in_quotes(member.rec.id)
              + " does not respond, so an older cluster may still run there; run `gossipctl doctor` "
                "on that member";
+  if (const auto reason = why_lone_founder_waits(membership))
+    return reason->what + "; " + reason->advice;
   return "this new cluster has fewer members than gossip.bootstrap-expect; start or reconnect the "
          "others, or restart the members with a lower value";
 }

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/member_ref.hpp"
@@ -42,9 +43,8 @@ enum class partition_policy : std::uint8_t {
 [[nodiscard]] std::string why_stopped(partition_policy policy,
                                       const membership_snapshot& membership);
 
-/// Returns why a host that was cut off must not resume without another host; empty if no voter is
-/// lost.
-[[nodiscard]] std::string why_lone_host_waits(const membership_snapshot& membership);
+/// Returns one command for each of these voters.
+[[nodiscard]] std::string remove_voter_commands(const std::vector<member_ref>& lost);
 
 /// What a new cluster waits for before its first vote.
 enum class bootstrap_wait : std::uint8_t {

@@ -4,6 +4,8 @@
 #include <optional>
 #include <variant>
 
+#include "caf_gossip/membership/members/bootstrap_stage.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -53,6 +55,18 @@ std::optional<not_ready_reason> why_founder_waits(const membership_snapshot& now
           + " does not respond, so an older cluster may still run there",
       "check the network; if that machine is down, run `gossipctl remove-voter " + seed
           + "` on this member, or start the members with gossip.bootstrap-expect=1"};
+}
+
+std::optional<not_ready_reason> why_lone_founder_waits(const membership_snapshot& now) {
+  namespace stage = detail::bootstrap_stage;
+  if (std::ranges::none_of(now.members, [](const member_view& member) {
+        return is_active(member.rec.status) && stage::of(member.rec) == stage::awaits_partner;
+      }))
+    return std::nullopt;
+  return not_ready_reason{
+      "this node is alone, so its cluster may still exist elsewhere",
+      "start a second member, or restart this node with gossip.bootstrap-expect=1 if it is the "
+      "only one"};
 }
 
 std::optional<not_ready_reason> why_not_ready(const readiness_facts& what) {

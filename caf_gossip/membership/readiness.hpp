@@ -60,6 +60,10 @@ private:
 /// nothing if none does.
 [[nodiscard]] std::optional<not_ready_reason> why_founder_waits(const membership_snapshot& now);
 
+/// The same for a node that would found a cluster alone.
+[[nodiscard]] std::optional<not_ready_reason>
+why_lone_founder_waits(const membership_snapshot& now);
+
 /// Returns the first reason; nothing if the node is ready.
 [[nodiscard]] std::optional<not_ready_reason> why_not_ready(const readiness_facts& what);
 

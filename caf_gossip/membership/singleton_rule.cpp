@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "caf_gossip/base/seat_view.hpp"
+
 namespace caf_gossip {
 
 void singleton_rule::came(singleton_part what, const member_ref& who, time_point now) {
@@ -57,6 +59,14 @@ void singleton_rule::set_state_gaps(const membership_snapshot& membership,
         offer != offering_.end() && offer->second.incarnation == member.rec.incarnation)
       with_actors.insert(member.rec.id);
   must_wait_ |= state_quorum_.is_lacking(membership, with_actors, gaps, now);
+}
+
+/// Without a store, the majority's responses are the lease.
+bool singleton_rule::holds_majority(const membership_snapshot& membership) {
+  const auto& seats = membership.seats;
+  const bool is_counted = seats && seats->incarnation == membership.self.incarnation;
+  must_wait_ |= !is_counted || seats->may_rival_run;
+  return is_counted && seats->has_majority_lease;
 }
 
 bool singleton_rule::should_start(const node_id& self, time_point now) const {

@@ -48,6 +48,10 @@ public:
   /// If it `needs_majority` and has no lease, call this after each `may_run`.
   void set_state_gaps(const membership_snapshot& membership, const detail::state_gaps& gaps,
                       time_point now);
+  /// If it `needs_majority` and has no store, after `may_run`: the actor may only run while this
+  /// holds. The membership checks that while the node wants its lease, which it does while it
+  /// `may_run`.
+  [[nodiscard]] bool holds_majority(const membership_snapshot& membership);
   /// If it may, should it start the actor now?
   [[nodiscard]] bool should_start(const node_id& self, time_point now) const;
   /// Replaces `may_run` and `should_start` for a singleton with a lease. A node that runs the actor

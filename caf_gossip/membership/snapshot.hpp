@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,10 @@
 #include "caf_gossip/membership/members/record.hpp"
 
 namespace caf_gossip {
+
+namespace detail {
+struct seat_view;
+} // namespace detail
 
 /// How far the peers are with this node's roster.
 enum class gossip_phase : std::uint8_t {
@@ -79,6 +84,9 @@ struct membership_snapshot {
   std::vector<authority> silent_seeds{};
   /// Up to 8 voters that count for the majority, but are not active. Their incarnations are 0.
   std::vector<member_ref> lost_voters{};
+  /// For the library: what the voter set says. Null unless this node votes, and in a snapshot that
+  /// was serialized.
+  std::shared_ptr<const detail::seat_view> seats{};
 
   friend bool operator==(const membership_snapshot&, const membership_snapshot&) = default;
 };

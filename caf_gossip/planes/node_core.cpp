@@ -71,7 +71,10 @@ expected<void> node_core::stop() {
     return fail(errc::invalid_state, "the gossiper is still starting");
   if (step_ != stop_step::none)
     return fail(errc::already_stopped, "the gossiper is stopping");
-  return state_.require_running().map([&] { step_ = stop_step::hand_over; });
+  return state_.require_running().map([&] {
+    step_ = stop_step::hand_over;
+    awaits_release_ = membership_.mode() == node_mode::member;
+  });
 }
 
 bool node_core::may_await_peers() const {
@@ -86,7 +89,8 @@ void node_core::done(stop_step step, time_point now) {
       break;
     case stop_step::hand_over:
       (void)informed_state(now).begin_stop(now);
-      announced_until_ = now + shutdown_budget_of(membership_.settings()).announce;
+      announced_until_ = std::max(announced_until_ == never ? now : announced_until_,
+                                  now + shutdown_budget_of(membership_.settings()).announce);
       step_ = stop_step::announce;
       break;
     case stop_step::announce:
@@ -222,17 +226,22 @@ time_point node_core::next_deadline(planes which) const {
   return std::min(which == planes::state ? never : membership_.next_deadline(),
                   which == planes::membership || is_starting_
                       ? never
-                      : std::min(state_.next_deadline(), announced_until_));
+                      : std::min(state_.next_deadline(),
+                                 step_ == stop_step::announce ? announced_until_ : never));
 }
 
 node_outcome node_core::take_outcome(time_point now, planes which) {
   node_outcome result;
   if (which != planes::state) {
+    if (step_ == stop_step::hand_over || step_ == stop_step::announce)
+      membership_.begin_departure(now);
     result.membership = membership_.take_outcome();
     const bool is_stopped = membership_.mode() == node_mode::stopped;
     const bool is_urgent =
         (has_state_ || is_stopped) && news_.step(membership_, result.membership, now);
     result.wakes_other_plane = std::exchange(has_urgent_news_, false) || is_urgent;
+    const bool awaited_release = std::exchange(awaits_release_, membership_.awaits_release());
+    result.wakes_other_plane |= awaited_release && !awaits_release_;
   }
   if (which != planes::membership) {
     if (result.wakes_other_plane)
@@ -263,9 +272,18 @@ void node_core::take_state_outcome(node_outcome& result, time_point now) {
     all.push_back({std::move(target.address), std::move(target.id), std::move(head),
                    std::move(what), channel::datagram, false});
   result.state_events = std::move(taken.events);
-  result.wakes_other_plane = taken.rounds > 0;
+  // The membership has to learn of a stop before the leave.
+  const bool begins_stop = told_step_ == stop_step::none && step_ != stop_step::none;
+  result.wakes_other_plane = taken.rounds > 0 || (begins_stop && awaits_release_);
+  // The release of a seat can wait for the detection of a failure, so it gets the unused drain
+  // time.
+  if (begins_stop || (step_ == stop_step::announce && !awaits_release_)) {
+    const auto budget = shutdown_budget_of(membership_.settings());
+    announced_until_ = begins_stop ? now + budget.drain + budget.announce
+                                   : std::min(announced_until_, now + budget.announce);
+  }
   // When nobody owes an answer any more, the peers know that this node leaves.
-  if (state_.is_idle() || now >= announced_until_)
+  if ((state_.is_idle() && !awaits_release_) || now >= announced_until_)
     done(stop_step::announce, now);
   if (std::exchange(told_step_, step_) != step_)
     result.stopping = step_;

@@ -41,7 +41,8 @@ enum class stop_step : std::uint8_t {
   none,
   /// The shell lets the application answer what other members have asked.
   hand_over,
-  /// The core tells some peers what this node has published. The shell only goes on as ever.
+  /// The core tells some peers what this node has published, and waits until the voters have
+  /// released its seat. The shell only goes on as ever.
   announce,
   /// The shell calls `leave_cluster` of the membership. An outcome of both planes with the reply
   /// ends this step by itself.
@@ -183,6 +184,8 @@ private:
   bool is_starting_ = false;
   stop_step step_ = stop_step::none;
   stop_step told_step_ = stop_step::none;
+  /// As of the last outcome of the membership.
+  bool awaits_release_ = false;
   /// Until when it waits for the answers of peers; `never` when it does not.
   time_point announced_until_ = never;
 };

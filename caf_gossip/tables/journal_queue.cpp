@@ -24,7 +24,8 @@ void journal_queue::flush() {
       emit(true, state.take_snapshot());
     return;
   }
-  if (!state.has_changes() && recorded_replicas_ == context_.replicas)
+  if (!state.has_changes() && recorded_replicas_ == context_.replicas
+      && recorded_lineage_ == context_.lineage)
     return;
   if (pending_bytes_ >= state.limits().queue_bytes_max) {
     failure_ = "the disk lags by " + std::to_string(pending_bytes_) + " bytes";
@@ -43,9 +44,11 @@ void journal_queue::emit(bool is_snapshot, delta content) {
   appended_bytes_ = is_snapshot ? 0 : appended_bytes_ + bytes;
   needs_snapshot_ = false;
   recorded_replicas_ = context_.replicas;
+  recorded_lineage_ = context_.lineage;
   context_.counted.snapshots += is_snapshot ? 1 : 0;
-  context_.effects.records.push_back(
-      {sequence_, {context_.options.kind, is_snapshot, context_.replicas, std::move(content)}});
+  context_.effects.records.push_back({sequence_,
+                                      {context_.options.kind, is_snapshot, context_.replicas,
+                                       std::move(content), context_.lineage}});
 }
 
 void journal_queue::restart() {
@@ -71,6 +74,11 @@ void journal_queue::on_failed(std::string reason) {
   pending_bytes_ = 0;
   retry_at_ = context_.at.now + snapshot_retry_pause;
   restart();
+}
+
+bool journal_queue::has_stored(std::uint64_t sequence) const {
+  const bool is_pending = !pending_.empty() && pending_.front().sequence <= sequence;
+  return !context_.options.is_durable || (!needs_snapshot_ && !failure_ && !is_pending);
 }
 
 std::uint64_t journal_queue::stored_number(writer_id writer) const {

@@ -28,6 +28,10 @@ public:
   /// Returns the number up to which the writer's writes are stored. A table in memory has stored
   /// all that it has.
   [[nodiscard]] std::uint64_t stored_number(writer_id writer) const;
+  /// The sequence number of the last record; 0 for a table in memory.
+  [[nodiscard]] std::uint64_t last_record() const { return sequence_; }
+  /// Is this record synced, and does the journal work? Always true for a table in memory.
+  [[nodiscard]] bool has_stored(std::uint64_t sequence) const;
   /// Has a value from a failure until the next snapshot is stored.
   [[nodiscard]] const std::optional<std::string>& failure() const { return failure_; }
 
@@ -49,6 +53,7 @@ private:
   std::size_t appended_bytes_ = 0;
   std::uint64_t sequence_ = 0;
   std::uint32_t recorded_replicas_ = 0;
+  std::uint64_t recorded_lineage_ = 0;
   bool needs_snapshot_ = true;
   version_vector stored_;
   std::optional<std::string> failure_;

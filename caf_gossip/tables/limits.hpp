@@ -15,8 +15,7 @@ struct table_limits {
   std::size_t bytes_max = std::size_t{256} << 20U;
   /// A request or a push names at most so many writers, however long the version vector is.
   std::size_t listed_writers_max = 4096;
-  /// A period of a counter ends when it has so many more cells than the table has replicas. So a
-  /// partition loses no increment unless one side has more restarts.
+  /// A period of a counter ends when it has so many more cells than the table has replicas.
   std::size_t spare_cells = 32;
   /// A push or a page ends with the row that reaches this size.
   std::size_t batch_bytes = std::size_t{256} << 10U;

@@ -26,10 +26,15 @@ struct delta {
   std::uint64_t highest_version = 0;
   /// The latest expiry of a dropped row, in milliseconds since 1970.
   std::uint64_t expired_through = 0;
+  /// The highest version of a pruned tombstone.
+  std::uint64_t pruned_through = 0;
+  /// In the last page: the dots of the request that the sender does not cover.
+  std::vector<dot_range> behind{};
 
   /// Estimates the memory.
   [[nodiscard]] std::size_t bytes() const {
-    return rows.bytes() + removed.size() * sizeof(dot_range) + vector.size() * sizeof(dot);
+    return rows.bytes() + (removed.size() + behind.size()) * sizeof(dot_range)
+           + vector.size() * sizeof(dot);
   }
 
   friend bool operator==(const delta&, const delta&) = default;
@@ -41,7 +46,7 @@ enum class replica_phase : std::uint8_t {
   absent,
   /// The member has a journal, but has not opened the table.
   unopened,
-  /// The table is open, but is not loaded or has refused rows.
+  /// The table is open, but has not caught up or has refused rows.
   loading,
   loaded,
 };
@@ -58,6 +63,12 @@ struct message_header {
   unix_time sent_at{};
   /// The id under which the sender writes.
   writer_id writer = 0;
+  /// The version of the table's entry in the voter set that the sender knows; 0 = none.
+  std::uint64_t version = 0;
+  /// The last version for which the sender has stored the rows of the former holders.
+  std::uint64_t synced_version = 0;
+  /// An operator has forced the load of the sender, and the voter set does not say so yet.
+  bool is_forced = false;
 
   friend bool operator==(const message_header&, const message_header&) = default;
 };
@@ -160,6 +171,8 @@ struct journal_record {
   /// As in `message_header`.
   std::uint32_t replicas = 0;
   delta content;
+  /// `holding_view::lineage` of the entry with which the replica has last caught up; 0 = none.
+  std::uint64_t lineage = 0;
 
   friend bool operator==(const journal_record&, const journal_record&) = default;
 };

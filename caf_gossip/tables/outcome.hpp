@@ -24,9 +24,6 @@ struct table_options {
   std::string name;
   table_kind kind = table_kind::map;
   bool is_durable = true;
-  /// If no replica is loaded and none has a journal, the table loads only among so many members,
-  /// including this node. See `default_members_min`.
-  std::size_t members_min = 1;
   table_limits limits;
 };
 
@@ -58,6 +55,10 @@ struct outcome {
 enum class problem : std::uint8_t {
   /// Reads and writes fail.
   not_loaded,
+  /// The replica lacks confirmed writes, because its node was cut off.
+  catching_up,
+  /// Too few holders are here to confirm a write.
+  no_quorum,
   /// This replica has refused rows, so its reads are stale.
   no_room,
   /// Writes that add rows fail.
@@ -74,11 +75,15 @@ enum class problem : std::uint8_t {
   other_kind,
   /// The journal was damaged when the table was opened.
   damaged,
+  /// This replica has returned after the others went on without it, and has lost old writes.
+  dropped_writes,
 };
 
 struct finding {
   problem cause = problem::not_loaded;
   std::string text;
+  /// The seats whose return or removal would end the problem.
+  std::vector<member_ref> absent{};
 
   friend bool operator==(const finding&, const finding&) = default;
 };
@@ -108,6 +113,8 @@ struct table_statistics {
   /// Messages from a node that is no member, or for another table or kind.
   std::uint64_t messages_ignored = 0;
   std::uint64_t snapshots = 0;
+  /// See `problem::dropped_writes`.
+  std::uint64_t rows_dropped = 0;
   std::uint64_t subscriptions_restarted = 0;
 };
 

@@ -36,6 +36,7 @@ void page_server::send_page(const peer& receiver, open_pull& pull) {
   const bool is_last = pull.next == pull.pages.size();
   pull.bytes -= pull.pages[index].bytes();
   pull.deadline = context_.at.now + page_timeout;
+  last_served_ = context_.at.now;
   context_.send({receiver.member}, page{pull.id, index, is_last, std::move(pull.pages[index])});
   if (is_last)
     forget(receiver.member.id);

@@ -21,6 +21,8 @@ public:
   void forget(const node_id& id) { pulls_.erase(id); }
   /// Frees the pages of requesters that have fallen silent.
   void drop_expired();
+  /// When the last page was sent.
+  [[nodiscard]] time_point last_served() const { return last_served_; }
 
 private:
   struct open_pull {
@@ -35,6 +37,7 @@ private:
 
   replica_context& context_;
   std::map<node_id, open_pull> pulls_;
+  time_point last_served_{};
 };
 
 } // namespace caf_gossip::data

@@ -52,6 +52,9 @@ const peer* peer_set::observe(const member_ref& sender, const message_header& he
   known.is_durable = header.is_durable;
   known.replicas = header.replicas;
   known.writer = header.writer;
+  known.version = header.version;
+  known.synced_version = header.synced_version;
+  known.is_forced = header.is_forced;
   const auto offset = offset_of(header.sent_at, now);
   if (!std::exchange(known.is_known, true)
       || std::chrono::abs(offset - known.clock_offset) > std::chrono::seconds{1}) {
@@ -64,6 +67,13 @@ const peer* peer_set::observe(const member_ref& sender, const message_header& he
 void peer_set::confirm_clock(moment at) {
   if (!offsets_.empty() && has_clock_majority(at))
     confirmed_offset_ = offset_of(at.wall, at.now);
+}
+
+const peer* peer_set::find(const member_ref& member) const {
+  const auto found = peers_.find(member.id);
+  return found != peers_.end() && found->second.member.incarnation == member.incarnation
+             ? &found->second
+             : nullptr;
 }
 
 std::vector<member_ref> peer_set::select(const std::function<bool(const peer&)>& keep) const {

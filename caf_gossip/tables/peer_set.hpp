@@ -23,6 +23,9 @@ struct peer {
   bool is_durable = false;
   std::uint32_t replicas = 0;
   writer_id writer = 0;
+  std::uint64_t version = 0;
+  std::uint64_t synced_version = 0;
+  bool is_forced = false;
   /// The peer's wall clock minus the own monotonic clock, so a step of the own wall clock shows
   /// at once.
   std::chrono::milliseconds clock_offset{};
@@ -49,6 +52,8 @@ public:
   void confirm_clock(moment at);
 
   [[nodiscard]] const std::map<node_id, peer>& all() const { return peers_; }
+  /// Returns null unless this incarnation is a peer.
+  [[nodiscard]] const peer* find(const member_ref& member) const;
   [[nodiscard]] std::vector<member_ref> select(const std::function<bool(const peer&)>& keep) const;
   /// Counts this node, and each peer that may have a replica.
   [[nodiscard]] std::uint32_t replicas() const;

@@ -97,8 +97,17 @@ rows_by_dot expired_rows(const table_state& state, std::uint64_t stamp) {
   return result;
 }
 
+void add_tombstones(const table_state& state, rows_by_dot& to) {
+  for (const auto& [writer, number] : state.vector().entries())
+    state.rows().dots().for_each({writer, 0, number}, [&](const stored_row& item) {
+      if (item.form == row_form::tombstone)
+        to.emplace(item.id, &item);
+    });
+}
+
 expected<void> check_room(const table_state& state, const row_lists& lists,
-                          const rows_by_dot& deleted, const std::vector<dot>& vector) {
+                          const rows_by_dot& deleted, const std::vector<dot>& vector,
+                          bool counts_tombstones = true) {
   const auto rows_max = with_headroom(state.limits().rows_max);
   const auto bytes_max = with_headroom(state.limits().bytes_max);
   const auto too_many = [](std::size_t count, std::size_t limit, const std::string& unit) {
@@ -125,9 +134,10 @@ expected<void> check_room(const table_state& state, const row_lists& lists,
     freed.insert(item);
   for (const auto* list : lists) {
     for (const auto item : *list) {
-      if (state.vector().covers(item.id))
+      const bool is_covered = state.vector().covers(item.id);
+      if (is_covered || (item.form == row_form::tombstone && !counts_tombstones))
         subtract(item);
-      else
+      if (!is_covered)
         for (const auto* rival : displaced_by(state, item))
           freed.insert(rival);
     }
@@ -190,7 +200,42 @@ std::vector<delta> make_pages(const table_state& state, const pull_request& requ
     open_page().vector.push_back(id);
   pages.back().highest_version = state.highest_version();
   pages.back().expired_through = state.expired_through();
+  pages.back().pruned_through = state.pruned_through();
+  for (const auto& [writer, number] : request.vector)
+    if (const auto own = state.vector().at(writer); own < number)
+      pages.back().behind.push_back({writer, own, number});
   return pages;
+}
+
+std::vector<dot_range> unknown_to_responder(const table_state& state,
+                                            const version_vector& requested,
+                                            const std::vector<delta>& pages) {
+  if (requested.size() > 0)
+    return pages.back().behind;
+  const version_vector theirs{vector_of(pages)};
+  std::vector<dot_range> result;
+  for (const auto& [writer, number] : state.vector().ahead_of(theirs))
+    result.push_back({writer, theirs.at(writer), number});
+  return result;
+}
+
+std::vector<const stored_row*> possibly_erased(const table_state& state,
+                                               const std::vector<dot_range>& unknown,
+                                               const std::vector<delta>& pages) {
+  std::map<std::string_view, const stored_row*> by_key;
+  for (const auto& range : unknown)
+    state.rows().dots().for_each(range, [&](const stored_row& item) {
+      if (item.form == row_form::value && item.stamp <= pages.back().pruned_through)
+        by_key.emplace(item.key(), &item);
+    });
+  for (const auto& part : pages)
+    for (std::size_t index = 0; index < part.rows.size() && !by_key.empty(); ++index)
+      by_key.erase(part.rows[index].key);
+  std::vector<const stored_row*> result;
+  result.reserve(by_key.size());
+  for (const auto& [key, item] : by_key)
+    result.push_back(item);
+  return result;
 }
 
 bool covers_its_rows(const std::vector<delta>& pages) {
@@ -216,6 +261,11 @@ expected<std::size_t> apply_pages(table_state& state, const version_vector& requ
     // An old disk may be full of rows that the responder has dropped.
     deleted = expired_rows(state, pages.back().expired_through);
     room = check_room(state, lists, deleted, vector);
+  } else if (!room) {
+    // No tombstone is pruned before this replica has it. Each writer's limit bounds their number.
+    auto uncounted = deleted;
+    add_tombstones(state, uncounted);
+    room = check_room(state, lists, uncounted, vector, false);
   }
   if (!room)
     return tl::unexpected{std::move(room.error())};

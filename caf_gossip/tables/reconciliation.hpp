@@ -18,6 +18,18 @@ namespace caf_gossip::data {
 /// Returns at least one page. All pages describe the same moment, however late they are sent.
 [[nodiscard]] std::vector<delta> make_pages(const table_state& state, const pull_request& request);
 
+/// Returns the dots of this replica that the responder to a request with this vector lacks.
+[[nodiscard]] std::vector<dot_range> unknown_to_responder(const table_state& state,
+                                                          const version_vector& requested,
+                                                          const std::vector<delta>& pages);
+
+/// Returns the values among those dots that are older than a tombstone that the responder has
+/// pruned, and whose keys the pages lack. If the pages have the whole table, nobody can tell
+/// whether that tombstone has erased them.
+[[nodiscard]] std::vector<const stored_row*> possibly_erased(const table_state& state,
+                                                             const std::vector<dot_range>& unknown,
+                                                             const std::vector<delta>& pages);
+
 /// Tells whether the vector of the pages covers their rows.
 [[nodiscard]] bool covers_its_rows(const std::vector<delta>& pages);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -36,7 +37,8 @@ expected<void> replica::check_read(moment at, table_kind kind) const {
   if (kind != options().kind)
     return fail(errc::invalid_argument, other_kind_text(options().kind, kind));
   if (!is_loaded())
-    return fail(errc::invalid_state, "the table is not loaded: " + obstacle().value_or(""));
+    return fail(errc::invalid_state,
+                "the table is not loaded: " + catch_up_.obstacle().value_or(""));
   if (kind != table_kind::map && !context_.peers.trusts_clock(at))
     return fail(errc::invalid_state, std::string{untrusted_clock_text});
   if (has_expired_early(at))
@@ -87,6 +89,11 @@ expected<void> replica::write(moment at, table_kind kind, const Write& perform) 
       return fail(errc::invalid_state, std::string{untrusted_clock_text});
     return perform(context_.state);
   });
+  // Tombstones and cells accumulate meanwhile.
+  if (const auto absent =
+          !result && result.error().code == errc::limit_reached ? absent_holders() : "";
+      !absent.empty())
+    result.error().text += "; it forgets nothing while it lacks " + absent;
   ++(result ? context_.counted.writes : context_.counted.writes_refused);
   if (state().unsent_bytes() >= options().limits.batch_bytes)
     push_at_ = context_.at.now;
@@ -115,41 +122,35 @@ expected<void> replica::insert(moment at, std::string_view key, unix_time expiry
 expected<void> replica::add(moment at, std::string_view key, std::uint64_t amount,
                             std::optional<unix_time> expiry) {
   return write(at, table_kind::counters, [&](table_state& table) {
-    return write_increment(table, key, amount, expiry, at.wall, context_.replicas);
+    return write_increment(table, key, amount, expiry, at.wall, context_.replicas,
+                           [this] { return inbound_.settled(); });
   });
 }
 
 // -- waiting and subscriptions --------------------------------------------------------------------
 
 expected<wait_id> replica::wait(moment at, wait_goal goal, std::size_t members,
-                                std::chrono::milliseconds timeout) {
+                                std::chrono::milliseconds timeout,
+                                std::chrono::milliseconds stall) {
   advance(at);
   // The calls until the next tick share one push and one request.
   push_at_ = context_.at.now;
-  return waiters_.add(goal, members, timeout);
+  return waiters_.add(goal, members, timeout, stall);
 }
 
 expected<wait_id> replica::await_loaded(moment at, std::chrono::milliseconds timeout) {
-  return wait(at, wait_goal::loaded, 0, timeout);
+  return wait(at, wait_goal::loaded, 0, timeout, timeout);
 }
 
 expected<wait_id> replica::await_stored(moment at, std::size_t members,
                                         std::chrono::milliseconds timeout) {
-  return wait(at, wait_goal::stored, members, timeout);
+  return wait(at, wait_goal::stored, members, timeout, timeout);
 }
 
-expected<wait_id> replica::hand_over(moment at, std::chrono::milliseconds timeout) {
+expected<wait_id> replica::hand_over(moment at, std::chrono::milliseconds timeout,
+                                     std::chrono::milliseconds stall) {
   is_leaving_ = true;
-  return wait(at, wait_goal::handed_over, 1, timeout);
-}
-
-void replica::rejoin(moment at) {
-  advance(at);
-  is_leaving_ = false;
-  // Peers ignore the requests of the previous incarnation, so a running pull would only time out.
-  inbound_.restart();
-  send_status(context_.peers.select(&peer::may_have_replica), true);
-  settle();
+  return wait(at, wait_goal::handed_over, 1, timeout, stall);
 }
 
 expected<subscription_id> replica::subscribe(bool with_snapshot) {
@@ -166,36 +167,77 @@ std::optional<change_batch> replica::next_batch(moment at, subscription_id id) {
 // -- inputs of the shell --------------------------------------------------------------------------
 
 expected<void> replica::restore(const journal_record& record) {
-  assert(!has_members_ && !is_loaded());
+  assert(context_.members.self.incarnation == 0 && !is_loaded());
   if (record.kind != options().kind)
     return fail(errc::invalid_argument, other_kind_text(record.kind, options().kind));
   if (record.is_snapshot != (context_.replicas == 0))
     return fail(errc::invalid_argument, "expected one snapshot, as the first record");
   context_.replicas = std::max(record.replicas, 1U);
+  context_.lineage = record.lineage;
   return context_.state.replay(record.content);
 }
 
-void replica::set_members(moment at, const std::vector<member_ref>& others,
-                          std::size_t bystanders) {
+void replica::report_damage(std::string reason) {
+  damage_ = std::move(reason);
+  catch_up_.report_damage();
+}
+
+void replica::set_members(moment at, detail::table_members members) {
   advance(at);
-  bystanders_ = bystanders;
-  if (!std::exchange(has_members_, true))
-    round_at_ = context_.at.now + round_interval;
-  for (const auto& id : context_.peers.assign(others)) {
+  const auto previous = context_.members.self.incarnation;
+  const auto previous_version = context_.version();
+  const bool was_outdated = context_.is_outdated();
+  context_.members = std::move(members);
+  if (const auto& seats = context_.members.seats;
+      seats && (seats->origin != 0 || seats->is_legacy)) {
+    const auto found = seats->tables.find(options().name);
+    context_.entry = found == seats->tables.end() ? std::nullopt : std::optional{found->second};
+  }
+  for (const auto& id : context_.peers.assign(context_.members.peers)) {
     inbound_.forget(id);
     page_server_.forget(id);
     waiters_.forget(id);
   }
-  send_status(context_.peers.select([](const peer& other) { return !other.is_known; }), true);
+  const bool has_rejoined = previous != 0 && previous != context_.members.self.incarnation;
+  if (previous == 0) {
+    round_at_ = context_.at.now + round_interval;
+  } else if (has_rejoined) {
+    is_leaving_ = false;
+    has_rejoined_ = true;
+    // Peers ignore the requests of the previous incarnation, so a running pull would only time out.
+    inbound_.restart();
+    catch_up_.restart();
+  }
+  catch_up_.follow_members();
+  if (!was_outdated && context_.is_outdated()) // The pulls so far have dropped nothing.
+    catch_up_.restart();
+  if (previous_version != context_.version())
+    context_.synced_version = 0;
+  const bool has_news = has_rejoined || previous_version != context_.version();
+  send_status(context_.peers.select([&](const peer& other) {
+    return !other.is_known || (has_rejoined && other.has_replica());
+  }),
+              true);
+  if (has_news && !has_rejoined)
+    send_status(context_.peers.select(&peer::has_replica), false);
+  is_wish_due_ = true;
   settle();
 }
 
 void replica::receive(moment at, const member_ref& sender, message msg) {
   advance(at);
+  const auto summary_of = [](const peer* other) {
+    return other == nullptr
+               ? std::nullopt
+               : std::optional{std::tuple{other->is_known, other->phase, other->version,
+                                          other->synced_version, other->replicas}};
+  };
+  const auto before = summary_of(context_.peers.find(sender));
   const auto* from =
       msg.header.table == options().name
           ? context_.peers.observe(sender, msg.header, options().kind, context_.at.now)
           : nullptr;
+  is_wish_due_ |= summary_of(from) != before;
   const auto* news = std::get_if<status>(&msg.body);
   if (from != nullptr && news != nullptr && news->wants_reply)
     send_status({from->member}, false);
@@ -240,7 +282,9 @@ void replica::tick(moment at) {
 
 void replica::on_stored(moment at, std::uint64_t sequence) {
   advance(at);
+  const bool had_stored = journal_.has_stored(1);
   journal_.on_stored(sequence);
+  is_wish_due_ |= !had_stored;
   settle();
 }
 
@@ -252,8 +296,9 @@ void replica::on_storage_failed(moment at, std::string reason) {
 
 void replica::force_load(moment at) {
   advance(at);
-  if (!is_loaded())
-    become_loaded();
+  if (!context_.is_caught_up || lacks_write_quorum())
+    catch_up_.force();
+  is_wish_due_ = true;
   settle();
 }
 
@@ -288,10 +333,12 @@ void replica::run_round() {
   const auto missed_rounds = (context_.at.now - round_at_) / round_interval;
   round_at_ = context_.at.now + round_interval;
   const bool is_settled = is_loaded() && context_.peers.has_clock_majority(context_.at);
+  const auto settled = inbound_.settled();
   // After a pause, such as a jump of a test's clock, expiries are no later than usual.
   for (auto parts = std::min<std::int64_t>(missed_rounds + 1, rounds_per_sweep); parts > 0;
        --parts) {
-    sweep(context_.state, sweep_part_, is_settled ? std::optional{context_.at.wall} : std::nullopt);
+    sweep(context_.state, sweep_part_, is_settled ? std::optional{context_.at.wall} : std::nullopt,
+          settled);
     sweep_part_ = (sweep_part_ + 1) % rounds_per_sweep;
     if (sweep_part_ == 0)
       context_.prune_writers();
@@ -299,7 +346,12 @@ void replica::run_round() {
   // A peer would otherwise pull what the next push brings.
   send_pushes();
   send_status(context_.peers.select([&](const peer& other) {
-    return !other.is_known || !is_settled || other.has_other_clock(context_.at);
+    // A status that has announced a version or a sync may be lost.
+    const bool is_behind = other.has_replica()
+                           && (other.version != context_.version() || !context_.is_caught_up
+                               || (context_.entry && !context_.entry->former.empty()));
+    const bool may_open = !other.is_known || other.phase == replica_phase::unopened;
+    return may_open || !is_settled || is_behind || other.has_other_clock(context_.at);
   }),
               true);
   auto partner = context_.peers.select(&peer::has_replica);
@@ -311,40 +363,56 @@ void replica::run_round() {
 
 void replica::settle() {
   context_.peers.confirm_clock(context_.at);
-  if (!is_loaded() && (inbound_.is_caught_up() || !obstacle()))
-    become_loaded();
   maybe_reload();
+  if (!context_.is_caught_up && !catch_up_.obstacle())
+    finish_catch_up();
+  if (context_.is_caught_up && context_.entry)
+    context_.lineage = context_.entry->lineage;
   if (is_loaded())
     count_replicas();
   journal_.flush();
-  settle_at_ = inbound_.run();
+  if (catch_up_.sync()) {
+    send_status(context_.peers.select(&peer::has_replica), false);
+    is_wish_due_ = true;
+  }
+  if (std::exchange(is_wish_due_, false))
+    wish_ = catch_up_.wish();
+  has_rejoined_ &= !context_.lack_of_room; // It would never catch up.
+  settle_at_ = inbound_.run(catch_up_.needs_pulls());
   settle_at_ = std::min(settle_at_, waiters_.run());
-  if (!is_loaded() && context_.at.now < survivors_deadline_)
-    settle_at_ = std::min(settle_at_, survivors_deadline_);
 }
 
 void replica::maybe_reload() {
   // The vector claims rows that the table has dropped too early, so no peer would send them again.
-  if (!has_expired_early(context_.at) || !context_.peers.trusts_clock(context_.at) || !has_members_
-      || (!is_loaded() && census().silent > 0))
+  if (!has_expired_early(context_.at) || !context_.peers.trusts_clock(context_.at))
+    return;
+  const auto is_silent = [](const auto& item) { return !item.second.is_known; };
+  if (context_.members.self.incarnation == 0
+      || (!is_loaded() && std::ranges::any_of(context_.peers.all(), is_silent)))
     return;
   context_.state.rewrite_as(context_.random.bits());
   context_.is_loaded = false;
   has_reloaded_ = true;
   inbound_.restart();
+  catch_up_.restart();
   journal_.restart();
-  if (!obstacle())
-    become_loaded();
 }
 
-void replica::become_loaded() {
-  context_.is_loaded = true;
+void replica::finish_catch_up() {
+  context_.is_loaded = context_.is_caught_up = is_wish_due_ = true;
+  has_rejoined_ = false;
   count_replicas();
   context_.prune_writers();
   send_status(context_.peers.select(&peer::may_have_replica), false);
 }
 
+/// 0.8.0 loads its journals by this number, so it stays right for a rollback.
 void replica::count_replicas() {
+  if (context_.entry) {
+    context_.replicas =
+        static_cast<std::uint32_t>(std::max<std::size_t>(context_.entry->holders.size(), 1));
+    return;
+  }
   std::uint32_t known = 1;
   for (const auto& [id, other] : context_.peers.all())
     known += other.has_replica() ? 1U : 0U;
@@ -354,31 +422,34 @@ void replica::count_replicas() {
 
 // -- observers ------------------------------------------------------------------------------------
 
-load_census replica::census() const {
-  load_census result;
-  result.members += bystanders_;
-  result.is_damaged = damage_.has_value();
-  result.remembered = context_.replicas;
-  for (const auto& [id, other] : context_.peers.all()) {
-    ++result.members;
-    result.silent += other.is_known ? 0U : 1U;
-    result.replicas += other.has_replica() ? 1U : 0U;
-    if (other.has_history()) {
-      result.remembered = std::max<std::size_t>(result.remembered, other.replicas);
-      result.unpulled += other.is_loaded() || !inbound_.has_pulled(id) ? 1U : 0U;
-    } else if (other.phase == replica_phase::unopened || other.replicas > 0) {
-      ++result.inaccessible;
-    }
-  }
-  return result;
+bool replica::is_catching_up() const {
+  return is_loaded() && !context_.is_caught_up && !context_.lack_of_room
+         && (has_rejoined_ || catch_up_.has_quorum());
 }
 
-std::optional<std::string> replica::obstacle() const {
-  if (!has_members_)
-    return "the node has not joined a cluster";
-  if (context_.at.now < survivors_deadline_)
-    return "the node waits for the members of an older cluster";
-  return load_obstacle(census(), options().members_min);
+bool replica::lacks_write_quorum() const {
+  const auto is_here = [](const detail::holder_view&) { return true; };
+  const auto& entry = context_.entry;
+  return entry
+         && !(is_write_quorum(entry->holders, is_here)
+              && is_write_quorum(sources_of(*entry), is_here));
+}
+
+std::string replica::absent_holders() const {
+  return context_.entry ? absent_holders_text(*context_.entry) : "";
+}
+
+std::vector<member_ref> replica::absent_seats() const {
+  const auto& seats = context_.members.seats;
+  if (!context_.entry || !seats)
+    return {};
+  auto result = seats->absent;
+  std::erase_if(result, [this](const member_ref& seat) {
+    return std::ranges::none_of(sources_of(*context_.entry), [&](const auto& holder) {
+      return holder.member.id == seat.id && !holder.is_gone;
+    });
+  });
+  return result;
 }
 
 bool replica::has_expired_early(moment at) const {
@@ -386,7 +457,7 @@ bool replica::has_expired_early(moment at) const {
 }
 
 bool replica::is_ready(moment at) const {
-  return context_.is_ready() && check_read(at, options().kind);
+  return !is_catching_up() && check_read(at, options().kind);
 }
 
 table_statistics replica::statistics() const {
@@ -405,7 +476,16 @@ table_statistics replica::statistics() const {
 std::vector<finding> replica::findings(moment at) const {
   std::vector<finding> result;
   if (!is_loaded())
-    result.push_back({problem::not_loaded, obstacle().value_or("")});
+    result.push_back({problem::not_loaded, catch_up_.obstacle().value_or(""), absent_seats()});
+  else if (is_catching_up())
+    result.push_back({problem::catching_up, catch_up_.obstacle().value_or(""), absent_seats()});
+  if (is_loaded() && !context_.is_forced && lacks_write_quorum()) {
+    const auto absent = absent_holders();
+    result.push_back({problem::no_quorum,
+                      "a majority of its replicas must be here, but "
+                          + (absent.empty() ? "their disks are gone" : "it lacks " + absent),
+                      absent_seats()});
+  }
   if (context_.lack_of_room)
     result.push_back({problem::no_room, *context_.lack_of_room});
   const auto& limits = state().limits();
@@ -419,7 +499,7 @@ std::vector<finding> replica::findings(moment at) const {
   else if (const auto clocks = context_.peers.other_clocks(at); clocks > 0)
     result.push_back({problem::peer_clock,
                       "the clocks of " + std::to_string(clocks) + " of the members are wrong"});
-  if (has_expired_early(at) || (has_reloaded_ && !inbound_.is_caught_up()))
+  if (has_expired_early(at) || (has_reloaded_ && !inbound_.has_pulled_from_loaded()))
     result.push_back({problem::early_expiry, std::string{early_expiry_text}});
   for (const auto& id : inbound_.early_expirers())
     result.push_back(
@@ -428,6 +508,11 @@ std::vector<finding> replica::findings(moment at) const {
     result.push_back({problem::other_kind, in_quotes(other.id) + " has a table of another kind"});
   if (damage_)
     result.push_back({problem::damaged, *damage_});
+  if (const auto dropped = context_.counted.rows_dropped; dropped > 0)
+    result.push_back({problem::dropped_writes,
+                      std::to_string(dropped)
+                          + " rows that no majority had stored were older than what the others "
+                            "have erased or summed up since"});
   return result;
 }
 

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "caf_gossip/tables/catch_up.hpp"
 #include "caf_gossip/tables/inbound.hpp"
 #include "caf_gossip/tables/journal_queue.hpp"
-#include "caf_gossip/tables/loading.hpp"
 #include "caf_gossip/tables/outcome.hpp"
 #include "caf_gossip/tables/page_server.hpp"
 #include "caf_gossip/tables/replica_context.hpp"
@@ -74,16 +74,15 @@ public:
 
   [[nodiscard]] expected<wait_id> await_loaded(moment at, std::chrono::milliseconds timeout);
   /// Waits until `members` members, of which this node may be one, have stored all earlier writes
-  /// of this node. 0 means a majority of the current replicas. For a durable table, only durable
-  /// replicas count.
+  /// of this node. 0 means a majority of the table's holders, including the absent ones. For a
+  /// durable table, only durable replicas count.
   [[nodiscard]] expected<wait_id> await_stored(moment at, std::size_t members,
                                                std::chrono::milliseconds timeout);
-  /// Refuses further writes, and waits until another replica has stored this node's writes. The
-  /// last replica waits for its own disk.
-  [[nodiscard]] expected<wait_id> hand_over(moment at, std::chrono::milliseconds timeout);
-  /// The node has joined as a new incarnation. The replica accepts writes again after `hand_over`,
-  /// and compares itself with its peers at once.
-  void rejoin(moment at);
+  /// Refuses further writes until the node's next incarnation, and waits until the replicas that
+  /// stay have the table. The last replica waits for its own disk. The wait also ends when no
+  /// replica has pulled a page for `stall`.
+  [[nodiscard]] expected<wait_id> hand_over(moment at, std::chrono::milliseconds timeout,
+                                            std::chrono::milliseconds stall);
 
   // -- subscriptions ------------------------------------------------------------------------------
 
@@ -100,14 +99,10 @@ public:
   /// a table of another kind or a record out of sequence. The replica must then be discarded.
   [[nodiscard]] expected<void> restore(const journal_record& record);
   /// The journal has a torn tail, or was too damaged for `restore`. So the table is not new.
-  void report_damage(std::string reason) { damage_ = std::move(reason); }
-  /// Call it before `set_members`. Until `deadline` the table loads only from a loaded replica,
-  /// because the members of an older cluster may not have found this node yet.
-  void await_survivors(time_point deadline) { survivors_deadline_ = deadline; }
-  /// Names the other members that have announced tables, whether or not they have this table.
-  /// `bystanders` counts the remaining members, which get no messages. Call it once the node has
-  /// joined, and after each change.
-  void set_members(moment at, const std::vector<member_ref>& others, std::size_t bystanders = 0);
+  void report_damage(std::string reason);
+  /// Call it once the node has joined, and after each change. With a new incarnation the replica
+  /// catches up again.
+  void set_members(moment at, detail::table_members members);
   /// `msg` must satisfy the checks of the decoder.
   void receive(moment at, const member_ref& sender, message msg);
   void tick(moment at);
@@ -127,8 +122,10 @@ public:
   // -- observers ----------------------------------------------------------------------------------
 
   [[nodiscard]] bool is_loaded() const { return context_.is_loaded; }
-  /// The table is loaded, has room for the writes of others, and its reads succeed.
+  /// Its reads succeed, and it does not lack confirmed writes that it could have.
   [[nodiscard]] bool is_ready(moment at) const;
+  /// For the membership. It changes only through the inputs of the shell.
+  [[nodiscard]] const std::optional<detail::table_wish>& wish() const { return wish_; }
   [[nodiscard]] table_statistics statistics() const;
   [[nodiscard]] std::vector<finding> findings(moment at) const;
   [[nodiscard]] const table_options& options() const { return context_.options; }
@@ -139,7 +136,8 @@ private:
   template <class Write>
   [[nodiscard]] expected<void> write(moment at, table_kind kind, const Write& perform);
   [[nodiscard]] expected<wait_id> wait(moment at, wait_goal goal, std::size_t members,
-                                       std::chrono::milliseconds timeout);
+                                       std::chrono::milliseconds timeout,
+                                       std::chrono::milliseconds stall);
   void advance(moment at);
   void dispatch(const peer& sender, payload body);
   void send_status(std::vector<member_ref> receivers, bool wants_reply);
@@ -148,10 +146,12 @@ private:
   /// Ends each input of the shell.
   void settle();
   void maybe_reload();
-  void become_loaded();
+  void finish_catch_up();
   void count_replicas();
-  [[nodiscard]] load_census census() const;
-  [[nodiscard]] std::optional<std::string> obstacle() const;
+  [[nodiscard]] bool is_catching_up() const;
+  [[nodiscard]] bool lacks_write_quorum() const;
+  [[nodiscard]] std::string absent_holders() const;
+  [[nodiscard]] std::vector<member_ref> absent_seats() const;
   [[nodiscard]] bool has_expired_early(moment at) const;
 
   subscriptions subscriptions_;
@@ -159,18 +159,21 @@ private:
   inbound inbound_{context_};
   page_server page_server_{context_};
   journal_queue journal_{context_};
-  waiters waiters_{context_, journal_};
+  waiters waiters_{context_, journal_, page_server_};
+  catch_up catch_up_{context_, inbound_, journal_};
+  std::optional<detail::table_wish> wish_;
+  /// The members, or what a peer or the journal reports, have changed since `wish_` was derived.
+  bool is_wish_due_ = false;
   std::optional<std::string> damage_;
-  std::size_t bystanders_ = 0;
-  time_point survivors_deadline_{};
-  bool has_members_ = false;
+  /// The node has rejoined, and the replica has not caught up since.
+  bool has_rejoined_ = false;
   bool is_leaving_ = false;
   bool has_reloaded_ = false;
   unsigned sweep_part_ = 0;
   time_point push_at_ = never;
   time_point push_pause_end_{};
   time_point round_at_ = never;
-  /// The earliest deadline of the pull, the waiters and the wait for survivors.
+  /// The earliest deadline of the pull and the waiters.
   time_point settle_at_ = never;
 };
 

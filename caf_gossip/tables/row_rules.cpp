@@ -18,7 +18,7 @@ constexpr std::uint64_t count_max = std::numeric_limits<std::uint64_t>::max();
 /// hybrid logical clocks).
 constexpr unsigned version_counter_bits = 16;
 
-/// The cells of today and yesterday stay, so a partition of up to a day loses no increment.
+/// The cells of today and yesterday stay, because a clock may be set back.
 constexpr std::uint64_t unfolded_days = 2;
 
 /// A period is a day, followed by a counter. The periods of expiring cells have no day.
@@ -149,6 +149,17 @@ open_period find_period(const table_state& state, std::string_view key, std::uin
     }
   }
   return result;
+}
+
+/// A writer that has seen a cell of a period adds to no earlier period.
+bool have_all_reached(const table_state& state, std::string_view key, std::uint64_t expiry,
+                      std::uint64_t period, const settled_writes& settled) {
+  for (const auto* item = state.rows().find(key); item != nullptr;
+       item = row_store::find_next(*item))
+    if (item->stamp == expiry && item->form == row_form::cell && period_of(item->value()) == period
+        && settled.covers(item->id))
+      return true;
+  return false;
 }
 
 tl::unexpected<error> table_is_full(std::size_t limit, std::string_view unit) {
@@ -284,7 +295,8 @@ expected<void> write_element(table_state& state, std::string_view key, unix_time
 
 expected<void> write_increment(table_state& state, std::string_view key, std::uint64_t amount,
                                std::optional<unix_time> expiry, unix_time wall,
-                               std::size_t replicas) {
+                               std::size_t replicas,
+                               const std::function<settled_writes()>& settled) {
   assert(state.kind() == table_kind::counters);
   if (expiry && *expiry <= wall)
     return expiry_has_passed(*expiry, wall);
@@ -294,8 +306,9 @@ expected<void> write_increment(table_state& state, std::string_view key, std::ui
   if (old != nullptr && amount == 0)
     return {};
   if (old == nullptr && period.cells >= replicas + state.limits().spare_cells) {
-    // Other writers still add to the full period, but have long left the earlier periods.
-    if (period.all_cells > period.cells)
+    // Other writers still add to the full period.
+    if (period.all_cells > period.cells
+        && have_all_reached(state, key, stamp, period.number, settled()))
       fold(state, key, stamp, period.number - 1);
     ++period.number;
   }
@@ -331,18 +344,20 @@ void merge_row(table_state& state, const row& item) {
     state.accept(item, rival);
 }
 
-void sweep(table_state& state, unsigned part, std::optional<unix_time> wall) {
+void sweep(table_state& state, unsigned part, std::optional<unix_time> wall,
+           const settled_writes& settled) {
   assert(part < rounds_per_sweep);
   const auto expired = wall ? to_stamp(*wall - expiry_grace) : 0;
   const auto now = wall ? to_stamp(*wall) : 0;
-  const auto today = wall ? day_of(*wall) : 0;
+  const auto today = wall ? day_of(std::min(*wall, settled.wall)) : 0;
   std::vector<const stored_row*> pruned;
   std::vector<const stored_row*> dropped;
   // A base gets the period of its latest cell, so a fast clock cannot move it into the future.
   std::map<std::string, std::uint64_t> folds;
   const dot_index::visitor classify = [&](const stored_row& item) {
     if (state.kind() == table_kind::map) {
-      if (item.form == row_form::tombstone && std::exchange(item.is_marked, true))
+      if (item.form == row_form::tombstone && std::exchange(item.is_marked, true)
+          && settled.covers(item.id))
         pruned.push_back(&item);
     } else if (item.stamp < expired) {
       dropped.push_back(&item);
@@ -359,7 +374,7 @@ void sweep(table_state& state, unsigned part, std::optional<unix_time> wall) {
   for (auto cursor = part * width; cursor < (part + 1) * width;)
     cursor = state.rows().scan(cursor, classify);
   for (const auto* item : pruned)
-    state.remove(*item);
+    state.prune(*item);
   for (const auto* item : dropped)
     state.expire(*item);
   for (const auto& [key, period] : folds)

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -49,6 +50,14 @@ inline constexpr std::size_t entry_page_bytes = std::size_t{256} << 10U;
 /// Returns milliseconds since 1970, within the bounds of a stamp.
 [[nodiscard]] std::uint64_t to_stamp(unix_time time);
 
+/// What all replicas of a table are known to have passed. Only that may be forgotten.
+struct settled_writes {
+  /// Has each replica seen this write, and has this replica all that they wrote before?
+  std::function<bool(dot)> covers;
+  /// No replica will write at an earlier time of day, and this replica has all earlier writes.
+  unix_time wall{};
+};
+
 // -- reads ----------------------------------------------------------------------------------------
 
 [[nodiscard]] bool has_element(const table_state& state, std::string_view key, unix_time wall);
@@ -70,10 +79,11 @@ inline constexpr std::size_t entry_page_bytes = std::size_t{256} << 10U;
                                          unix_time wall);
 [[nodiscard]] expected<void> write_element(table_state& state, std::string_view key,
                                            unix_time expiry, unix_time wall);
-/// May also fold the key's older cells, even if it fails.
+/// May also fold the key's older cells, even if it fails. Only then does it call `settled`.
 [[nodiscard]] expected<void> write_increment(table_state& state, std::string_view key,
                                              std::uint64_t amount, std::optional<unix_time> expiry,
-                                             unix_time wall, std::size_t replicas);
+                                             unix_time wall, std::size_t replicas,
+                                             const std::function<settled_writes()>& settled);
 
 // -- replication ----------------------------------------------------------------------------------
 
@@ -86,6 +96,7 @@ void merge_row(table_state& state, const row& item);
 
 /// Prunes tombstones, drops expired rows and folds counters, in one of `rounds_per_sweep` parts of
 /// the table. Without a trusted `wall` it only prunes.
-void sweep(table_state& state, unsigned part, std::optional<unix_time> wall);
+void sweep(table_state& state, unsigned part, std::optional<unix_time> wall,
+           const settled_writes& settled);
 
 } // namespace caf_gossip::data

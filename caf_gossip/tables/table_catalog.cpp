@@ -35,7 +35,10 @@ expected<bool> table_catalog::open(const table_options& options) {
 }
 
 std::size_t table_catalog::bytes_of_others(const std::string& name, std::size_t bytes) {
-  const auto others = bytes_ - std::exchange(tables_.at(name).bytes, bytes);
+  const auto found = tables_.find(name);
+  if (found == tables_.end())
+    return bytes_;
+  const auto others = bytes_ - std::exchange(found->second.bytes, bytes);
   bytes_ = others + bytes;
   return others;
 }

@@ -24,8 +24,8 @@ public:
   /// invalid_argument for a bad name, or if the table is open with another kind or
   /// durability; invalid_config for a durable table without a state directory; limit_reached.
   [[nodiscard]] expected<bool> open(const table_options& options);
-  /// Notes the bytes of an open table, and returns those of all other tables. The shell passes the
-  /// result to `replica::set_bytes_of_others` after each outcome.
+  /// Notes the bytes of a table if it is open, and returns those of all other tables. The shell
+  /// passes the result to `replica::set_bytes_of_others` after each outcome.
   [[nodiscard]] std::size_t bytes_of_others(const std::string& name, std::size_t bytes);
   /// Returns the reply to a message for which the shell has no replica, if it needs a reply.
   [[nodiscard]] std::optional<message> reply_to(const message_header& header, unix_time wall) const;

@@ -60,6 +60,11 @@ void table_state::remove(const stored_row& target) {
   erase(target);
 }
 
+void table_state::prune(const stored_row& target) {
+  pruned_through_ = std::max(pruned_through_, target.stamp);
+  remove(target);
+}
+
 void table_state::expire(const stored_row& target) {
   expired_through_ = std::max(expired_through_, target.stamp);
   remove(target);
@@ -84,6 +89,7 @@ void table_state::advance(const delta& content) {
     advance(id);
   highest_version_ = std::max(highest_version_, content.highest_version);
   expired_through_ = std::max(expired_through_, content.expired_through);
+  pruned_through_ = std::max(pruned_through_, content.pruned_through);
 }
 
 void table_state::rewrite_as(writer_id writer) {
@@ -178,7 +184,7 @@ std::vector<push> table_state::take_pushes() {
 delta table_state::take_snapshot() {
   stop_recording();
   is_recording_ = true;
-  delta result{{}, {}, vector_.entries(), highest_version_, expired_through_};
+  delta result{{}, {}, vector_.entries(), highest_version_, expired_through_, pruned_through_};
   result.rows.reserve(rows_.size(), rows_.bytes() - rows_.size() * row_overhead_bytes);
   for (const auto& [writer, number] : result.vector)
     copy_rows({writer, 0, number}, result.rows);
@@ -186,7 +192,8 @@ delta table_state::take_snapshot() {
 }
 
 delta table_state::take_changes() {
-  delta result{{}, std::exchange(removed_, {}), {}, highest_version_, expired_through_};
+  delta result{
+      {}, std::exchange(removed_, {}), {}, highest_version_, expired_through_, pruned_through_};
   std::ranges::sort(result.removed);
   for (const auto& [writer, after] : std::exchange(recorded_, {})) {
     result.vector.push_back({writer, vector_.at(writer)});

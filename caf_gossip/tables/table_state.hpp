@@ -38,6 +38,8 @@ public:
   /// Adds a row of another writer in place of `replaced`. The caller then advances the vector.
   void accept(const row& item, const stored_row* replaced);
   void remove(const stored_row& target);
+  /// Removes a tombstone, and raises `pruned_through()`.
+  void prune(const stored_row& target);
   /// Removes an expired row, and raises `expired_through()`.
   void expire(const stored_row& target);
   /// Tells the observer of a row whose expiry has passed.
@@ -87,6 +89,7 @@ public:
   [[nodiscard]] dot last_write() const { return {writer_, vector_.at(writer_)}; }
   [[nodiscard]] std::uint64_t highest_version() const { return highest_version_; }
   [[nodiscard]] std::uint64_t expired_through() const { return expired_through_; }
+  [[nodiscard]] std::uint64_t pruned_through() const { return pruned_through_; }
   /// Equal on replicas that have converged.
   [[nodiscard]] std::uint64_t digest() const;
 
@@ -108,6 +111,7 @@ private:
   version_vector vector_;
   std::uint64_t highest_version_ = 0;
   std::uint64_t expired_through_ = 0;
+  std::uint64_t pruned_through_ = 0;
 
   /// The own writes above this number form the open batch.
   std::uint64_t sealed_through_ = 0;

@@ -35,13 +35,15 @@ public:
     return finish(tables::Createmessage(
         out_, name, static_cast<std::uint8_t>(header.kind), static_cast<std::uint8_t>(header.phase),
         header.is_durable, header.replicas, header.sent_at.time_since_epoch().count(),
-        static_cast<tables::payload>(msg.body.index() + 1), body, header.writer));
+        static_cast<tables::payload>(msg.body.index() + 1), body, header.writer, header.version,
+        header.synced_version, header.is_forced));
   }
 
   expected<bytes> finish(const data::journal_record& record) {
     const auto content = pack(record.content);
     return finish(tables::Createrecord(out_, static_cast<std::uint8_t>(record.kind),
-                                       record.is_snapshot, record.replicas, content));
+                                       record.is_snapshot, record.replicas, content,
+                                       record.lineage));
   }
 
 private:
@@ -78,16 +80,21 @@ private:
     return add(list.bytes());
   }
 
+  flatbuffers::Offset<byte_vector> add(const std::vector<data::dot_range>& ranges) {
+    packed_writer<3> list;
+    for (const auto& range : ranges)
+      list.add({range.writer, range.after, range.through - range.after});
+    return add(list.bytes());
+  }
+
   flatbuffers::Offset<tables::changes> pack(const data::delta& content) {
-    packed_writer<3> ranges;
-    for (const auto& range : content.removed)
-      ranges.add({range.writer, range.after, range.through - range.after});
     const auto rows = add(content.rows);
     const auto contents = add(content.rows.contents());
-    const auto removed = add(ranges.bytes());
+    const auto removed = add(content.removed);
     const auto vector = add(content.vector);
+    const auto behind = add(content.behind);
     return tables::Createchanges(out_, rows, contents, removed, vector, content.highest_version,
-                                 content.expired_through);
+                                 content.expired_through, content.pruned_through, behind);
   }
 
   flatbuffers::Offset<tables::status> pack(const data::status& msg) {
@@ -153,12 +160,14 @@ public:
     auto name = msg.name() == nullptr ? std::string{} : msg.name()->str();
     is_valid_ &= phase <= data::replica_phase::loaded && data::is_valid_table_name(name);
     return {{std::move(name), kind_, phase, msg.is_durable(), msg.replicas(),
-             unix_time{std::chrono::milliseconds{msg.sent_at()}}, msg.writer()},
+             unix_time{std::chrono::milliseconds{msg.sent_at()}}, msg.writer(), msg.version(),
+             msg.synced_version(), msg.is_forced()},
             unpack_body(msg)};
   }
 
   data::journal_record unpack(const tables::record& record) {
-    return {kind_, record.is_snapshot(), record.replicas(), unpack(record.content())};
+    return {kind_, record.is_snapshot(), record.replicas(), unpack(record.content()),
+            record.lineage()};
   }
 
   [[nodiscard]] bool is_valid() const { return is_valid_; }
@@ -197,6 +206,16 @@ private:
     return result;
   }
 
+  std::vector<data::dot_range> unpack_ranges(const byte_vector* list) {
+    std::vector<data::dot_range> result;
+    data::dot end;
+    read<3>(list, [&](const packed_tuple<3>& tuple) {
+      result.push_back(checked_range(tuple[0], tuple[1], tuple[2], end));
+      return is_valid_;
+    });
+    return result;
+  }
+
   data::row_list unpack_rows(const byte_vector* heads, const byte_vector* contents) {
     data::row_list result;
     std::string_view rest{reinterpret_cast<const char*>(view(contents).data()),
@@ -226,17 +245,14 @@ private:
     if (content == nullptr)
       return {};
     data::delta result{unpack_rows(content->rows(), content->contents()),
-                       {},
+                       unpack_ranges(content->removed()),
                        unpack_dots(content->vector()),
                        content->highest_version(),
-                       content->expired_through()};
-    data::dot end;
-    read<3>(content->removed(), [&](const packed_tuple<3>& tuple) {
-      result.removed.push_back(checked_range(tuple[0], tuple[1], tuple[2], end));
-      return is_valid_;
-    });
+                       content->expired_through(),
+                       content->pruned_through(),
+                       unpack_ranges(content->behind())};
     is_valid_ &=
-        result.highest_version <= data::row_number_max
+        std::max(result.highest_version, result.pruned_through) <= data::row_number_max
         && result.expired_through <= (kind_ == data::table_kind::map ? 0 : data::row_number_max);
     return result;
   }

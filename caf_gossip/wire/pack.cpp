@@ -8,6 +8,7 @@
 
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/wire/fields.hpp"
+#include "caf_gossip/wire/voters_codec.hpp"
 
 namespace caf_gossip::wire {
 
@@ -187,6 +188,14 @@ offset<schema::range_request> pack(builder& out, const range_request& what) {
 
 offset<schema::range_response> pack(builder& out, const range_response& what) {
   return schema::Createrange_response(out, pack_ranges(out, what.ranges));
+}
+
+offset<schema::voters_request> pack(builder& out, const voters_request& request) {
+  return schema::Createvoters_request(out, request.set_digest);
+}
+
+offset<schema::voters_response> pack(builder& out, const voters_response& response) {
+  return pack_voters(out, response);
 }
 
 vector_of_structs<schema::entry_digest> pack(builder& out, const std::vector<entry_digest>& what) {

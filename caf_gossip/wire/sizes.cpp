@@ -72,6 +72,17 @@ room room_of(const state_summary& summary) {
   return result;
 }
 
+room room_of(const caf_gossip::detail::voter_configuration& set) {
+  room result{set.voters.size() * table_bytes,
+              set.voters.size() * (node_bytes + sizeof(*set.voters.begin()))};
+  for (const auto* entries : {&set.data().tables, &set.data().types})
+    for (const auto& [name, entry] : *entries) {
+      const auto holders = entry.holders.size() + entry.former.size();
+      result += {table_bytes + holders, node_bytes + holders * sizeof(caf_gossip::detail::holder)};
+    }
+  return result;
+}
+
 template <class T>
 room room_of(const std::optional<T>& what) {
   return what ? room_of(*what) : room{};
@@ -107,6 +118,8 @@ room room_of_parts(const Message& what) {
     result += room_of(what.wanted);
   if constexpr (requires { what.content; })
     result += room_of(what.content);
+  if constexpr (requires { what.voters; })
+    result += room_of(what.voters);
   return result;
 }
 

@@ -6,6 +6,7 @@
 #include "caf_gossip/base/signatures/node_signatures.hpp"
 
 #include "caf_gossip/wire/fields.hpp"
+#include "caf_gossip/wire/voters_codec.hpp"
 
 namespace caf_gossip::wire {
 
@@ -253,6 +254,15 @@ private:
     return unpack_ranges(from.ranges(), to.ranges);
   }
 
+  static bool read(const schema::voters_request& from, voters_request& to) {
+    to.set_digest = from.set_digest();
+    return true;
+  }
+
+  static bool read(const schema::voters_response& from, voters_response& to) {
+    return unpack_voters(from, to);
+  }
+
   static bool read(const vector<const schema::entry_digest*>* from, std::vector<entry_digest>& to) {
     if (from == nullptr)
       return true;
@@ -414,6 +424,10 @@ private:
         return read_as<link_hello, link_hello, schema::link_hello>(body, to);
       case type::table_message:
         return read_as<table_message, table_message, schema::table_message>(body, to);
+      case type::voters_request:
+        return read_as<membership_payload, voters_request, schema::voters_request>(body, to);
+      case type::voters_response:
+        return read_as<membership_payload, voters_response, schema::voters_response>(body, to);
     }
     return false;
   }

@@ -305,6 +305,21 @@ void entity_hosts::follow(process& self) {
         strangers_.insert(std::minmax({self.name, other->name}));
   for (auto* core : self.cores)
     core->set_view(view, world_.now());
+  pass_on_wishes(self);
+}
+
+void entity_hosts::pass_on_wishes(process& self) {
+  for (const auto* core : self.cores) {
+    const std::pair wish{core->wish(), self.name.incarnation};
+    const auto& type = core->settings().type;
+    if (const auto sent = std::exchange(self.wishes[type], wish);
+        sent != wish && (sent.first || wish.first))
+      later(self.number, {}, [=, this](const process& same) {
+        world_.call(same.number, [&](sim_node& node, time_point now) {
+          node.membership->wish_type(type, wish.first, now);
+        });
+      });
+  }
 }
 
 void entity_hosts::later(host number, duration after, std::function<void(process&)> call) {

@@ -98,6 +98,8 @@ protected:
     /// It leaves, and has not handed over all its states.
     bool is_leave_incomplete = false;
     std::map<node_id, time_point> met_at;
+    /// What the membership was last told, by type, and as which incarnation.
+    std::map<std::string, std::pair<std::optional<detail::type_wish>, std::uint64_t>> wishes;
   };
 
   /// `shards` counts those of all types. Call `start` for each living node.
@@ -152,6 +154,7 @@ private:
   void notice(process& self, const membership_event& what);
   bool knows_actors_of(process& self, const node_id& member);
   void follow(process& self);
+  void pass_on_wishes(process& self);
   void follow_soon(process& self);
   void follow_join(process& self);
   /// Returns false if a timer has to read the view first.

@@ -212,15 +212,15 @@ void restart_several(simulator& nodes, entity_hosts& all) {
   restart_together(nodes, all, choose_hosts(nodes, all, count));
 }
 
-/// Hosts of a minority restart while it is cut off. If they cannot know of their cluster, they
-/// found a second cluster.
+/// Hosts of a minority restart while it is cut off. If two of them cannot know of their cluster,
+/// they found a second cluster.
 void restart_cut_off(simulator& nodes, entity_hosts& all) {
   const auto minority = choose_hosts(nodes, all, 1 + nodes.random().below(2));
   for (const auto number : minority)
     nodes.network.set_group(number, 1);
   all.run(all.up_to(10s), 50ms);
   const auto victims = nodes.random().below(3) == 0 ? std::set{*minority.begin()} : minority;
-  if (victims == minority && all.arranged_seeds->has_all_seeds(minority)
+  if (victims == minority && victims.size() > 1 && all.arranged_seeds->has_all_seeds(minority)
       && !may_hide_survivors(nodes))
     all.begin_second_cluster(victims);
   restart_together(nodes, all, victims);

@@ -142,6 +142,13 @@ public:
         accepted += core->accept_loss(world_.now());
       settle(node);
     }
+    // After a gap, the shards start with the next voter set.
+    const auto has_lost_shards = [](const auto& item) {
+      return std::ranges::any_of(item.second.cores,
+                                 [](const auto* core) { return core->stats().lost_shards > 0; });
+    };
+    if (!world_.run_until([&] { return std::ranges::none_of(parts_, has_lost_shards); }, 1min))
+      report("shards stay lost after their loss was accepted");
     settle_down();
     is_accepting_ = false;
     const bool has_crashed = std::exchange(accepted_crashes_, crashes_) != crashes_;
@@ -360,7 +367,9 @@ private:
     self.calls->set_member_count(host_count_);
     const auto wakeups = std::make_shared<detail::host_wakeups>();
     for (auto& store : stores) {
-      auto& core = self.owned_cores.emplace_back(cfg_, policy_,
+      auto config = cfg_;
+      config.type = "type-" + std::to_string(self.cores.size());
+      auto& core = self.owned_cores.emplace_back(std::move(config), policy_,
                                                  seed * stores.size() + self.cores.size(), wakeups);
       self.calls->add(core, store);
       self.cores.push_back(&core);

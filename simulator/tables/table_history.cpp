@@ -51,14 +51,16 @@ void table_history::add(data::replica& table, data::moment at, const std::string
 void table_history::check(std::size_t node, const data::replica& table, data::moment at) {
   auto& vector = covered_[node][table.state().writer()];
   vector.advance(table.state().vector().entries());
-  for (const auto& [key, writes] : writes_) {
+  const auto rows_dropped = table.statistics().rows_dropped;
+  const bool has_dropped = rows_dropped > rows_dropped_[node];
+  for (auto& [key, writes] : writes_) {
     const auto found = table.find(at, key);
     if (!found)
       return;
     const auto shown = found->value_or(data::entry{});
     switch (table.options().kind) {
       case data::table_kind::map:
-        check_value(writes, vector, shown.value, seen_[node][key]);
+        check_value(writes, vector, shown.value, has_dropped, seen_[node][key]);
         break;
       case data::table_kind::expiring_set:
         for (const auto& item : writes)
@@ -70,13 +72,13 @@ void table_history::check(std::size_t node, const data::replica& table, data::mo
         break;
     }
   }
+  rows_dropped_[node] = rows_dropped;
 }
 
-void table_history::check_value(const std::vector<write>& writes,
-                                const data::version_vector& vector, const std::string& value,
-                                reads& before) {
-  const write* latest = nullptr;
-  for (const auto& item : writes) {
+void table_history::check_value(std::vector<write>& writes, const data::version_vector& vector,
+                                const std::string& value, bool has_dropped, reads& before) {
+  write* latest = nullptr;
+  for (auto& item : writes) {
     if (!value.empty() && item.value == value)
       for (const auto& erasure : item.erasures)
         forbid(vector.covers(erasure), "a deleted row has returned");
@@ -87,9 +89,14 @@ void table_history::check_value(const std::vector<write>& writes,
   }
   if (std::exchange(before.value, value) != value && !value.empty())
     forbid(!before.all_values.insert(value).second, "a deleted row has returned");
-  forbid(latest != nullptr && !latest->value.empty() && value.empty(), "a write is lost");
+  if (latest == nullptr || latest->value.empty())
+    return;
+  latest->is_dropped |= has_dropped && value != latest->value;
+  if (latest->is_dropped)
+    return;
+  forbid(value.empty(), "a write is lost");
   for (const auto& item : writes)
-    forbid(latest != nullptr && !latest->value.empty() && item.value == value
+    forbid(item.value == value
                && std::tie(item.version, item.id) < std::tie(latest->version, latest->id),
            "a write is lost");
 }

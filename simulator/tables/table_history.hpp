@@ -29,6 +29,7 @@ public:
   void forget(std::size_t node) {
     seen_.erase(node);
     covered_.erase(node);
+    rows_dropped_.erase(node);
   }
 
   /// Folding beside a partition may lose increments, so totals then have no lower bound.
@@ -45,6 +46,8 @@ private:
     std::vector<data::dot> erasures{};
     std::optional<unix_time> expiry{};
     std::uint64_t amount = 0;
+    /// An outdated replica has dropped it, and has reported that.
+    bool is_dropped = false;
   };
   /// What one process has read under one key.
   struct reads {
@@ -53,8 +56,8 @@ private:
     std::uint64_t total = 0;
   };
 
-  static void check_value(const std::vector<write>& writes, const data::version_vector& vector,
-                          const std::string& value, reads& before);
+  static void check_value(std::vector<write>& writes, const data::version_vector& vector,
+                          const std::string& value, bool has_dropped, reads& before);
   void check_total(const std::vector<write>& writes, const data::version_vector& vector,
                    unix_time wall, std::uint64_t total, reads& before) const;
 
@@ -62,6 +65,8 @@ private:
   std::map<std::size_t, std::map<std::string, reads>> seen_;
   /// By node and own writer id. A replica is still held to the writers that it has pruned.
   std::map<std::size_t, std::map<data::writer_id, data::version_vector>> covered_;
+  /// By node, as of its last complete check.
+  std::map<std::size_t, std::uint64_t> rows_dropped_;
 };
 
 } // namespace caf_gossip::test

@@ -229,6 +229,11 @@ private:
         if (!host.table)
           return world_.open_table(node);
         return host.table->force_load(world_.at(node));
+      case 10:
+        world_.update_members();
+        if (!host.is_running)
+          world_.dismiss(node);
+        return;
       default:
         return world_.update_members();
     }
@@ -295,6 +300,17 @@ private:
     return earliest <= dropped;
   }
 
+  [[nodiscard]] bool has_lost_most_journals() const {
+    const auto& tables = world_.nodes[0].members.seats->tables;
+    if (tables.empty())
+      return false;
+    const auto& holders = data::sources_of(tables.begin()->second);
+    const auto lost = std::ranges::count_if(holders, [this](const auto& holder) {
+      return world_.nodes[holder.member.address.port].disk.empty();
+    });
+    return 2 * static_cast<std::size_t>(lost) > holders.size();
+  }
+
   void converge() {
     for (auto& host : world_.nodes) {
       host.side = 0;
@@ -305,6 +321,10 @@ private:
     repair_connections();
     world_.start_all();
     world_.run(200s);
+    if (has_lost_most_journals()) {
+      world_[0].force_load(world_.at(0));
+      world_.run(200s);
+    }
     const bool is_dropping = kind_ != data::table_kind::map && is_dropping_rows();
     for (std::size_t node = 0; node < table_node_count; ++node) {
       check(node);

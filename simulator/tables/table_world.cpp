@@ -26,7 +26,7 @@ std::uint64_t seed_of_start(const member_ref& self, random_source& random) {
 
 table_world::table_world(std::uint64_t seed, std::size_t size, const data::table_options& options,
                          table_formats formats)
-    : nodes(size), random(seed), formats_(std::move(formats)) {
+    : nodes(size), random(seed), formats_(std::move(formats)), seats_(size) {
   for (std::size_t node = 0; node < size; ++node) {
     nodes[node].self = {"n" + std::to_string(node), 0, {"sim", static_cast<std::uint16_t>(node)}};
     nodes[node].options = options;
@@ -42,6 +42,8 @@ data::moment table_world::at(std::size_t node) const {
 void table_world::start(std::size_t node, bool opens_table) {
   ++nodes[node].self.incarnation;
   nodes[node].is_running = true;
+  seats_.start(nodes[node].self);
+  seats_.set_members(node, members_of(node));
   if (opens_table)
     open_table(node);
 }
@@ -52,9 +54,8 @@ void table_world::open_table(std::size_t node) {
   for (const auto& record : host.disk)
     if (const auto restored = host.table->restore(record); !restored)
       throw std::logic_error{"a journal cannot be restored: " + restored.error().text};
-  host.table->await_survivors(host.survivors_deadline);
-  host.table->set_members(at(node), members_of(node));
-  drain(node);
+  host.members = {};
+  vote();
 }
 
 void table_world::crash(std::size_t node) {
@@ -68,6 +69,7 @@ void table_world::crash(std::size_t node) {
     host.disk = formats_.tear(host.disk, random.bits());
   }
   host.table.reset();
+  seats_.crash(node);
   host.completions.clear();
   host.is_running = host.discards_records = false;
   host.sync_at = never;
@@ -81,13 +83,37 @@ std::vector<member_ref> table_world::members_of(std::size_t node) const {
   return result;
 }
 
+void table_world::lose_disk(std::size_t node) {
+  nodes[node].disk.clear();
+  seats_.forget(node);
+}
+
+void table_world::dismiss(std::size_t node) {
+  for (std::size_t other = 0; other < nodes.size(); ++other)
+    if (nodes[other].is_running && other != node)
+      seats_.dismiss(other, nodes[node].self);
+  vote();
+}
+
 void table_world::update_members() {
-  for (std::size_t node = 0; node < nodes.size(); ++node) {
-    if (nodes[node].table) {
-      nodes[node].table->set_members(at(node), members_of(node));
-      drain(node);
+  for (std::size_t node = 0; node < nodes.size(); ++node)
+    if (nodes[node].is_running)
+      seats_.set_members(node, members_of(node));
+  vote();
+}
+
+void table_world::vote() {
+  do {
+    is_vote_due_ = false;
+    seats_.vote([this](auto from, auto to) { return nodes[from].side == nodes[to].side; });
+    for (std::size_t node = 0; node < nodes.size(); ++node) {
+      auto& host = nodes[node];
+      if (auto members = seats_.members_of(node); host.table && members != host.members) {
+        host.table->set_members(at(node), host.members = std::move(members));
+        drain(node);
+      }
     }
-  }
+  } while (is_vote_due_);
 }
 
 void table_world::start_all() {
@@ -126,6 +152,8 @@ void table_world::run(duration span) {
         throw std::logic_error{"a replica spins on its deadline"};
       drain(node);
     }
+    if (is_vote_due_)
+      vote();
   }
   now_ = end;
 }
@@ -185,6 +213,7 @@ void table_world::sync(std::size_t node) {
 void table_world::drain(std::size_t node) {
   auto& host = nodes[node];
   auto effects = host.table->take_outcome();
+  is_vote_due_ |= seats_.wish(node, host.options.name, host.table->wish());
   for (auto& out : effects.messages)
     send(node, std::move(out));
   for (auto& item : effects.records) {

@@ -12,6 +12,7 @@
 
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/tables/replica.hpp"
+#include "simulator/tables/table_seats.hpp"
 
 namespace caf_gossip::test {
 
@@ -28,10 +29,11 @@ struct table_formats {
 struct table_node {
   member_ref self;
   data::table_options options;
-  time_point survivors_deadline{};
   bool is_running = false;
   /// Null until the table is opened.
   std::unique_ptr<data::replica> table;
+  /// What the table was last told.
+  detail::table_members members;
   /// Nodes reach each other only on the same side.
   int side = 0;
   std::chrono::milliseconds clock_error{0};
@@ -59,6 +61,10 @@ public:
   void open_table(std::size_t node);
   /// Some unsynced records survive, and the next record is torn.
   void crash(std::size_t node);
+  /// A stopped node loses its journal and its voter set.
+  void lose_disk(std::size_t node);
+  /// The running nodes free the seat of a stopped or distant node.
+  void dismiss(std::size_t node);
   /// Gives each node the running nodes of its side as members.
   void update_members();
   /// Starts all stopped nodes, and runs for a second.
@@ -92,6 +98,8 @@ private:
   };
 
   [[nodiscard]] std::vector<member_ref> members_of(std::size_t node) const;
+  /// Repeats the vote until no table has a new wish.
+  void vote();
   [[nodiscard]] time_point next_event() const;
   void send(std::size_t from, data::outgoing out);
   void deliver(packet arrived);
@@ -99,6 +107,8 @@ private:
   void drain(std::size_t node);
 
   table_formats formats_;
+  table_seats seats_;
+  bool is_vote_due_ = false;
   time_point now_{std::chrono::hours{1}};
   std::multimap<time_point, packet> packets_;
 };

@@ -85,7 +85,7 @@ def gateway(cluster):
         check(node.process.wait(TIMEOUT), 0)
     cluster.seeds = []
     a = start("a")
-    wait_until("a misses the others", lambda: "expected members" in a.execute("status"), interval=0.05)
+    wait_until("a misses the others", lambda: "bootstrap-expect" in a.execute("status"), interval=0.05)
     show("the revoked token, while a is alone", a.execute("request stolen acme").split(":")[0], "error")
     await_ready(a, start("b"), start("c"))
     show("the revoked token, once the others are back", a.execute("request stolen acme"), "revoked")

@@ -137,8 +137,14 @@ private:
         return suspicion_report{who(), pick_.number(2), static_cast<evidence>(pick_.below(3))};
       case 14:
         return range_request{ranges()};
+      case 15:
+        return voters_request{pick_.number()};
+      case 16:
+        return voters_response{{.seats = 1,
+                                .voters = {{who().address, {who().id, pick_.number()}}},
+                                .content = pick_.number()}};
       default:
-        static_assert(std::variant_size_v<membership_payload> == 16, "add the new kind above");
+        static_assert(std::variant_size_v<membership_payload> == 18, "add the new kind above");
         return range_response{ranges()};
     }
   }

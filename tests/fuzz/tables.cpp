@@ -7,6 +7,7 @@
 #include "caf_gossip/wire/data_codec.hpp"
 #include "caf_gossip/wire/data_journal.hpp"
 #include "tests/fuzz/targets.hpp"
+#include "tests/support/tables/new_cluster.hpp"
 
 namespace caf_gossip::fuzz {
 
@@ -40,7 +41,7 @@ void restore_and_sweep(input file) {
     require(*read > 0 && *read <= file.size(), "a journal ends within its file");
     data::moment at{{}, unix_time{std::chrono::days{20'000}}};
     table.force_load(at);
-    table.set_members(at, {});
+    table.set_members(at, test::new_cluster());
     for (unsigned round = 0; round < data::rounds_per_sweep; ++round) {
       at.now += data::round_interval;
       table.tick(at);
@@ -60,7 +61,7 @@ void table_message(input bytes) {
   const member_ref sender{"sender", 1, {}};
   const data::moment at{{}, msg->header.sent_at};
   data::replica table{fuzzed_table(msg->header.table, msg->header.kind), 1};
-  table.set_members(at, {sender});
+  table.set_members(at, test::new_cluster({sender}));
   table.receive(at, sender, {msg->header, data::status{}});
   // A page counts only as the response to the replica's own pull.
   for (const auto& out : table.take_outcome().messages)

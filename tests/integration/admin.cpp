@@ -339,7 +339,8 @@ BOOST_AUTO_TEST_CASE(explains_what_is_wrong) {
   BOOST_TEST(n.ask("POST", "/v1/down/127.0.0.1:1").status == 404);
   BOOST_TEST(n.ask("POST", "/v1/remove-voter/n1").status == 409);
   BOOST_TEST(n.ask("POST", "/v1/remove-voter/127.0.0.1:1").status == 404);
-  BOOST_TEST(n.ask("POST", "/v1/remove-voter/nowhere").status == 400);
+  BOOST_TEST(n.ask("POST", "/v1/remove-voter/nowhere").status == 404);
+  BOOST_TEST(n.ask("POST", "/v1/remove-voter/nowhere:port").status == 400);
   BOOST_TEST(n.ask("PUT", "/v1/quarantine/nowhere").status == 400);
   BOOST_TEST(n.send("nonsense\r\n\r\n").status == 400);
   BOOST_TEST(n.ask("GET", "/v1/node", "", "X: " + std::string(9000, 'x') + "\r\n").status == 431);

@@ -186,7 +186,7 @@ BOOST_AUTO_TEST_CASE(are_signed_and_fit_beside_all_other_attributes) {
   auto full = seen();
   full.attrs.emplace(caf_gossip::detail::bootstrap_stage::attribute,
                      caf_gossip::detail::bootstrap_stage::awaits_survivors);
-  BOOST_TEST(full.attrs.size() == 13U);
+  BOOST_TEST(full.attrs.size() == 14U);
   BOOST_TEST(is_valid(full));
   BOOST_TEST(roles_of(full) == nodes.cfg.roles);
   BOOST_TEST(nodes.violations() == std::vector<std::string>{});

@@ -203,14 +203,14 @@ class RealSweeps(Steps):
 
     def test_a_release_has_the_same_seeds_on_any_machine(self):
         counts = {"chaos": 100, "discovery": 300, "entities": 500, "outages": 100, "effects": 500, "backlog": 216,
-                  "sagas": 500}
+                  "sagas": 500, "seats": 300}
         for jobs in "2", "7":
             self.assertEqual(self.seeds("--release", CAF_GOSSIP_JOBS=jobs),
                              {scenario: list(range(1, 1 + count)) for scenario, count in counts.items()})
 
     def test_the_night_has_more_seeds(self):
         counts = {"chaos": 1000, "discovery": 6000, "entities": 10000, "outages": 2000, "effects": 10000,
-                  "backlog": 216, "sagas": 10000}
+                  "backlog": 216, "sagas": 10000, "seats": 3000}
         self.assertEqual(self.seeds("--nightly", CAF_GOSSIP_SEED="700"),
                          {scenario: list(range(700, 700 + count)) for scenario, count in counts.items()})
 

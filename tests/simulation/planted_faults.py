@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Plants faults in a copy of the core, and requires that seeds of `sagas` catch each of them.
+"""Plants faults in a copy of the core, and requires that seeds of a scenario catch each of them.
 
-Usage: planted_faults.py BUILD, where BUILD is a Ninja directory with a static gossip_sim.
+Usage: planted_faults.py BUILD sagas|seats, where BUILD is a Ninja directory with a static gossip_sim.
 One binary has all faults, and the environment variable PLANTED selects one.
 """
 import collections
@@ -14,12 +14,11 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-LIBRARY = "caf_gossip_entity_core"
 SEEDS_MAX = 1000
 
 # `code` goes before the first statement of `function`. `symptom` is a part of the violation.
 Fault = collections.namedtuple("Fault", "name function code symptom")
-FAULTS = [
+SAGA_FAULTS = [
     Fault("a dropped step without a report", "bool unfinished_work::begin(",
           "if (!mark.receiver) return true;", "has dropped a step without a report"),
     Fault("a call before its commit", "std::optional<turn_result> entity_turn::add_output(",
@@ -64,6 +63,26 @@ FAULTS = [
     Fault("a purge that overlooks reply tokens", " erasure_search::add_record(",
           "return {};", "in the record of porter"),
 ]
+SEAT_FAULTS = [
+    Fault("an absent member without a seat", "bool attendance::counts_majority(", "return true;", "responds with"),
+    Fault("a witness without a memory", "bool voting_member::remembers(", "return true;", "violation with"),
+    Fault("shards that start without a listed host", "bool host_listing::update(",
+          "*this = {}; return false;", "responds with"),
+    Fault("a confirmation by a minority", "bool waiters::is_confirmed(",
+          "return is_stored_here(through);", "confirmed"),
+    Fault("pruning and folding beside an absent seat", "settled_writes inbound::settled(",
+          "return {[](dot) { return true; }, unix_time::max()};", "confirmed"),
+    Fault("a replica that is ready before it has caught up", "bool replica::is_catching_up(",
+          "return false;", "confirmed"),
+    Fault("a lone founder", "bootstrap::progress bootstrap::next_stage(",
+          "if (node_.now >= survivor_deadline(node_.self.incarnation)) return {bootstrap_stage::done};",
+          "founds a cluster alone"),
+    Fault("a singleton without a lease and a margin", "bool singleton_rule::holds_majority(",
+          "return true;", "the singleton also runs"),
+]
+# The libraries that have the planted functions, and the faults.
+SCENARIOS = {"sagas": (["caf_gossip_entity_core"], SAGA_FAULTS),
+             "seats": (["caf_gossip_entity_core", "caf_gossip_core"], SEAT_FAULTS)}
 
 
 def read_unit(path):
@@ -71,8 +90,8 @@ def read_unit(path):
     return re.sub(r'#include "(.+\.cpp)"', lambda match: (ROOT / match[1]).read_text(), path.read_text())
 
 
-def plant_faults(units):
-    for number, fault in enumerate(FAULTS, 1):
+def plant_faults(units, faults):
+    for number, fault in enumerate(faults, 1):
         if sum(text.count(fault.function) for text in units) != 1:
             sys.exit(f"cannot plant {fault.name}: expected '{fault.function}' once")
         index, text = next((index, text) for index, text in enumerate(units) if fault.function in text)
@@ -82,11 +101,12 @@ def plant_faults(units):
     return [selector + text for text in units]
 
 
-def build(tree, scratch):
-    """Replaces the whole library, because an optimized caller relies on the code and the registers of its callee."""
+def build(tree, scratch, libraries, faults):
+    """Replaces whole libraries, because an optimized caller relies on the code and the registers of its callee."""
     commands = subprocess.check_output(["ninja", "-t", "commands", "gossip_sim"], cwd=tree, text=True).splitlines()
-    compilations = [shlex.split(line) for line in commands if f"{LIBRARY}.dir" in line and " -c " in line]
-    units = plant_faults([read_unit(tree / command[-1]) for command in compilations])
+    compilations = [shlex.split(line) for line in commands
+                    if " -c " in line and any(f"{library}.dir" in line for library in libraries)]
+    units = plant_faults([read_unit(tree / command[-1]) for command in compilations], faults)
     objects = []
     for number, (command, text) in enumerate(zip(compilations, units)):
         source = scratch / f"planted_{number}.cpp"
@@ -97,31 +117,35 @@ def build(tree, scratch):
     program = scratch / "gossip_sim"
     link = shlex.split(commands[-1].split("&&")[1])
     link[link.index("-o") + 1] = program
-    library = next(index for index, word in enumerate(link) if str(word).endswith(f"lib{LIBRARY}.a"))
-    link[library:library + 1] = objects
+    archives = tuple(f"lib{library}.a" for library in libraries)
+    first = next(index for index, word in enumerate(link) if str(word).endswith(archives))
+    link[first:] = [*objects, *(word for word in link[first:] if not str(word).endswith(archives))]
     subprocess.run(link, cwd=tree, check=True)
     return program
 
 
-def run_seed(program, fault_number, seed):
-    return subprocess.run([program, "--scenario", "sagas", "--seed", str(seed)], text=True,
+def run_seed(program, scenario, fault_number, seed):
+    return subprocess.run([program, "--scenario", scenario, "--seed", str(seed)], text=True,
                           env={**os.environ, "PLANTED": str(fault_number)},
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
 
-def check(program):
-    for number, fault in enumerate(FAULTS, 1):
-        failing = (seed for seed in range(1, SEEDS_MAX + 1) if fault.symptom in run_seed(program, number, seed).stdout)
+def check(program, scenario, faults):
+    for number, fault in enumerate(faults, 1):
+        failing = (seed for seed in range(1, SEEDS_MAX + 1)
+                   if fault.symptom in run_seed(program, scenario, number, seed).stdout)
         seed = next(failing, None)
         if seed is None:
             sys.exit(f"{SEEDS_MAX} seeds do not catch {fault.name}")
-        if run_seed(program, 0, seed).returncode != 0:
+        if run_seed(program, scenario, 0, seed).returncode != 0:
             sys.exit(f"seed {seed} also fails without {fault.name}")
         print(f"seed {seed} catches {fault.name}", flush=True)
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
+    if len(sys.argv) != 3 or sys.argv[2] not in SCENARIOS:
         sys.exit(__doc__)
+    planted_libraries, planted_faults = SCENARIOS[sys.argv[2]]
     with tempfile.TemporaryDirectory() as directory:
-        check(build(pathlib.Path(sys.argv[1]), pathlib.Path(directory)))
+        check(build(pathlib.Path(sys.argv[1]), pathlib.Path(directory), planted_libraries, planted_faults),
+              sys.argv[2], planted_faults)

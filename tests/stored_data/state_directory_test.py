@@ -70,6 +70,7 @@ def check(program, saved, root):
     for name in "ab":
         shutil.copytree(saved / name, root / name)
         (root / name).chmod(0o700)
+        (root / name / "origin").unlink(missing_ok=True)  # The directory has moved, and is no clone.
         (root / name / "identity.key").chmod(0o600)
     # Only saved voters let two members run entities before a third has joined.
     expected_members = 3 if (saved / "a/voters.json").exists() else 2

@@ -92,6 +92,8 @@ class TableTest(unittest.TestCase):
                 f"{node.name} knows all replicas",
                 lambda: all(table["replicas"] == len(nodes) for table in node.ask("/v1/data")),
             )
+            seats = f"\ncaf_gossip_seats {len(nodes)}\n"
+            eventually(f"{node.name} knows all seats", lambda: seats in node.read("/metrics"))
         return nodes
 
     def run_gossipctl(self, node, *arguments):

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <memory>
 #include <string>
 #include <utility>
 #include <variant>
@@ -184,6 +185,31 @@ inline std::vector<wire_sample> probing_samples() {
   };
 }
 
+/// A table whose holders change, and an entity type.
+inline detail::voter_configuration sample_voters() {
+  const detail::holder disk{"node-1", {"10.1.2.3", 7102}, 11, true};
+  const detail::holder lost_disk{"node-2", {"::1", 9}, greatest_u64, true, true};
+  const detail::holder process{"node-1", {"10.1.2.3", 7102}, 13};
+  detail::voter_configuration set{.digest = 5, .seats = 2, .origin = 7, .base = 3};
+  set.voters = {{disk.address, {disk.id, disk.token, 17, true}},
+                {lost_disk.address, {lost_disk.id, 19, greatest_u64}}};
+  set.held = std::make_shared<const detail::holdings>(detail::holdings{
+      {{"tokens", {4, 2, {disk}, {disk, lost_disk}}}}, {{"counter", {3, 3, {process}}}}});
+  set.content = content_digest(set);
+  return set;
+}
+
+inline std::vector<wire_sample> voting_samples() {
+  auto head = sample_head();
+  head.correlation = 44;
+  using m = membership_payload;
+  return {
+      {"voters_request", {head, m{voters_request{greatest_u64}}}},
+      {"voters_response", {head, m{voters_response{sample_voters()}}}},
+      {"voters_response_empty", {head, m{voters_response{}}}},
+  };
+}
+
 inline std::vector<wire_sample> state_samples() {
   auto head = sample_head();
   head.correlation = 43;
@@ -232,11 +258,13 @@ inline std::vector<wire_sample> state_samples() {
 
 /// Every sample. The checks below make it impossible to forget one for a new payload.
 inline std::vector<wire_sample> wire_samples() {
-  static_assert(std::variant_size_v<membership_payload> == 16, "add samples for the new payload");
+  static_assert(std::variant_size_v<membership_payload> == 18, "add samples for the new payload");
   static_assert(std::variant_size_v<state_payload> == 2, "add samples for the new payload");
   static_assert(std::variant_size_v<wire::payload> == 5, "add samples for the new payload");
   auto result = membership_samples();
   for (auto& sample : probing_samples())
+    result.push_back(std::move(sample));
+  for (auto& sample : voting_samples())
     result.push_back(std::move(sample));
   for (auto& sample : state_samples())
     result.push_back(std::move(sample));

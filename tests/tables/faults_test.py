@@ -40,7 +40,7 @@ class FaultsTest(TableTest):
         c.kill()
         a.start()
         self.wait_for_finding(
-            a, "'revoked' is not loaded: only 1 of its 3 replicas.*\n.*`gossipctl data force-load revoked`"
+            a, "'revoked' is not loaded: .*a majority of the members.*\n.*`gossipctl data force-load revoked`"
         )
         self.assertEqual(1, self.doctor(a).count("'flags' is not loaded"))
         status, reason = a.request("GET", "/health/ready")
@@ -56,8 +56,11 @@ class FaultsTest(TableTest):
             self.data(a, "force-load", table)
         self.assertEqual(503, a.request("GET", "/health/ready")[0])
         a.ask("/v1/force-load/usage", "POST")
-        self.wait_for_recovery(a)
+        a.wait_until_ready()
         self.data(a, "get", "revoked", "token")
+        for absent in (b, c):
+            a.request("POST", f"/v1/remove-voter/{absent.address}")
+        self.wait_for_recovery(a)
         self.data(a, "erase", "flags", "key")
         b.start().wait_until_ready()
         self.assertEqual("", self.data(b, "list", "flags"))
@@ -68,7 +71,8 @@ class FaultsTest(TableTest):
         self.data(a, "put", "flags", "old", "kept")
         limits = resource.prlimit(b.process.pid, resource.RLIMIT_FSIZE)
         resource.prlimit(b.process.pid, resource.RLIMIT_FSIZE, (4096, limits[1]))
-        self.expect_refusal(a, ["put", "flags", "large", "v" * 8192, "--seconds", "1"], "of 2 members have stored")
+        large_write = ["put", "flags", "large", "v" * 8192, "--members", "2", "--seconds", "1"]
+        self.expect_refusal(a, large_write, "of 2 members have stored")
         self.wait_for_finding(
             b, "'flags' refuses writes, because its journal has failed: .*flags.table.*File too large\n.*free"
         )
@@ -208,10 +212,11 @@ class FaultsTest(TableTest):
         (a,) = self.cluster("a")
         b = self.node("b", a).start("--gossip.table-bytes-max=20000").wait_until_ready()
         self.data(a, "put", "flags", "small", "kept", "--members", "2")
-        self.expect_refusal(a, ["put", "flags", "large", "v" * 50_000, "--seconds", "1"], "of 2 members have stored")
+        large_write = ["put", "flags", "large", "v" * 50_000, "--members", "2", "--seconds", "1"]
+        self.expect_refusal(a, large_write, "of 2 members have stored")
         self.wait_for_finding(b, "'flags' lacks rows of other members.*\n.*gossip.table-bytes-max")
-        eventually("b is unready", lambda: b.request("GET", "/health/ready")[0] == 503)
-        self.assertRegex(self.data(b), "flags +map +disk +unready")
+        self.assertEqual(200, b.request("GET", "/health/ready")[0])
+        self.assertIn('caf_gossip_table_problems{table="flags"} 1', b.read("/metrics"))
         self.data(b, "put", "flags", "own", "kept")
         b.kill()
         self.wait_for_recovery(b.start())

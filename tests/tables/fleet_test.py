@@ -262,7 +262,7 @@ class Scenario:
             self.write(nodes[host], side, 100)
             nodes[host].ask("add", "both", 0, 100)
             nodes[host].ask("put", "beta", side)
-            nodes[host].ask("stored", 0)
+            nodes[host].ask("stored", 0 if side == "left" else 2)  # A minority gets no confirmation.
         self.expect("total", "both", 100, 200)
         check_equal("the revocations of the other side", nodes[0].number("revoked", "right", 0, 100), 0)
         self.heal()
@@ -286,9 +286,9 @@ class Scenario:
         self.kill_during_writes("all", list(HOSTS))
         self.fleet.lose_disk(0)
         first = self.fleet.start(0, "h0")
-        wait_until("the node waits for members", lambda: self.refuses_reads(first, "expected members"), interval=0)
+        wait_until("the node waits for members", lambda: self.refuses_reads(first, "bootstrap-expect"), interval=0)
         self.fleet.start(1)
-        wait_until("the node waits for disks", lambda: self.refuses_reads(first, "have returned"), interval=0)
+        wait_until("the node waits for disks", lambda: self.refuses_reads(first, "a majority"), interval=0)
         for host, name in (2, "g2"), (3, "g3"), (4, "h4"):
             self.fleet.start(host, name)
         await_whole(self.fleet)

@@ -167,35 +167,35 @@ BOOST_AUTO_TEST_CASE(hands_over_its_last_writes_and_refuses_further_writes) {
   world.start_all();
   world.nodes[1].is_disk_full = world.nodes[2].is_disk_full = true;
   put(0, "k");
-  BOOST_TEST(finish(0, world[0].hand_over(world.at(0), 5s)) == errc::timeout);
+  BOOST_TEST(finish(0, world[0].hand_over(world.at(0), 5s, 5s)) == errc::timeout);
   BOOST_TEST(put(0, "late") == errc::already_stopped);
   world.nodes[1].is_disk_full = false;
   world.run(10s);
-  BOOST_TEST(finish(0, world[0].hand_over(world.at(0), 5s)) == errc::none);
+  BOOST_TEST(finish(0, world[0].hand_over(world.at(0), 5s, 5s)) == errc::none);
 }
 
 BOOST_AUTO_TEST_CASE(the_last_replica_hands_over_to_its_own_disk) {
   world.start(0);
   put(0, "k");
-  BOOST_TEST(finish(0, world[0].hand_over(world.at(0), 5s)) == errc::none);
+  BOOST_TEST(finish(0, world[0].hand_over(world.at(0), 5s, 5s)) == errc::none);
   world.crash(0);
   world.start(0);
   BOOST_TEST(get(0, "k") == "v");
 }
 
-BOOST_AUTO_TEST_CASE(a_receiver_without_room_is_unready_until_rows_are_deleted) {
+BOOST_AUTO_TEST_CASE(a_receiver_without_room_confirms_nothing_until_rows_are_deleted) {
   limits(2).rows_max = 4;
   world.start_all();
   fill(0, 10);
   BOOST_TEST(await_stored(0, 3) == errc::timeout);
-  BOOST_TEST(!world[2].is_ready(world.at(2)));
+  BOOST_TEST(world[2].is_ready(world.at(2)), "a full table must not stop all gateways at once");
   BOOST_TEST(has_finding(world, 2, problem::no_room));
   world.run(100s);
   BOOST_TEST(world[0].statistics().rows == 10U);
   for (std::size_t number = 4; number < 10; ++number)
     BOOST_TEST(world[0].erase(world.at(0), token_key(number)).has_value());
   world.run(200s);
-  BOOST_TEST(world[2].is_ready(world.at(2)));
+  BOOST_TEST(!has_finding(world, 2, problem::no_room));
   BOOST_TEST(has_finding(world, 2, problem::at_limit));
 }
 

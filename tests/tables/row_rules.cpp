@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <limits>
+#include <optional>
 #include <string>
 
 #include <boost/test/unit_test.hpp>
@@ -29,8 +30,17 @@ errc erase(table_state& state, const std::string& key) {
   return code_of(data::write_value(state, key, std::nullopt, 0, noon));
 }
 
+data::settled_writes all_settled() {
+  return {[](data::dot) { return true; }, unix_time::max()};
+}
+
+errc increment(table_state& state, std::uint64_t amount, std::optional<unix_time> expiry,
+               unix_time wall = noon) {
+  return code_of(data::write_increment(state, "k", amount, expiry, wall, 3, all_settled));
+}
+
 void add(table_state& state, std::uint64_t amount, unix_time wall = noon) {
-  BOOST_REQUIRE(data::write_increment(state, "k", amount, std::nullopt, wall, 3).has_value());
+  BOOST_REQUIRE(increment(state, amount, std::nullopt, wall) == errc::none);
 }
 
 std::string value_of(const table_state& state, const std::string& key) {
@@ -43,9 +53,10 @@ errc pull(table_state& to, const table_state& from, unix_time wall = noon) {
                                    data::make_pages(from, request), wall));
 }
 
-void sweep_all(table_state& state, unix_time wall = noon) {
+void sweep_all(table_state& state, unix_time wall = noon,
+               const data::settled_writes& settled = all_settled()) {
   for (unsigned part = 0; part < data::rounds_per_sweep; ++part)
-    data::sweep(state, part, wall);
+    data::sweep(state, part, wall, settled);
 }
 
 template <table_kind Kind>
@@ -160,12 +171,12 @@ BOOST_FIXTURE_TEST_CASE(a_lower_base_does_not_lower_a_total, counters) {
 
 BOOST_FIXTURE_TEST_CASE(an_increment_expires_and_a_count_does_not_wrap, counters) {
   constexpr auto highest = std::numeric_limits<std::uint64_t>::max();
-  BOOST_TEST(data::write_increment(a, "k", 3, noon + 1h, noon, 3).has_value());
+  BOOST_TEST(increment(a, 3, noon + 1h) == errc::none);
   add(a, 4);
   BOOST_TEST(data::total_of(a, "k", noon) == 7U);
   BOOST_TEST(data::total_of(a, "k", noon + 1h) == 4U);
-  BOOST_TEST(code_of(data::write_increment(a, "k", 1, noon, noon, 3)) == errc::invalid_argument);
-  BOOST_TEST(code_of(data::write_increment(a, "k", highest, {}, noon, 3)) == errc::limit_reached);
+  BOOST_TEST(increment(a, 1, noon) == errc::invalid_argument);
+  BOOST_TEST(increment(a, highest, {}) == errc::limit_reached);
   add(b, highest);
   pull(a, b);
   BOOST_TEST(data::total_of(a, "k", noon) == highest);

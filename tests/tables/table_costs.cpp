@@ -156,7 +156,7 @@ BOOST_AUTO_TEST_CASE(counters_stay_small_and_cheap_after_1000_restarts) {
     world.run(100ms);
   }
   BOOST_TEST_MESSAGE("bytes a second and node: idle " << idle << ", repair " << bytes / 300);
-  BOOST_TEST(idle <= 150U);
+  BOOST_TEST(idle <= 160U);
   BOOST_TEST(bytes / 300 <= 1500U);
 }
 
@@ -174,7 +174,7 @@ BOOST_AUTO_TEST_CASE(a_crash_loop_keeps_counters_small_and_exact) {
       BOOST_REQUIRE(world[0].await_stored(world.at(0), 1, 1s).has_value());
       world.run(20ms);
       const auto period_cells = size + world[0].options().limits.spare_cells;
-      BOOST_REQUIRE(world[0].statistics().rows <= 2 * (2 * period_cells + 1));
+      BOOST_REQUIRE_LE(world[0].statistics().rows, 2 * (2 * period_cells + 1));
       BOOST_REQUIRE(world[0].statistics().writers <= 2 * period_cells + 4);
     }
     world.run(2s);

@@ -1,7 +1,9 @@
 #include "caf_gossip/wire/codec.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
+#include <memory>
 #include <set>
 
 #include <boost/test/unit_test.hpp>
@@ -310,6 +312,17 @@ BOOST_AUTO_TEST_CASE(refuses_one_bad_record_wherever_records_stand) {
   };
   for (const auto& item : payloads)
     BOOST_TEST(refusal_of_message(carrying(item)) == decode_error::invalid, item.index());
+}
+
+BOOST_AUTO_TEST_CASE(refuses_a_voter_set_with_a_bad_seat_or_entry) {
+  auto [nameless, unreachable, unversioned] =
+      std::array{sample_voters(), sample_voters(), sample_voters()};
+  nameless.voters.begin()->second.id.clear();
+  unreachable.voters[{"host", 0}] = {"node-3"};
+  unversioned.held = std::make_shared<const detail::holdings>(detail::holdings{{{"tokens", {}}}});
+  for (const auto& set : {nameless, unreachable, unversioned})
+    BOOST_TEST(refusal_of_message(carrying(membership_payload{voters_response{set}}))
+               == decode_error::invalid);
 }
 
 BOOST_AUTO_TEST_CASE(refuses_senders_out_of_bounds) {

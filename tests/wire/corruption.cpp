@@ -80,6 +80,12 @@ struct within_bounds {
   }
   bool operator()(const range_request& what) const { return (*this)(what.ranges); }
   bool operator()(const range_response& what) const { return (*this)(what.ranges); }
+  bool operator()(const voters_request&) const { return true; }
+  bool operator()(const voters_response& what) const {
+    return std::ranges::all_of(what.voters.voters, [](const auto& seat) {
+      return is_valid_node_id(seat.second.id) && is_reachable(seat.first);
+    });
+  }
   bool operator()(const gossip_request& what) const {
     return is_valid_node_id(what.from_member_id) && (*this)(what.state)
            && (!what.question || is_valid(*what.question))

@@ -114,13 +114,14 @@ BOOST_AUTO_TEST_CASE(bytes_of_earlier_versions_still_mean_the_same,
                      *boost::unit_test::description("S4.7")) {
   BOOST_TEST(check_version(3) == 3U);
   BOOST_TEST(check_version(5) == 66U);
+  BOOST_TEST(check_version(6) == 70U);
 }
 
 // Only the minor version and the checksum differ, so what is new costs nothing when it is absent.
 BOOST_AUTO_TEST_CASE(bodies_of_earlier_versions_are_written_as_ever,
                      *boost::unit_test::description("S4.7")) {
   const auto known = messages();
-  for (const auto* version : {"/1.3", "/1.5"})
+  for (const auto* version : {"/1.3", "/1.5", "/1.6"})
     for (const auto& file : std::filesystem::directory_iterator{golden_folder + version}) {
       const auto old = from_hex(read_file(file.path()));
       const auto name = file.path().stem().string();

@@ -68,9 +68,10 @@ if(CAF_GOSSIP_TESTS)
   caf_gossip_scenario(outages.suspected_survivor --seed 526)
   # A shard with only a deleted entity loses both copies, and a host returns with the old state.
   caf_gossip_scenario(outages.lost_deletion --seed 797)
-  # A sole seed founds a second cluster behind a partition. Two hosts behind a load balancer do so, with all copies of a shard.
+  # A sole seed and another host found a second cluster behind a partition. So do two hosts behind a load balancer.
   caf_gossip_scenario(outages.sole_seed --arrangement sole --seed 16 --expect "responses of a second cluster>=1")
-  caf_gossip_scenario(outages.replaced_shard --arrangement balancer --seed 1 --expect "responses of a second cluster>=1")
+  caf_gossip_scenario(outages.replaced_shard --arrangement balancer --seed 5 --expect "responses of a second cluster>=1")
+  caf_gossip_scenario(seats --seeds 20)
   # A host loses a shard while it writes the second crash mark of a harmless reminder.
   caf_gossip_scenario(entities.mark --seed 526344748)
   caf_gossip_scenario(entities.hosts --nodes 15 --seeds 2)

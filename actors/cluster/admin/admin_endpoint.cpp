@@ -34,6 +34,7 @@
 #include "actors/cluster/threads/worker_canary.hpp"
 #include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/authority.hpp"
+#include "caf_gossip/base/seat_view.hpp"
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/member_access.hpp"
@@ -358,15 +359,26 @@ http_response clear_quarantine(admin_context& at, const admin_request& what) {
       [&](const authority& where) { return at.node.clear_quarantine(where); }));
 }
 
+const member_ref* absent_seat_of(const membership_snapshot& now, const node_id& id) {
+  if (!now.seats)
+    return nullptr;
+  const auto found = std::ranges::find(now.seats->absent, id, &member_ref::id);
+  return found == now.seats->absent.end() ? nullptr : &*found;
+}
+
 /// Takes an address, or the id of a member that this node still remembers.
 http_response remove_voter(admin_context& at, const admin_request& request) {
   const auto now = at.node.snapshot();
   for (const auto& member : now->members)
     if (member.rec.id == request.name)
       return done(at.node.remove_voter(member.rec.address));
+  if (const auto* seat = absent_seat_of(*now, request.name))
+    return done(at.node.remove_voter(seat->address));
   for (const auto& entry : at.deaths->open(*now))
     if (entry.member.id == request.name)
       return done(at.node.remove_voter(entry.member.address));
+  if (request.name.find(':') == std::string::npos)
+    return no_member(request.name);
   return done(parse_authority(request.name).and_then([&](const authority& address) {
     return at.node.remove_voter(address);
   }));
@@ -394,10 +406,19 @@ http_response down(admin_context& at, const admin_request& what) {
     if (member.rec.id == what.name)
       return done(
           at.node.down(member.rec.address).and_then([&] { return spread(ref_of(member.rec)); }));
+  const auto* seat = absent_seat_of(*now, what.name);
+  if (seat != nullptr && std::ranges::any_of(now->members, [seat](const member_view& member) {
+        return member.rec.address == seat->address;
+      }))
+    return done(fail(errc::invalid_state,
+                     "another member has the address of that seat; run `gossipctl remove-voter "
+                         + detail::shell_word(to_string(seat->address))
+                         + "` if its disk is gone for good"));
+  const auto released = seat == nullptr ? expected<void>{} : at.node.down(seat->address);
   for (const auto& entry : at.deaths->all())
     if (entry.member.id == what.name && entry.state < death_state::dismissed)
-      return done(spread(entry.member));
-  return no_member(what.name);
+      return done(released.and_then([&] { return spread(entry.member); }));
+  return seat == nullptr ? no_member(what.name) : done(released);
 }
 
 /// Does not wait for the end, because others want answers meanwhile.

@@ -11,8 +11,8 @@
 
 #include "actors/cluster/admin/lines/event_lines.hpp"
 #include "actors/cluster/time/clocks.hpp"
+#include "caf_gossip/base/seat_view.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/membership/members/vote.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/membership/readiness.hpp"
 #include "caf_gossip/state/gossiper.hpp"
@@ -20,6 +20,10 @@
 namespace caf_gossip {
 
 namespace {
+
+std::string down_command(const node_id& id) {
+  return (id.starts_with('-') ? "down -- " : "down ") + detail::shell_word(id);
+}
 
 using findings = std::vector<finding>;
 
@@ -169,7 +173,8 @@ void check_deaths(const member_access& node, const std::vector<death_record>& de
       to.push_back(
           {text,
            "check whether the process is running; if not, restart or replace it, or run `gossipctl "
-           "down` to mark it permanently down. `gossipctl member` shows its history"});
+               + down_command(entry.member.id)
+               + "` to mark it permanently down. `gossipctl member` shows its history"});
   }
 }
 
@@ -203,7 +208,7 @@ std::vector<finding> told_by_events(const membership_snapshot& now, const event_
   return result;
 }
 
-std::vector<finding> bootstrap_findings(const membership_snapshot& now, const config& cfg) {
+std::vector<finding> bootstrap_findings(const membership_snapshot& now) {
   if (now.mode != node_mode::member)
     return {};
   if (const auto reason = why_founder_waits(now))
@@ -213,16 +218,34 @@ std::vector<finding> bootstrap_findings(const membership_snapshot& now, const co
                  + std::to_string(now.members.size())
                  + " members, fewer than gossip.bootstrap-expect",
              "start the other members; if they run, check the network and gossip.seeds"}};
-  const auto& own = now.self.address;
-  const bool is_sole_seed = cfg.seeds == std::vector{to_string(own)};
-  const bool has_remote_voter = std::ranges::any_of(now.members, [&](const member_view& member) {
-    return member.rec.address.host != own.host && vote_of(member.rec).has_value();
-  });
-  if (!is_sole_seed || !has_remote_voter || cfg.bootstrap_expect > 1 || !cfg.state_dir.empty())
+  if (const auto reason = why_lone_founder_waits(now))
+    return {{reason->what, reason->advice}};
+  return {};
+}
+
+std::vector<finding> seat_findings(const membership_snapshot& now) {
+  if (!now.seats)
     return {};
-  return {{"this node is the only seed, so it founds a second cluster if it restarts during a "
-           "partition",
-           "list three nodes in gossip.seeds, or set gossip.state-dir"}};
+  const auto& seats = *now.seats;
+  findings result;
+  if (seats.is_stopped)
+    result.push_back(
+        {"this side has no majority of the " + std::to_string(seats.seats)
+             + " seats, so it runs no entity or singleton without a store",
+         seats.absent.empty()
+             ? "start or reconnect the earlier members; if all of them are gone for good, stop the "
+               "present members together, and start them again"
+             : "start or reconnect the absent members; remove only seats whose members are "
+               "gone for good"});
+  for (const auto& seat : seats.absent) {
+    const auto address = to_string(seat.address);
+    const auto command =
+        seats.is_stopped ? "remove-voter " + detail::shell_word(address) : down_command(seat.id);
+    result.push_back({"the seat of " + in_quotes(seat.id) + " at " + address + " is absent",
+                      "start or reconnect that member; if it is gone for good, run `gossipctl "
+                          + command + "`"});
+  }
+  return result;
 }
 
 std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit) {
@@ -314,8 +337,8 @@ std::vector<finding> diagnose(const member_access& node, const config& cfg, cons
   const auto now = node.snapshot();
   if (auto reason = node.why_not_ready())
     result.push_back({std::move(reason->what), std::move(reason->advice)});
-  for (const auto& some :
-       {told_by_events(*now, events), wrong_clocks(*now), bootstrap_findings(*now, cfg)})
+  for (const auto& some : {seat_findings(*now), told_by_events(*now, events), wrong_clocks(*now),
+                           bootstrap_findings(*now)})
     result.insert(result.end(), some.begin(), some.end());
   check_seeds(*now, cfg, result);
   check_deaths(node, deaths, result);

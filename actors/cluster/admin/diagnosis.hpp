@@ -30,10 +30,11 @@ class gossiper;
 [[nodiscard]] std::vector<finding> told_by_events(const membership_snapshot& now,
                                                   const event_log& events);
 
-/// Returns whether a new cluster still waits for members, or the restart of its only seed could
-/// found a second cluster.
-[[nodiscard]] std::vector<finding> bootstrap_findings(const membership_snapshot& now,
-                                                      const config& cfg);
+/// Returns what a new cluster still waits for.
+[[nodiscard]] std::vector<finding> bootstrap_findings(const membership_snapshot& now);
+
+/// Returns whether this side is stopped, and each absent seat.
+[[nodiscard]] std::vector<finding> seat_findings(const membership_snapshot& now);
 
 /// Reports a node that uses more than 90 % of its state keys.
 [[nodiscard]] std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit);

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <set>
 #include <string_view>
 
 #include "actors/cluster/admin/family_writer.hpp"
 #include "actors/cluster/admin/metric_writer.hpp"
+#include "caf_gossip/base/seat_view.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
@@ -43,6 +45,15 @@ void append_members(family_writer& out, const membership_snapshot& now, bool is_
   append_flag(out, "ready", "this node is ready for traffic", is_ready);
   append_flag(out, "client", "this node is a client, and so no member",
               now.mode == node_mode::client);
+  append_flag(out, "side_stopped", "this node votes, and its side has no majority",
+              now.seats && now.seats->is_stopped);
+  out.begin("seats", "seats of the voter set; 0 unless this node votes");
+  out.add("", now.seats ? now.seats->seats : 0);
+  out.begin("seat_absent", "a seat of the voter set whose member is not here");
+  if (std::set<node_id> named; now.seats) // Two sets may have one seat at different addresses.
+    for (const auto& seat : now.seats->absent)
+      if (named.insert(seat.id).second)
+        out.add(escaped_label("seat", seat.id), 1);
   out.begin("members", "members as this node sees them, by status");
   for (const auto& [status, count] : by_status)
     out.add(escaped_label("status", status), count);

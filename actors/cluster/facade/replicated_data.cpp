@@ -37,6 +37,10 @@ expected<void> replicated_table::await_loaded(detail::any_duration limit) const 
   return registry_->wait(caf_gossip::await_loaded{name(), limit});
 }
 
+expected<void> replicated_table::force_load() const {
+  return table_->force_load();
+}
+
 expected<void> replicated_table::await_stored(std::uint32_t members,
                                               detail::any_duration limit) const {
   return registry_->wait(caf_gossip::await_stored{name(), members, limit});

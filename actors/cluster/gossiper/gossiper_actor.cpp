@@ -319,8 +319,9 @@ void gossiper_actor::hand_over(const shutdown_budget& budget) {
     if (!context_.tables)
       return done(stop_step::hand_over);
     const auto rest = std::chrono::floor<milliseconds>(drain_end - clock().now());
-    const auto limit = std::max(budget.flush, std::min(stall, rest));
-    have_done(stop_step::hand_over, context_.tables, limit, prepare_leave{limit, limit});
+    const auto limit = std::max(budget.flush, stall == milliseconds{} ? stall : rest);
+    have_done(stop_step::hand_over, context_.tables, limit,
+              prepare_leave{limit, std::clamp(stall, budget.flush, limit)});
   };
   if (!context_.directory)
     return hand_over_tables();

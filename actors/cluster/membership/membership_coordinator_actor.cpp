@@ -70,8 +70,9 @@ void membership_coordinator_actor::report_descriptor_shortage(time_point now) {
   compat::send(this, context_.events, publish_events{{std::move(event)}});
 }
 
-void membership_coordinator_actor::drive_after(void (membership_coordinator::*input)(time_point)) {
-  (core_.*input)(clock().now());
+void membership_coordinator_actor::drive_after(
+    const std::function<void(membership_coordinator&, time_point)>& input) {
+  input(core_, clock().now());
   drive();
 }
 
@@ -190,7 +191,7 @@ void membership_coordinator_actor::carry_out(node_outcome what) {
 
 void membership_coordinator_actor::save_voters(detail::saved_voters voters) {
   // The process may exit as soon as its leave is acknowledged, so this one write blocks.
-  if (voters.has_left && !core_.is_joined()) {
+  if (!core_.is_joined()) {
     unsaved_voters_.reset();
     return context_.voters->save(++voter_writes_, voters);
   }

@@ -63,6 +63,8 @@ public:
   membership_coordinator_actor(caf::actor_config& cfg, membership_context context);
 
   void on_exit() override;
+  /// For a `directory_call` of this actor: lets `input` call the core, and carries out the effects.
+  void drive_after(const std::function<void(membership_coordinator&, time_point)>& input);
 
 protected:
   behavior_type make_behavior() override;
@@ -72,7 +74,6 @@ private:
   template <class Input>
   caf::result<void> drive(Input&& input);
   void drive();
-  void drive_after(void (membership_coordinator::*input)(time_point));
   void report_descriptor_shortage(time_point now);
   void carry_out(node_outcome what);
   void save_voters(detail::saved_voters voters);

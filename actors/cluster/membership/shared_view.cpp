@@ -46,6 +46,16 @@ shared_view::snapshot_ptr shared_view::snapshot() const {
   return snapshot_;
 }
 
+void shared_view::set_tables_caught_up(std::uint64_t incarnation) {
+  const std::lock_guard guard{mutex_};
+  tables_caught_up_as_ = incarnation;
+}
+
+bool shared_view::are_tables_catching_up() const {
+  const std::lock_guard guard{mutex_};
+  return tables_caught_up_as_ && *tables_caught_up_as_ != summary_.self.incarnation;
+}
+
 std::optional<bool> shared_view::is_in_zone(const node_id& id, std::string_view zone) const {
   const std::lock_guard guard{mutex_};
   const auto found = members_.present().find(id);

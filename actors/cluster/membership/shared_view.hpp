@@ -56,6 +56,11 @@ public:
   /// Returns whether `request_confirmations` was called since the last call.
   [[nodiscard]] bool take_confirmation_request() { return wants_confirmations_.exchange(false); }
 
+  // -- for the table actor ----------------------------------------------------------------------
+
+  /// The loaded tables have caught up as this incarnation; 0 = one is catching up.
+  void set_tables_caught_up(std::uint64_t incarnation);
+
   // -- for everybody ----------------------------------------------------------------------------
 
   /// Returns the snapshot without its members.
@@ -63,6 +68,10 @@ public:
 
   /// Returns what is so now; before the first update, a stopped node.
   [[nodiscard]] snapshot_ptr snapshot() const;
+
+  /// A loaded table may lack writes that were confirmed while this node was away. It holds from the
+  /// moment of a rejoin, before the table actor has learned of that.
+  [[nodiscard]] bool are_tables_catching_up() const;
 
   /// Is this member in that zone? Returns nothing for an unknown member.
   [[nodiscard]] std::optional<bool> is_in_zone(const node_id& id, std::string_view zone) const;
@@ -121,6 +130,8 @@ private:
   /// Null after a change of `members_`, until the next `owner_of`.
   mutable std::shared_ptr<const detail::key_owners> owners_;
   cluster_view view_;
+  /// Nothing until a table is loaded.
+  std::optional<std::uint64_t> tables_caught_up_as_;
   /// `learn` has applied a topology since the last `update`.
   bool has_new_topology_ = false;
   join_failures failures_;

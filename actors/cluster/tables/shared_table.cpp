@@ -11,10 +11,13 @@ namespace {
 bool affects_readiness(const data::finding& found) {
   switch (found.cause) {
     case data::problem::not_loaded:
-    case data::problem::no_room:
+    case data::problem::catching_up:
     case data::problem::own_clock:
     case data::problem::early_expiry:
       return true;
+    case data::problem::no_quorum:
+    case data::problem::no_room:
+    case data::problem::dropped_writes:
     case data::problem::at_limit:
     case data::problem::storage:
     case data::problem::peer_clock:
@@ -120,6 +123,14 @@ expected<shared_table::row_page> shared_table::list(data::scan_cursor from,
       });
 }
 
+expected<void> shared_table::force_load() {
+  return call([](data::replica& replica, data::moment at) {
+           replica.force_load(at);
+           return expected<void>{};
+         })
+      .map([this] { host_->wake->request(); });
+}
+
 error shared_table::named(const error& reason) const {
   return {reason.code, "table " + in_quotes(options().name) + ": " + reason.text};
 }
@@ -140,7 +151,7 @@ shared_table::step_result shared_table::step() {
   auto obstacle = obstacle_of(*replica_, at);
   const std::lock_guard obstacle_guard{obstacle_mutex_};
   obstacle_ = std::move(obstacle);
-  return {replica_->take_outcome(), known_deadline_, replica_->state().bytes()};
+  return {replica_->take_outcome(), known_deadline_, replica_->state().bytes(), replica_->wish()};
 }
 
 std::optional<data::finding> shared_table::obstacle() const {

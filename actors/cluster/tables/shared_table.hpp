@@ -37,7 +37,10 @@ public:
   shared_table(std::unique_ptr<data::replica> replica, const detail::value_format& format,
                std::shared_ptr<table_host> host);
 
-  /// These never change.
+  /// For a table that has only served its journal so far, before the program gets it.
+  void set_format(const detail::value_format& format) { format_ = format; }
+
+  /// These never change once the program has the table.
   [[nodiscard]] const data::table_options& options() const { return replica_->options(); }
   [[nodiscard]] const detail::value_format& format() const { return format_; }
 
@@ -52,6 +55,9 @@ public:
   [[nodiscard]] expected<bool> contains(std::string_view key);
   [[nodiscard]] expected<std::uint64_t> total(std::string_view key);
   [[nodiscard]] expected<std::optional<table_row>> find(std::string_view key);
+
+  /// Makes the table load with the rows that this side has.
+  [[nodiscard]] expected<void> force_load();
 
   struct row_page {
     std::vector<table_row> rows;
@@ -90,6 +96,7 @@ public:
     data::outcome effects;
     time_point deadline = never;
     std::size_t bytes = 0;
+    std::optional<detail::table_wish> wish;
   };
   /// For the table actor: ticks if the replica is due, and takes its outcome.
   [[nodiscard]] step_result step();
@@ -110,7 +117,7 @@ private:
   };
 
   const std::unique_ptr<data::replica> replica_;
-  const detail::value_format format_;
+  detail::value_format format_;
   const std::shared_ptr<table_host> host_;
   std::mutex mutex_;
   /// The earliest deadline that the table actor knows of, or has been woken for.

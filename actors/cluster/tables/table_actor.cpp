@@ -12,6 +12,7 @@
 
 #include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/messages/type_ids.hpp"
+#include "actors/cluster/tables/table_diagnosis.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {
@@ -95,7 +96,7 @@ protected:
           }));
         },
         [this](const outcome_ready&) { run(); },
-        [this](const prepare_leave& request) { return hand_over(request.limit); },
+        [this](const prepare_leave& request) { return hand_over(request); },
     };
   }
 
@@ -108,6 +109,7 @@ private:
   struct driven_table {
     table_pointer shared;
     std::map<data::wait_id, responder> waiters{};
+    standing_wish<detail::table_wish> wish{};
   };
 
   [[nodiscard]] table_registry& registry() const { return *context_.registry; }
@@ -145,7 +147,7 @@ private:
     return promise;
   }
 
-  caf::result<void> hand_over(std::chrono::milliseconds limit) {
+  caf::result<void> hand_over(const prepare_leave& request) {
     refresh();
     if (tables_.empty())
       return {};
@@ -163,8 +165,9 @@ private:
         respond(shared->promise, shared->result);
     };
     for (auto& [name, table] : tables_) {
-      const auto id = table.shared->with(
-          [&](data::replica& replica, data::moment at) { return replica.hand_over(at, limit); });
+      const auto id = table.shared->with([&](data::replica& replica, data::moment at) {
+        return replica.hand_over(at, request.limit, request.stall);
+      });
       if (id)
         table.waiters.emplace(*id, count);
       else
@@ -175,21 +178,29 @@ private:
 
   /// Takes up new tables, and passes changes of the membership to the replicas.
   void refresh() {
-    const bool have_members_changed = network().refresh(clock().now());
+    const bool have_members_changed = network().refresh();
     const auto& members = network().members();
-    const auto incarnation = members ? members->incarnation : 0;
-    const auto previous = std::exchange(incarnation_, incarnation);
-    const bool has_rejoined = previous != 0 && previous != incarnation;
-    for (const auto& table : registry().tables()) {
-      const bool is_new = tables_.try_emplace(table->options().name, driven_table{table}).second;
+    for (const auto& table : registry().replicas()) {
+      // The program may open a table in memory whose journal has been served.
+      auto& driven = tables_[table->options().name].shared;
+      const bool is_new = std::exchange(driven, table) != table;
       if (members && (is_new || have_members_changed))
-        table->with([&](data::replica& replica, data::moment at) {
-          replica.await_survivors(members->survivors_deadline);
-          replica.set_members(at, members->peers, members->bystanders);
-          if (has_rejoined)
-            replica.rejoin(at);
-        });
+        table->with(
+            [&](data::replica& replica, data::moment at) { replica.set_members(at, *members); });
     }
+  }
+
+  /// Entities and singletons wait for the program's tables.
+  void publish_catch_up() const {
+    bool has_loaded = false;
+    bool is_catching_up = false;
+    for (const auto& table : registry().tables()) {
+      const auto obstacle = table->obstacle();
+      has_loaded |= !obstacle || obstacle->cause != data::problem::not_loaded;
+      is_catching_up |= obstacle && obstacle->cause == data::problem::catching_up;
+    }
+    if (const auto& members = network().members(); has_loaded && members)
+      context_.view->set_tables_caught_up(is_catching_up ? 0 : members->self.incarnation);
   }
 
   void run() {
@@ -203,6 +214,7 @@ private:
     // No member can respond any more, and the shutdown waits for the admin endpoint's requests.
     if (registry().host().is_stopped)
       fail_waiters("the node has stopped");
+    publish_catch_up();
     context_.notify_progress();
     wake_at(network().is_running() || has_waiters() ? deadline : never, outcome_ready{});
   }
@@ -218,6 +230,8 @@ private:
   }
 
   void receive(const member_ref& sender, data::message msg) {
+    if (!tables_.contains(msg.header.table) && registry().serve_journal(msg.header))
+      refresh();
     if (const auto found = tables_.find(msg.header.table); found != tables_.end())
       found->second.shared->with([&](data::replica& replica, data::moment at) {
         replica.receive(at, sender, std::move(msg));
@@ -229,7 +243,9 @@ private:
   /// Returns when to drive the table again.
   time_point drive(driven_table& table) {
     auto& shared = *table.shared;
-    auto [effects, deadline, bytes] = shared.step();
+    auto [effects, deadline, bytes, wish] = shared.step();
+    if (const auto& members = network().members())
+      table.wish.update(*context_.seats, shared.options().name, wish, members->self.incarnation);
     if (!effects.records.empty())
       context_.journals->write(table.shared, std::move(effects.records));
     for (const auto& out : effects.messages)
@@ -239,8 +255,8 @@ private:
     if (registry().subscribers().deliver(shared))
       deadline = std::min(deadline, clock().now() + subscriber_poll_interval);
     for (auto& [id, result] : effects.completions) {
-      if (const auto obstacle = result ? std::nullopt : shared.obstacle())
-        result.error().text += "; " + obstacle->text;
+      if (!result)
+        result.error().text += why_waits_fail(shared);
       if (const auto waiter = table.waiters.extract(id))
         waiter.mapped()(
             result.map_error([&](const error& reason) { return shared.named(reason); }));
@@ -250,8 +266,6 @@ private:
 
   table_actor_context context_;
   std::map<std::string, driven_table> tables_;
-  /// The last incarnation as which this node has joined, or 0.
-  std::uint64_t incarnation_ = 0;
 };
 
 } // namespace

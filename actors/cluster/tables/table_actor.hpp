@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 
+#include "actors/cluster/membership/seat_requests.hpp"
 #include "actors/cluster/tables/journal_writer.hpp"
 #include "actors/cluster/tables/table_network.hpp"
 #include "actors/cluster/tables/table_registry.hpp"
@@ -16,6 +17,8 @@ namespace caf_gossip {
 struct table_actor_context {
   std::shared_ptr<table_registry> registry;
   std::shared_ptr<table_network> network;
+  std::shared_ptr<shared_view> view;
+  std::optional<seat_requests> seats;
   /// Nothing without a state directory.
   std::optional<journal_writer> journals;
   /// Is called after each step, in which a table may have loaded.

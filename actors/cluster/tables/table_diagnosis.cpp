@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/membership/partition_rule.hpp"
 
 namespace caf_gossip {
 
@@ -49,12 +50,27 @@ finding describe_finding(const shared_table& table, const data::finding& found) 
     return finding{"the table " + in_quotes(name) + " " + state + ": " + found.text,
                    std::move(advice)};
   };
+  const auto force_load =
+      "`gossipctl data force-load " + (name.starts_with('-') ? "-- " + name : name) + "`";
+  const auto give_up = found.absent.empty() ? "run " + force_load
+                                            : "run " + remove_voter_commands(found.absent)
+                                                  + " if it is gone for good, or " + force_load;
   switch (found.cause) {
     case data::problem::not_loaded:
       return says("is not loaded",
-                  "wait, or start the missing members; to do without their rows, run `gossipctl "
-                  "data force-load "
-                      + (name.starts_with('-') ? "-- " + name : name) + "`");
+                  "wait, or start the missing members; to do without their rows, " + give_up);
+    case data::problem::catching_up:
+      return says("has not caught up since this node was cut off",
+                  "wait, or start the missing members; to do without their rows, " + give_up);
+    case data::problem::no_quorum:
+      return says("confirms no write",
+                  "start or reconnect the missing members, or wait for one disk with "
+                  "await_stored(1, limit); to do without their rows, "
+                      + give_up);
+    case data::problem::dropped_writes:
+      return says(
+          "has dropped old writes of this node",
+          "write them again if they still apply; this node was away until it lost its seat");
     case data::problem::no_room:
       return says("lacks rows of other members", table_limit_advice);
     case data::problem::at_limit:
@@ -74,6 +90,15 @@ finding describe_finding(const shared_table& table, const data::finding& found) 
   return says("has found its journal damaged",
               "check the disk; the table gets the rows of other members, and once it has loaded "
               "the file is kept with the ending .unusable");
+}
+
+std::string why_waits_fail(shared_table& table) {
+  auto cause = table.obstacle();
+  for (auto& found :
+       table.with([](data::replica&replica, data::moment at) { return replica.findings(at); }))
+    if (!cause && found.cause == data::problem::no_quorum)
+      cause = std::move(found);
+  return cause ? "; " + cause->text + "; " + describe_finding(table, *cause).advice : "";
 }
 
 std::vector<finding> findings_of(shared_table& table) {

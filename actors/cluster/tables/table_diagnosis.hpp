@@ -15,6 +15,10 @@ namespace caf_gossip {
 /// Adds the table's name and the advice.
 [[nodiscard]] finding describe_finding(const shared_table& table, const data::finding& found);
 
+/// Returns a clause that begins with "; " and says why a wait for the table has failed, and what
+/// ends that; empty if the table has no such problem.
+[[nodiscard]] std::string why_waits_fail(shared_table& table);
+
 /// Returns the problems that the table has now.
 [[nodiscard]] std::vector<finding> findings_of(shared_table& table);
 

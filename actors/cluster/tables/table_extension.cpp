@@ -8,15 +8,15 @@
 
 namespace caf_gossip {
 
-table_extension::table_extension(caf::actor_system& sys, const node_parts& node) {
+table_extension::table_extension(caf::actor_system& sys, const node_parts& node)
+    : view_(node.view) {
   const auto files =
       node.folder ? std::make_shared<journal_files>(node.folder, node.cfg.cluster_name) : nullptr;
   registry_ = std::make_shared<table_registry>(sys, node.cfg, files);
   table_actor_context context{
-      registry_,
-      std::make_shared<table_network>(node.cfg, node.network, node.view, traffic_),
-      {},
-      [state = node.state] { state->notify_progress(); }};
+      registry_, std::make_shared<table_network>(node.cfg, node.network, node.view, traffic_),
+      node.view, seat_requests{node.membership},
+      {},        [state = node.state] { state->notify_progress(); }};
   if (files)
     actors_.push_back(
         context.journals.emplace(sys, files, add_thread(sys), registry_->wake()).actor());
@@ -63,6 +63,9 @@ std::optional<not_ready_reason> table_extension::why_not_ready() const {
       auto found = describe_finding(*table, *obstacle);
       return not_ready_reason{std::move(found.what), std::move(found.advice)};
     }
+  if (view_->are_tables_catching_up())
+    return not_ready_reason{"this node has rejoined, and its tables have not caught up yet",
+                            "wait"};
   return std::nullopt;
 }
 

@@ -44,6 +44,7 @@ public:
 private:
   [[nodiscard]] std::shared_ptr<actor_thread> add_thread(caf::actor_system& sys);
 
+  const std::shared_ptr<const shared_view> view_;
   std::shared_ptr<table_registry> registry_;
   const std::shared_ptr<table_traffic> traffic_ = std::make_shared<table_traffic>();
   std::vector<std::shared_ptr<actor_thread>> threads_;

@@ -61,6 +61,8 @@ void write_table_metrics(std::string& text, const table_registry& registry,
   write("duplicates_total", "received rows that were known", &statistics::duplicates);
   write("pulls_completed_total", "loads and repairs", &statistics::pulls_completed);
   write("pulls_failed_total", "abandoned loads and repairs", &statistics::pulls_failed);
+  write("rows_dropped_total", "old writes that this node has lost at its return",
+        &statistics::rows_dropped);
   write("snapshots_total", "rewrites of the journal", &statistics::snapshots);
   write("subscriptions_restarted_total", "new snapshots for slow subscribers",
         &statistics::subscriptions_restarted);

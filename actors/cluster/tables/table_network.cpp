@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <variant>
 
-#include "caf_gossip/membership/voting/bootstrap.hpp"
+#include "caf_gossip/planes/table_members.hpp"
 #include "caf_gossip/wire/data_codec.hpp"
 
 namespace caf_gossip {
@@ -16,32 +16,20 @@ table_network::table_network(const config& cfg, std::shared_ptr<net::transport> 
       view_(std::move(view)),
       traffic_(std::move(traffic)) {}
 
-bool table_network::refresh(time_point now) {
+bool table_network::refresh() {
   const auto revision = view_->labels_revision();
   auto summary = view_->summary();
   is_running_ = summary.mode != node_mode::stopped;
   self_ = std::move(summary.self);
-  if (!summary.joined
-      || (members_ && revision == revision_ && members_->incarnation == self_.incarnation))
+  const bool is_unchanged = members_ && revision == revision_ && members_->self == self_
+                            && members_->seats == summary.seats;
+  if (!summary.joined || is_unchanged)
     return false;
   const auto snapshot = view_->snapshot();
   if (!snapshot->joined)
     return false;
   revision_ = revision;
-  member_set next;
-  next.incarnation = snapshot->self.incarnation;
-  next.survivors_deadline =
-      members_ ? members_->survivors_deadline
-               : now + detail::survivor_wait_of(cfg_, self_.address, !cfg_.seeds.empty());
-  for (const auto& member : snapshot->members) {
-    if (member.rec.id == snapshot->self.id || member.rec.status == member_status::leaving)
-      continue;
-    if (member.rec.attrs.contains(tables_attribute))
-      next.peers.push_back(ref_of(member.rec));
-    else
-      ++next.bystanders;
-  }
-  return std::exchange(members_, std::move(next)) != members_;
+  return std::exchange(members_, detail::table_members_of(*snapshot)) != members_;
 }
 
 std::optional<std::pair<member_ref, data::message>> table_network::receive() {

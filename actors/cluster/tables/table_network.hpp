@@ -11,6 +11,7 @@
 
 #include "actors/cluster/membership/shared_view.hpp"
 #include "caf_gossip/base/config/config.hpp"
+#include "caf_gossip/base/seat_view.hpp"
 #include "caf_gossip/net/transport.hpp"
 #include "caf_gossip/tables/outcome.hpp"
 
@@ -27,26 +28,13 @@ struct table_traffic {
 /// For the table actor alone.
 class table_network {
 public:
-  struct member_set {
-    /// Of this node.
-    std::uint64_t incarnation = 0;
-    /// The other members with `tables_attribute`. A leaving member has handed its tables over, and
-    /// counts as gone.
-    std::vector<member_ref> peers;
-    std::size_t bystanders = 0;
-    /// For `replica::await_survivors`. It counts from the first join.
-    time_point survivors_deadline{};
-
-    friend bool operator==(const member_set&, const member_set&) = default;
-  };
-
   table_network(const config& cfg, std::shared_ptr<net::transport> network,
                 std::shared_ptr<const shared_view> view, std::shared_ptr<table_traffic> traffic);
 
   /// Reads the membership. Returns whether `members` has changed.
-  bool refresh(time_point now);
+  bool refresh();
   /// As of the last `refresh` at which this node had joined; nothing before its first join.
-  [[nodiscard]] const std::optional<member_set>& members() const { return members_; }
+  [[nodiscard]] const std::optional<detail::table_members>& members() const { return members_; }
   /// As of the last `refresh`.
   [[nodiscard]] bool is_running() const { return is_running_; }
 
@@ -60,7 +48,7 @@ private:
   const std::shared_ptr<net::transport> network_;
   const std::shared_ptr<const shared_view> view_;
   const std::shared_ptr<table_traffic> traffic_;
-  std::optional<member_set> members_;
+  std::optional<detail::table_members> members_;
   /// The view's `labels_revision` when `members_` was computed.
   std::uint64_t revision_ = 0;
   member_ref self_;

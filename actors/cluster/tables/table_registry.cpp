@@ -1,7 +1,6 @@
 #include "actors/cluster/tables/table_registry.hpp"
 
 #include <limits>
-#include <set>
 #include <utility>
 
 #include <caf/actor_cast.hpp>
@@ -9,7 +8,6 @@
 #include "actors/cluster/messages/type_ids.hpp"
 #include "actors/cluster/threads/blocking_request.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/tables/loading.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -43,8 +41,6 @@ table_registry::table_registry(caf::actor_system& sys, const config& cfg,
       is_client_(is_client(cfg)),
       files_(std::move(files)),
       catalog_(files_ ? std::optional{files_->list()} : std::nullopt) {
-  const std::set<std::string> seeds{cfg.seeds.begin(), cfg.seeds.end()};
-  defaults_.members_min = data::default_members_min(cfg.bootstrap_expect, seeds.size());
   defaults_.limits.bytes_max = cfg.table_bytes_max;
   // One setting bounds the memory, and so the rows.
   defaults_.limits.rows_max = std::numeric_limits<std::uint32_t>::max();
@@ -101,15 +97,22 @@ table_registry::find_or_restore(const data::table_options& options,
                   "table " + in_quotes(options.name) + " is already open with another type");
     return known;
   }
+  const auto served = served_journals_.find(options.name);
+  auto table = served == served_journals_.end() ? nullptr : served->second;
   guard.unlock();
-  const auto seed = detail::timing_seed(system_);
-  auto replica = options.is_durable ? files_->restore(options, seed)
-                                    : std::make_unique<data::replica>(options, seed);
-  if (!replica)
-    return fail(replica.error().code,
-                "table " + in_quotes(options.name) + ": " + replica.error().text);
-  auto table = std::make_shared<shared_table>(std::move(*replica), format, host_);
+  if (table && options.is_durable && table->options().kind == options.kind) {
+    table->set_format(format);
+  } else {
+    const auto seed = detail::timing_seed(system_);
+    auto replica = options.is_durable ? files_->restore(options, seed)
+                                      : std::make_unique<data::replica>(options, seed);
+    if (!replica)
+      return fail(replica.error().code,
+                  "table " + in_quotes(options.name) + ": " + replica.error().text);
+    table = std::make_shared<shared_table>(std::move(*replica), format, host_);
+  }
   guard.lock();
+  served_journals_.erase(options.name);
   (void)catalog_.open(options);
   tables_.emplace(options.name, table);
   has_tables_ = true;
@@ -118,6 +121,40 @@ table_registry::find_or_restore(const data::table_options& options,
     announce();
   host_->wake->request();
   return table;
+}
+
+/// The sender asks again, so this call need not wait while the program opens a table.
+bool table_registry::serve_journal(const data::message_header& header) {
+  const auto reply = reply_to(header);
+  const std::unique_lock opening{open_mutex_, std::try_to_lock};
+  if (!reply || reply->header.phase != data::replica_phase::unopened || !opening || is_closed_)
+    return false;
+  if (find(header.table))
+    return true;
+  if (!tried_journals_.insert(header.table + " " + std::string{to_string(header.kind)}).second)
+    return false;
+  auto options = defaults_;
+  options.name = header.table;
+  options.kind = header.kind;
+  auto replica = files_->restore(options, detail::timing_seed(system_));
+  if (!replica)
+    return false;
+  auto table = std::make_shared<shared_table>(std::move(*replica), detail::value_format{}, host_);
+  const std::lock_guard guard{mutex_};
+  served_journals_.emplace(header.table, std::move(table));
+  has_tables_ = true;
+  return true;
+}
+
+std::vector<std::shared_ptr<shared_table>> table_registry::replicas() const {
+  const std::lock_guard guard{mutex_};
+  std::vector<std::shared_ptr<shared_table>> result;
+  result.reserve(tables_.size() + served_journals_.size());
+  for (const auto& [name, table] : tables_)
+    result.push_back(table);
+  for (const auto& [name, table] : served_journals_)
+    result.push_back(table);
+  return result;
 }
 
 expected<std::shared_ptr<shared_table>> table_registry::find(std::string_view name) const {

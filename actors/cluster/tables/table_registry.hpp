@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,6 +47,12 @@ public:
   [[nodiscard]] expected<std::shared_ptr<shared_table>> find(std::string_view name) const;
   /// Sorted by name.
   [[nodiscard]] std::vector<std::shared_ptr<shared_table>> tables() const;
+  /// The same, and the journals that `serve_journal` has opened.
+  [[nodiscard]] std::vector<std::shared_ptr<shared_table>> replicas() const;
+  /// Another member has a table of which this node has only a journal, as after a rollback of the
+  /// program. That journal counts for the table's majority, so it gets a replica, which the program
+  /// does not see until it opens the table. Blocks. Returns whether there is a replica now.
+  [[nodiscard]] bool serve_journal(const data::message_header& header);
   [[nodiscard]] bool has_tables() const { return has_tables_; }
 
   /// These two ask the table actor, and block.
@@ -88,10 +95,13 @@ private:
   std::shared_ptr<journal_files> files_;
   std::function<void()> announce_;
   bool is_closed_ = false;
+  /// The journals that `serve_journal` has tried to read.
+  std::set<std::string> tried_journals_;
 
   mutable std::mutex mutex_;
   data::table_catalog catalog_;
   std::map<std::string, std::shared_ptr<shared_table>, std::less<>> tables_;
+  std::map<std::string, std::shared_ptr<shared_table>> served_journals_;
 };
 
 } // namespace caf_gossip

@@ -257,12 +257,7 @@ expected<http_response> write_and_wait(const table_request& request) {
 }
 
 expected<http_response> force_load(const table_request& request) {
-  return no_content(request.table
-                        .call([](data::replica& replica, data::moment at) {
-                          replica.force_load(at);
-                          return expected<void>{};
-                        })
-                        .map([&] { request.registry.wake()->request(); }));
+  return no_content(request.table.force_load());
 }
 
 http_response on_table(table_registry& registry, const admin_request& request,

@@ -40,8 +40,7 @@ struct count_check {
 constexpr std::array<count_check, 6> count_checks{{
     {&entity_census::lost_shards, false, false,
      "shards refuse requests, because the hosts that had their states are gone",
-     "wait until a host with a copy returns, as after a partition, or give up the states with "
-     "`gossipctl entities accept-loss TYPE`"},
+     "wait until a host with a copy returns, as after a partition, or give up the states with "},
     {&entity_census::store_conflicts, true, false, "write conflicts since the last check",
      "two hosts activated the same entity (after a pause or partition), a running durable "
      "message was discarded, or another program writes to the store"},
@@ -161,6 +160,8 @@ void check_count(const count_check& check, const entity_reports& reports,
                                           check.is_symptom,
                                           {type},
                                           total.hosts});
+    if (check.count == &entity_census::lost_shards)
+      found.advice += "`gossipctl entities accept-loss " + detail::shell_word(type) + "`";
     if (total.has_parked) { // The count does not say which entities are late.
       found.what += ", and entities are parked";
       found.advice.insert(

@@ -40,7 +40,8 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
   const bool is_unfit = !unfit_reason_.empty();
   if (is_unfit && !is_excluded_)
     problem_ = unfit_reason_;
-  if (is_excluded_ || is_unfit || is_leaving || view.membership->mode == node_mode::stopped) {
+  const bool is_withheld = is_excluded_ || is_unfit || is_paused_;
+  if (is_withheld || is_leaving || view.membership->mode == node_mode::stopped) {
     if (std::exchange(is_published_, false))
       (void)directory_.withdraw(name, region);
   } else if (view.is_joined && (is_published_ || (is_complete && fits_store(view, manager)))) {

@@ -53,6 +53,9 @@ public:
   /// With a reason, `update` withdraws the region until this is called without one.
   void set_unfit(std::string reason) { unfit_reason_ = std::move(reason); }
 
+  /// The same without a problem to report.
+  void set_paused(bool is_paused) { is_paused_ = is_paused; }
+
   /// Why this node hosts no shards; empty if it does, or will.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
@@ -90,6 +93,7 @@ private:
   std::vector<std::uint64_t> agreeing_hosts_;
   bool is_published_ = false;
   bool is_candidate_ = false;
+  bool is_paused_ = false;
   bool is_excluded_ = false;
   bool has_hosted_ = false;
   /// This node has not joined, or has been neither published nor given a `problem_` since.

@@ -35,6 +35,7 @@ public:
   [[nodiscard]] const std::shared_ptr<shared_gossiper>& state() const { return owner_.state(); }
   [[nodiscard]] entity_types& entities() const { return *types_; }
   [[nodiscard]] const auto& membership() const { return owner_.membership(); }
+  [[nodiscard]] const auto& view() const { return owner_.view(); }
   [[nodiscard]] const auto& event_stream() const { return owner_.event_stream(); }
   [[nodiscard]] const auto& service_thread() const { return owner_.service_thread(); }
   /// Never null.

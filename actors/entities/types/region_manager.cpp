@@ -50,6 +50,7 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
       node_(cluster::of(system())),
       region_(std::move(region)),
       proxy_(std::move(proxy)),
+      seats_(module_.membership()),
       view_schedule_(region_->config().small_cluster),
       stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest),
       deliveries_([this](const std::string& key) { return region_->reports().printed_id(key); },
@@ -205,7 +206,9 @@ void region_manager::refresh() {
     (void)detail::library_state{node_}.set_map_state(write_behind_key, config.type, byte_buffer(1));
   if (admission_) {
     const auto previous_problem = admission_->problem();
-    if (!admission_->update(view, proxy_, is_leaving(), *this))
+    const bool awaits_tables = module_.view()->are_tables_catching_up();
+    admission_->set_paused(awaits_tables);
+    if (!admission_->update(view, proxy_, is_leaving(), *this) || (awaits_tables && view.is_joined))
       refresh_after(admission_poll);
     region_->set_original_name(admission_->original_name());
     if (const auto& problem = admission_->problem();
@@ -215,7 +218,11 @@ void region_manager::refresh() {
       core.set_refusal(refusal, now);
     });
   }
+  const auto incarnation = view.membership->self.incarnation;
   region_->refresh(std::move(view), context());
+  std::optional<detail::type_wish> wish;
+  region_->decide([&](const entity_core& core, time_point) { wish = core.wish(); });
+  wish_.update(seats_, region_->name(), wish, incarnation);
   if (admission_) {
     region_->verdict().set(admission_->status());
     module_.state()->notify_progress();

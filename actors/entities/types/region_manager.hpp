@@ -12,6 +12,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/cluster/errors/error.hpp"
+#include "actors/cluster/membership/seat_requests.hpp"
 #include "actors/cluster/threads/actor_thread.hpp"
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/hosts/old_errors.hpp"
@@ -81,6 +82,8 @@ private:
   std::shared_ptr<shard_region> region_;
   caf::strong_actor_ptr proxy_;
   std::optional<host_admission> admission_;
+  const seat_requests seats_;
+  standing_wish<detail::type_wish> wish_;
   detail::store_fitness fitness_;
   /// A large cluster pauses after a comparison has found no host that can use the store.
   time_point next_comparison_{};

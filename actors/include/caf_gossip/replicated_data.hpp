@@ -67,8 +67,11 @@ public:
 
   /// `member_access::await_joined` includes this wait. Errors: timeout, which says what is missing.
   [[nodiscard]] expected<void> await_loaded(detail::any_duration limit) const;
-  /// Waits until a majority of the table's current replicas has stored all that this node has
-  /// written. Errors: timeout, after which the writes still spread.
+  /// Loads the table with the rows that this side has, and gives up those of the absent replicas,
+  /// as `gossipctl data force-load` does. Changes nothing in a table that can confirm writes.
+  [[nodiscard]] expected<void> force_load() const;
+  /// Waits until a majority of the table's replicas, counting the absent ones, has stored all that
+  /// this node has written. Errors: timeout, after which the writes still spread.
   [[nodiscard]] expected<void> await_stored(detail::any_duration limit) const {
     return await_stored(0, limit);
   }

@@ -240,7 +240,8 @@ expected<caf::actor> cluster::add_singleton(const std::string& name, fenced_sing
         };
         owner()->add_until_finish(system().spawn<singleton_manager, caf::hidden>(
             name, std::move(make), options, *owner()->status(), owner()->event_stream(),
-            publish_instance, remoting_of(owner()).directory()));
+            publish_instance, remoting_of(owner()).directory(),
+            seat_requests{owner()->membership()}, owner()->view()));
         return proxy;
       });
 }

@@ -26,6 +26,8 @@ namespace {
 
 /// How often a manager looks whether something is due.
 constexpr std::chrono::milliseconds look_interval{100};
+/// About how long the members take to respond to a roll call.
+constexpr std::chrono::milliseconds roll_call_time{10};
 
 /// A map from the name of a singleton to the identity of its store.
 constexpr std::string_view lease_store_key = "caf.lease";
@@ -79,7 +81,8 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
                                      fenced_singleton_factory make, const singleton_options& how,
                                      const caf_gossip::config& settings,
                                      event_stream_actor_handle events, publisher publish,
-                                     std::weak_ptr<actor_directory> directory)
+                                     std::weak_ptr<actor_directory> directory, seat_requests seats,
+                                     std::shared_ptr<const shared_view> view)
     : caf::event_based_actor(cfg),
       node_(cluster::of(system())),
       stream_(std::move(events)),
@@ -87,6 +90,8 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
       make_(std::move(make)),
       publish_(std::move(publish)),
       directory_(std::move(directory)),
+      seats_(std::move(seats)),
+      view_(std::move(view)),
       rule_(how.settle, singleton_policy(settings, how)),
       lease_duration_(how.lease_duration),
       lease_(how.store ? how.lease_duration : lease_rule::duration_min) {
@@ -100,6 +105,8 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
 }
 
 void singleton_manager::on_exit() {
+  if (wants_majority_)
+    seats_.want_lease(name_, false);
   if (running_)
     compat::send_exit(running_);
   if (running_ && store_) // Nobody renews the lease any more.
@@ -176,16 +183,28 @@ void singleton_manager::update_state_gaps(const membership_snapshot& membership)
                        clock().now());
 }
 
+void singleton_manager::want_majority(bool is_wanted) {
+  if (std::exchange(wants_majority_, is_wanted) == is_wanted)
+    return;
+  seats_.want_lease(name_, is_wanted);
+  if (is_wanted)
+    compat::send_after(this, this, roll_call_time, directory_call{[this] { look(); }});
+}
+
 void singleton_manager::look() {
   offer();
   const auto now = node_.snapshot();
   rule_.joined_as(node_.is_joined() ? now->self.incarnation : 0, clock().now());
   const bool was_on_right_side = rule_.is_on_right_side();
-  const bool may_run =
+  bool may_run =
       store_ ? rule_.wants_lease(*now, static_cast<bool>(running_), lease_duration_, clock().now())
              : rule_.may_run(*now, clock().now());
-  if (!store_ && rule_.needs_majority())
+  if (!store_ && rule_.needs_majority()) {
     update_state_gaps(*now);
+    want_majority(may_run);
+    may_run = may_run && rule_.holds_majority(*now);
+  }
+  may_run = may_run && (running_ || !view_->are_tables_catching_up());
   if (rule_.is_on_right_side() != was_on_right_side)
     compat::send(this, stream_, publish_events{{side_changed{{}, name_, !was_on_right_side}}});
   if (store_)

@@ -15,6 +15,7 @@
 
 #include "actors/cluster/errors/error.hpp"
 #include "actors/cluster/events/event_stream_actor.hpp"
+#include "actors/cluster/membership/seat_requests.hpp"
 #include "actors/remoting/singleton/lease_client.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -45,7 +46,8 @@ public:
   singleton_manager(caf::actor_config& cfg, std::string name, fenced_singleton_factory make,
                     const singleton_options& how, const caf_gossip::config& settings,
                     event_stream_actor_handle events, publisher publish,
-                    std::weak_ptr<actor_directory> directory);
+                    std::weak_ptr<actor_directory> directory, seat_requests seats,
+                    std::shared_ptr<const shared_view> view);
 
   void on_exit() override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.singleton_manager"; }
@@ -57,6 +59,7 @@ private:
   /// This node leaves: ends the actor before others start theirs.
   caf::result<void> end();
   void look();
+  void want_majority(bool is_wanted);
   void update_state_gaps(const membership_snapshot& membership);
   /// Publishes this manager when the node has joined.
   void offer();
@@ -81,7 +84,11 @@ private:
   fenced_singleton_factory make_;
   const publisher publish_;
   const std::weak_ptr<actor_directory> directory_;
+  const seat_requests seats_;
+  const std::shared_ptr<const shared_view> view_;
   singleton_rule rule_;
+  /// The membership holds a roll call for this singleton.
+  bool wants_majority_ = false;
   const std::chrono::milliseconds lease_duration_;
   lease_rule lease_;
   lease_store_rule lease_stores_;

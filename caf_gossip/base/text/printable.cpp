@@ -109,4 +109,15 @@ std::string in_quotes(std::string_view text) {
   return "'" + printable(text) + "'";
 }
 
+std::string detail::shell_word(std::string_view text) {
+  constexpr std::string_view plain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,:/@%+";
+  if (!text.empty() && text.find_first_not_of(plain) == std::string_view::npos)
+    return std::string{text};
+  std::string word = "'";
+  for (const char letter : without_controls(text))
+    word.append(letter == '\'' ? "'\\''" : std::string(1, letter));
+  return word + "'";
+}
+
 } // namespace caf_gossip

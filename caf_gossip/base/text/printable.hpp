@@ -56,4 +56,12 @@ inline constexpr std::size_t repeated_bytes_max = 200;
 /// The same in single quotes.
 [[nodiscard]] std::string in_quotes(std::string_view text);
 
+namespace detail {
+
+/// Returns the text as one argument of a command in a POSIX shell, quoted only if necessary. A
+/// control character becomes '?'.
+[[nodiscard]] std::string shell_word(std::string_view text);
+
+} // namespace detail
+
 } // namespace caf_gossip

@@ -262,7 +262,7 @@ void shard_placement::take_ownership(const shard_set& shards) {
     const bool lacks_states = own.version < entry.newest;
     if (lacks_states || (own.version.epoch == 0 && !config_.has_store()))
       own.gap_epoch = first.epoch;
-    if (lacks_used_states(shard))
+    if (lacks_used_states(shard) || phases_.loss_foreseen[shard])
       loss.shards.push_back(shard);
     adopt_orphans(shard);
     if (own.history.size() >= history_max)
@@ -284,7 +284,8 @@ void shard_placement::take_ownership(const shard_set& shards) {
     has_demand_ |= phases_.used[shard];
     entry.announced_use = phases_.used[shard] ? shard_use::used : shard_use::unused;
     entry.deputy = entry.refused_by = 0;
-    phases_.lost[shard] = phases_.loss_accepted[shard] = false;
+    phases_.lost[shard] = phases_.loss_accepted[shard] = phases_.loss_foreseen[shard] = false;
+    phases_.heard.set(shard);
     phases_.deputized.reset(shard);
     phases_.claimed[shard] = phases_.abandoned[shard] = false;
     phases_.owned[shard] = phases_.unconfirmed[shard] = phases_.deputy_due[shard] = true;

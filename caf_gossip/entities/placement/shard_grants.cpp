@@ -121,6 +121,8 @@ bool shard_placement::confirm_owner(const peer& sender, const claimed_shard& cla
     shards_[shard].open_grants = 0;
   note_version(shard, claim.version);
   shards_[shard].refused_by = 0;
+  phases_.heard.set(shard);
+  phases_.loss_foreseen.reset(shard);
   if (auto& use = shards_[shard].announced_use; use != shard_use::used)
     use = use_in(claim);
   if (!claim.is_deputy)

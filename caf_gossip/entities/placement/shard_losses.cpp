@@ -23,7 +23,7 @@ shard_set shard_placement::refuse_lost_shards(shard_set granted) {
   if (!config_.refuses_lost_shards())
     return granted;
   std::size_t unreported = 0;
-  for_each_shard(granted & ~phases_.loss_accepted, [&](shard_id shard) {
+  for_each_shard(granted & ~(phases_.loss_accepted | phases_.loss_foreseen), [&](shard_id shard) {
     if (!lacks_used_states(shard))
       return;
     granted.reset(shard);
@@ -54,6 +54,7 @@ void shard_placement::note_loss(const peer& claimant, const claimed_shard& claim
   note_version(shard, claim.lost);
   entry.announced_use = shard_use::used;
   entry.refused_by = claimant.hash;
+  phases_.heard.set(shard);
 }
 
 std::size_t shard_placement::accept_loss() {
@@ -67,7 +68,7 @@ std::size_t shard_placement::accept_loss() {
 std::string shard_placement::loss_remedy() const {
   return "wait until a host with a copy returns, or give up the states with `gossipctl entities "
          "accept-loss "
-         + printable(config_.type) + "`";
+         + detail::shell_word(config_.type) + "`";
 }
 
 bool shard_placement::is_refused_by_peer(shard_id shard) const {

@@ -92,6 +92,7 @@ void shard_placement::set_members(const std::vector<placement_member>& members,
   if (was_dead || !view_.may_run) {
     for_each_shard(phases_.owned, [this](shard_id shard) { revoke(shard); });
     phases_.deputized.reset();
+    phases_.heard.reset();
     for (auto& [id, other] : peers_)
       other.knows_self = false;
   }
@@ -130,6 +131,19 @@ void shard_placement::forget_unused_shards() {
     shards_[shard].newest = {};
     phases_.abandoned[shard] = phases_.wanted[shard];
   });
+}
+
+void shard_placement::forget_old_states() {
+  orphans_.clear();
+  for (auto& entry : shards_) {
+    const auto shard = entry.content.shard;
+    if (is_owned_by_peer(shard) || phases_.owned[shard])
+      continue;
+    drop_content(shard);
+    entry.newest = {};
+    entry.announced_use = shard_use::unknown;
+    entry.refused_by = 0;
+  }
 }
 
 const member_ref* shard_placement::owner(shard_id shard) const {
@@ -185,11 +199,14 @@ std::vector<shard_id> shard_placement::proceed(time_point now) {
       send_grants(other);
     if (!is_dormant())
       claim_more();
-    take_ownership(refuse_lost_shards(phases_.claimed & ~phases_.awaiting));
-    for_each_shard(phases_.unconfirmed & ~phases_.awaiting,
-                   [this](shard_id shard) { start_running(shard); });
-    for_each_shard(phases_.announcing & ~phases_.awaiting,
-                   [this](shard_id shard) { finish_announcement(shard); });
+    if (gate_.may_own)
+      take_ownership(refuse_lost_shards(phases_.claimed & ~phases_.awaiting));
+    if (gate_.may_confirm) {
+      for_each_shard(phases_.unconfirmed & ~phases_.awaiting,
+                     [this](shard_id shard) { start_running(shard); });
+      for_each_shard(phases_.announcing & ~phases_.awaiting,
+                     [this](shard_id shard) { finish_announcement(shard); });
+    }
     appoint_deputies();
     if (!is_dirty_)
       send_to_peers(now);

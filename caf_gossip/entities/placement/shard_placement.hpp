@@ -39,6 +39,7 @@
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/placement/host_listing.hpp"
 #include "caf_gossip/entities/placement/member_hashes.hpp"
 #include "caf_gossip/entities/placement/placement_member.hpp"
 #include "caf_gossip/entities/placement/placement_pace.hpp"
@@ -88,6 +89,11 @@ public:
   /// false on a side of a partition that has to stop.
   void set_members(const std::vector<placement_member>& members,
                    const std::optional<member_ref>& self, bool may_run, time_point now);
+  /// Call it before `set_members` if both change.
+  void set_gate(detail::listing_gate gate) { is_dirty_ |= std::exchange(gate_, gate) != gate; }
+  /// The type has started over while this member was away. It keeps only what living owners have
+  /// sent since.
+  void forget_old_states();
   void receive(const member_ref& from, shard_message message);
   /// A message or response waits for this shard, so it goes before other shards.
   void prioritize(shard_id shard);
@@ -108,6 +114,8 @@ public:
   void note_inherited(shard_id shard) { phases_.with_inherited.set(shard); }
   /// The lost shards start without their newest states. Returns how many there were.
   std::size_t accept_loss();
+  /// The same for each shard that its next claim finds lost.
+  void accept_coming_losses() { phases_.loss_foreseen.set(); }
   void tick(time_point now);
   void expect_growth(time_point now) { pace_.expect_growth(now); }
   /// Returns a number for the view once, after `tick` has found that view settled.
@@ -136,6 +144,10 @@ public:
   [[nodiscard]] std::vector<member_ref> living_members() const;
   /// Should this member own the shard?
   [[nodiscard]] bool is_wanted(shard_id shard) const { return phases_.wanted[shard]; }
+  /// Has this member heard of each shard since it was last stopped or declared dead?
+  [[nodiscard]] bool knows_all_owners() const {
+    return (phases_.heard | phases_.owned | phases_.lost).count() == shards_.size();
+  }
   [[nodiscard]] bool runs_any() const { return phases_.running.any(); }
   [[nodiscard]] bool has_hosts() const { return host_count() > 0; }
   /// A peer that has hosted the type, and no longer does, is leaving.
@@ -300,6 +312,10 @@ private:
     /// Claimed shards that refuse requests, and those that an operator has allowed to start.
     shard_set lost;
     shard_set loss_accepted;
+    /// Shards that may start without their states, until they next have an owner.
+    shard_set loss_foreseen;
+    /// Shards whose owner, or whose loss, this member has learned of in its present run.
+    shard_set heard;
   };
 
   [[nodiscard]] bool holds_invariants() const;
@@ -419,6 +435,7 @@ private:
   entity_actions& actions_;
   const bool runs_one_side_;
   view view_;
+  detail::listing_gate gate_;
   detail::shard_owners owners_;
   detail::placement_pace pace_;
   std::optional<std::uint64_t> settled_view_;

@@ -46,7 +46,7 @@ bool shard_placement::announce_use(shard_id shard, time_point now) {
   if (!phases_.used[shard] && !config_.is_write_through()) {
     phases_.used.set(shard);
     shards_[shard].announced_use = shard_use::used;
-    if (!peers_.empty()) {
+    if (!peers_.empty() || !gate_.may_confirm) {
       phases_.announcing.set(shard);
       announcements_.push_back({now + announce_limit / 2, shard});
       renew_claim(shard, &peer::is_witness);

@@ -8,6 +8,7 @@
 
 #include "caf_gossip/base/highest_version.hpp"
 #include "caf_gossip/base/incarnation.hpp"
+#include "caf_gossip/membership/members/seat_claim.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 
 namespace caf_gossip {
@@ -90,6 +91,7 @@ void rejoin::begin_incarnation(std::uint64_t exceed, const authority& contact) {
   const auto* previous = node_.members.table().find(node_.self.id);
   auto cast = previous != nullptr ? vote_of(*previous->rec) : std::nullopt;
   const bool has_actors = cast && detail::announced_actors(*previous->rec).value_or(false);
+  auto claim = cast ? detail::seat_claim_of(*previous->rec) : std::nullopt;
   node_.self.incarnation = next_incarnation(exceed);
   node_.become(life::joining{});
   rests_until_ = node_.now + node_.trust.rest_after_return();
@@ -103,6 +105,10 @@ void rejoin::begin_incarnation(std::uint64_t exceed, const authority& contact) {
       cast->count = vote_count::minority;
     cast->proposal_digest = 0;
     own.attrs.emplace(vote_attribute, detail::vote_text(*cast, has_actors));
+  }
+  if (claim) {
+    claim->proposal_content = claim->wishes = 0;
+    own.attrs.emplace(detail::seat_attribute, detail::seat_text(*claim));
   }
   node_.members.apply_own(std::move(own));
   auto contacts = joins_.seeds();

@@ -17,6 +17,8 @@ inline constexpr std::string_view awaits_survivors = "survivors";
 inline constexpr std::string_view resumes = "saved";
 /// That time is over, and a seed of this member is silent.
 inline constexpr std::string_view awaits_seeds = "seeds";
+/// This member is alone, and cannot tell a new cluster from one whose other members are away.
+inline constexpr std::string_view awaits_partner = "partner";
 /// The cluster has had `bootstrap-expect` members. A vote says the same.
 inline constexpr std::string_view done = "done";
 

@@ -35,7 +35,8 @@ auto precedence(const record& what) {
 /// Earlier releases pass on a record only within the limits of attributes. So the labels are one
 /// text, a line each, which is cut into the attributes "l0" to "l7".
 constexpr std::size_t label_parts = labels_bytes_max / attribute_bytes_max;
-static_assert(label_parts + 5 <= attributes_max, "roles, zone, bootstrap, vote and signature");
+static_assert(label_parts + 7 <= attributes_max,
+              "roles, zone, tables, bootstrap, vote, seat and signature");
 
 std::string label_attribute(std::size_t part) {
   return {'l', static_cast<char>('0' + part)};

@@ -25,7 +25,7 @@ namespace caf_gossip {
 inline constexpr const char* roles_attribute = "roles";
 /// The attribute with the zone of a member (`gossip.zone`).
 inline constexpr const char* zone_attribute = "zone";
-/// The empty attribute of a member that has opened a replicated table, or has a journal of one.
+/// The attribute of a member that has opened a replicated table, or has a journal of one.
 inline constexpr const char* tables_attribute = "tables";
 
 /// Free texts that a node says about itself (role, zone, version, ...).

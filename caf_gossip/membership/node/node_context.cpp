@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "caf_gossip/membership/members/bootstrap_stage.hpp"
+#include "caf_gossip/membership/members/seat_claim.hpp"
 
 namespace caf_gossip {
 
@@ -82,7 +83,7 @@ record node_context::new_record() const {
     result.attrs.emplace(zone_attribute, cfg.zone);
   detail::write_labels(result, cfg.labels);
   if (has_tables)
-    result.attrs.try_emplace(tables_attribute);
+    result.attrs.try_emplace(tables_attribute, detail::tables_follow_seats);
   if (cfg.bootstrap_expect > 1)
     result.attrs.emplace(detail::bootstrap_stage::attribute,
                          detail::bootstrap_stage::awaits_members);

@@ -36,18 +36,16 @@ void bootstrap::observe(const membership_message& message) {
 }
 
 duration bootstrap::survivor_wait() const {
-  return survivor_wait_of(node_.cfg, node_.self.address, joins_.has_seeds());
-}
-
-duration survivor_wait_of(const config& cfg, const authority& self, bool has_seeds) {
+  const auto& cfg = node_.cfg;
   // No survivor knows a port that the kernel has just chosen.
-  const bool is_unknown = cfg.port == 0 && cfg.advertise.empty() && !has_seeds;
+  const bool is_unknown = cfg.port == 0 && cfg.advertise.empty() && !joins_.has_seeds();
   if (is_unknown || cfg.bootstrap_expect == 1)
     return {};
   const duration two_beacons = cfg.join_retry_min * 5 / 2;
   // On a network, the first packet to a new host can wait a second for the next ARP request.
-  return is_loopback(self.host) ? two_beacons
-                                : std::max<duration>(two_beacons, cfg.reconnect_interval * 5 / 4);
+  return is_loopback(node_.self.address.host)
+             ? two_beacons
+             : std::max<duration>(two_beacons, cfg.reconnect_interval * 5 / 4);
 }
 
 time_point bootstrap::survivor_deadline(std::uint64_t oldest_incarnation) const {
@@ -108,7 +106,7 @@ bootstrap::progress bootstrap::next_stage(bool wants_to_vote) {
     return {awaits_members};
   if (is_vote_present || !wants_to_vote)
     return {done};
-  beacons_.set_founding(node_.cfg.bootstrap_expect == 0 && !does_older_wait);
+  beacons_.set_founding(node_.cfg.bootstrap_expect != 1 && !does_older_wait);
   if (does_older_wait)
     return {awaits_survivors};
   const auto deadline = survivor_deadline(oldest);
@@ -116,6 +114,11 @@ bootstrap::progress bootstrap::next_stage(bool wants_to_vote) {
     return {awaits_survivors, deadline};
   if (!beacons_.silent_seeds().empty())
     return {awaits_seeds, node_.now + node_.cfg.join_retry_min};
+  // On loopback no other process runs elsewhere, but the disks of the other seeds may have tables.
+  const bool needs_partner =
+      !is_loopback(node_.self.address.host) || (node_.has_tables && node_.cfg.seeds.size() > 1);
+  if (members < 2 && node_.cfg.bootstrap_expect != 1 && needs_partner)
+    return {awaits_partner};
   return {done};
 }
 

@@ -1,9 +1,9 @@
 /// Decides when a node without a voter set may take its cluster for a new one.
 ///
 /// A seed that restarts without a state directory cannot tell a cold start from a cluster that it
-/// does not reach yet. So it waits for the beacons that members send to absent seeds, and until no
-/// other seed is silent, or else for `bootstrap-expect` members. Docs:
-/// internals/protocol/voting.md.
+/// does not reach yet. So it waits for `bootstrap-expect` members, for the beacons that members
+/// send to absent seeds, until no seed is silent, and on a network for a second member. Only
+/// `bootstrap-expect=1` skips all that. Docs: internals/protocol/voting.md.
 ///
 /// Invariant: a cluster that has had enough members never waits for members again.
 #pragma once
@@ -16,9 +16,6 @@
 #include "caf_gossip/membership/node/node_context.hpp"
 
 namespace caf_gossip::detail {
-
-/// How long a node that has formed a cluster waits for the members of an older one to find it.
-[[nodiscard]] duration survivor_wait_of(const config& cfg, const authority& self, bool has_seeds);
 
 class bootstrap final : public protocol {
 public:
@@ -49,6 +46,7 @@ public:
 
 private:
   [[nodiscard]] progress next_stage(bool wants_to_vote);
+  /// How long a node that has formed a cluster waits for the members of an older one to find it.
   [[nodiscard]] duration survivor_wait() const;
   [[nodiscard]] time_point survivor_deadline(std::uint64_t oldest_incarnation) const;
 

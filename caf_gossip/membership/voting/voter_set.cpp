@@ -1,354 +1,322 @@
+// How the members of a `voter_set` agree on the next set.
 #include "caf_gossip/membership/voting/voter_set.hpp"
 
 #include <algorithm>
 #include <cassert>
-#include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/membership/voting/address_sets.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-std::uint64_t digest_of_view(const voter_set::view& members) {
-  content_hash hash;
-  for (const auto& [address, peer] : members)
-    hash.add(address.host).add(std::uint64_t{address.port});
-  return std::max<std::uint64_t>(hash.finish(), 1);
-}
+/// Rival proposals of one generation, and the committed set.
+constexpr std::size_t received_sets_max = 4;
 
-std::vector<vote> votes_in(const voter_set::view& members) {
-  std::vector<vote> votes;
+std::vector<vote> votes_in(const voter_set::view& members, const vote& own) {
+  std::vector<vote> votes{own};
   for (const auto& [address, peer] : members)
     if (peer.published)
       votes.push_back(*peer.published);
   return votes;
 }
 
-// -- counting -----------------------------------------------------------------------------------
-
-bool is_counted(const detail::voter_seat& seat) {
-  return seat.state == detail::seat_state::voting || seat.state == detail::seat_state::crashed;
+/// Returns the generation and the content digest of a member's committed set.
+std::pair<std::uint64_t, std::uint64_t> committed_by(const voter_set::member& peer) {
+  return {peer.published ? peer.published->generation : 0, peer.claim ? peer.claim->content : 0};
 }
 
-bool reaches_majority(const detail::voter_configuration& set, const voter_set::view& members) {
-  std::uint64_t reachable = 0;
-  std::uint64_t counted = set.seats;
-  const node_id* lowest = nullptr;
-  bool reaches_lowest = false;
-  for (const auto& [address, holder] : set.voters) {
-    if (!is_counted(holder)) {
-      --counted;
-      continue;
-    }
-    const bool is_reachable = members.contains(address);
-    reachable += is_reachable ? 1 : 0;
-    if (lowest == nullptr || holder.id < *lowest) {
-      lowest = &holder.id;
-      reaches_lowest = is_reachable;
-    }
-  }
-  return counted == 0 || 2 * reachable > counted
-         || (2 * reachable == counted && set.is_complete && reaches_lowest);
-}
-
-bool reaches_all(const detail::voter_configuration& set, const voter_set::view& members) {
-  return (set.is_complete || set.voters.size() == set.seats)
-         && std::ranges::all_of(set.voters, [&](const auto& entry) {
-              return !is_counted(entry.second) || members.contains(entry.first);
-            });
-}
-
-std::uint64_t seats_that_stay(const detail::voter_configuration& set) {
-  const auto is_gone = [](const auto& entry) {
-    return entry.second.state != detail::seat_state::voting;
-  };
-  return set.seats - static_cast<std::uint64_t>(std::ranges::count_if(set.voters, is_gone));
-}
-
-/// Moves each seat to the present address of its node. Two seats swap if that address has one.
-void follow_node_ids(detail::voter_configuration& set, const voter_set::view& members) {
-  for (const auto& [address, peer] : members) {
-    const auto here = set.voters.find(address);
-    if (here != set.voters.end() && here->second.id == peer.id)
-      continue;
-    const auto former =
-        std::ranges::find(set.voters, peer.id, [](const auto& entry) { return entry.second.id; });
-    if (former == set.voters.end())
-      continue;
-    if (here != set.voters.end())
-      std::swap(here->second, former->second);
-    else
-      set.voters.emplace(address, std::move(set.voters.extract(former).mapped()));
-  }
-}
-
-/// A process with port 0 restarts at a new address. The seat keeps its node id, so that all sides
-/// break a tie alike.
-void take_refused_seats(detail::voter_configuration& set, const voter_set::view& members) {
-  for (const auto& member : members) {
-    const auto& address = member.first;
-    if (set.voters.contains(address))
-      continue;
-    const auto refused = std::ranges::find_if(set.voters, [&](const auto& entry) {
-      return entry.second.state == detail::seat_state::crashed && !members.contains(entry.first)
-             && is_same_machine(entry.first, address);
-    });
-    if (refused != set.voters.end())
-      set.voters.emplace(address, std::move(set.voters.extract(refused).mapped()));
-  }
-}
-
-/// No member has agreed to the first set, so the others know only its digest. They need its voters
-/// if the founder fails before the second set commits. The voters are the oldest members.
-void recognize_first_voters(detail::voter_configuration& set, const voter_set::view& members) {
-  if (set.generation != 1 || set.voters.size() == set.seats || members.size() < set.seats)
-    return;
-  std::vector<std::pair<authority, voter_set::member>> by_age{members.begin(), members.end()};
-  std::ranges::stable_sort(by_age, {}, [](const auto& entry) { return entry.second.incarnation; });
-  by_age.resize(set.seats);
-  const voter_set::view oldest{by_age.begin(), by_age.end()};
-  if (digest_of_view(oldest) != set.digest)
-    return;
-  for (const auto& [address, peer] : oldest)
-    if (set.voters.size() < set.seats)
-      set.voters.emplace(address, detail::voter_seat{peer.id});
+std::pair<std::uint64_t, std::uint64_t> id_of(const voter_set::configuration& set) {
+  return {set.generation, set.content};
 }
 
 } // namespace
 
-bool is_same_machine(const authority& lhs, const authority& rhs) {
-  return lhs.host == rhs.host || (is_loopback(lhs.host) && is_loopback(rhs.host));
-}
-
-vote voter_set::own_vote(const view& members) const {
-  vote own{committed_.generation, committed_.digest, committed_.seats, committed_.is_complete};
-  // After this node's leave the others may have left one by one, until any of them ran alone.
-  if (reaches_majority(committed_, members) && (!has_left_ || reaches_all(committed_, members)))
-    own.count = vote_count::majority;
-  auto votes = votes_in(members);
-  votes.push_back(own);
-  if (detail::is_narrow(own, votes, members.size()))
-    own.narrow_count = members.size();
-  for (const auto& proposal : proposals_) {
-    if (!reaches_majority(proposal, members))
-      own.count = vote_count::blocked;
-    own.proposal = proposal.generation;
-  }
-  if (has_agreed_to_view()) {
-    own.proposal_digest = view_digest_;
-    own.proposal_seats = proposals_.back().seats;
-  }
-  return own;
-}
-
-std::map<authority, voter_set::seat> voter_set::lost_seats(const view& members) const {
-  std::map<authority, seat> result;
-  const auto add = [&](const configuration& set) {
-    for (const auto& [address, holder] : set.voters)
-      if (is_counted(holder) && !members.contains(address))
-        result.emplace(address, holder);
-  };
-  add(committed_);
-  std::ranges::for_each(proposals_, add);
-  return result;
-}
-
-std::vector<member_ref> voter_set::lost(const view& members, std::size_t limit) const {
-  std::vector<member_ref> result;
-  for (const auto& [address, holder] : lost_seats(members))
-    if (result.size() < limit)
-      result.push_back({holder.id, 0, address});
-  return result;
-}
-
-std::set<authority> voter_set::worth_checking(const view& members) const {
-  std::set<authority> result;
-  if (is_restored_) // The saved voters may run at new addresses.
-    return result;
-  for (const auto& entry : lost_seats(members))
-    if (entry.second.state == seat_state::voting
-        && std::ranges::any_of(
-            members, [&](const auto& peer) { return is_same_machine(peer.first, entry.first); }))
-      result.insert(entry.first);
-  return result;
-}
-
-// -- inputs -------------------------------------------------------------------------------------
-
-template <class Visitor>
-void voter_set::for_each_set(const Visitor& visit) {
-  visit(committed_);
-  for (auto& proposal : proposals_)
-    visit(proposal);
-}
-
-void voter_set::set_state(const authority& address, seat_state state) {
-  for_each_set([&](configuration& set) {
-    const auto found = set.voters.find(address);
-    if (found == set.voters.end() || found->second.state == seat_state::written_off)
-      return;
-    if (state != seat_state::crashed || found->second.state == seat_state::voting)
-      found->second.state = state;
-  });
-}
+// -- inputs ---------------------------------------------------------------------------------------
 
 void voter_set::restore(detail::saved_voters state) {
   saved(state);
   committed_ = std::move(state.committed);
   proposals_ = std::move(state.proposals);
-  has_left_ = state.has_left;
+  own_.has_disk = true;
+  own_.has_left = state.has_left;
+  if (state.memory != 0)
+    own_.memory = state.memory;
   is_restored_ = !empty();
+  for (const auto& [address, seat] : committed_.voters)
+    if (seat.marks.is_dismissed)
+      note_end(address, detail::holder_fate::presumed_ended);
   assert(holds_invariants());
 }
 
 void voter_set::saved(const detail::saved_voters& state) {
-  saved_proposal_ = state.proposals.empty() ? 0 : state.proposals.back().generation;
+  saved_committed_ = state.committed.is_complete ? id_of(state.committed) : set_id{};
+  saved_proposal_ = state.proposals.empty() ? set_id{} : id_of(state.proposals.back());
+}
+
+const voter_set::configuration* voter_set::find(std::uint64_t content) const {
+  const auto has_content = [content](const configuration& set) {
+    return content != 0 && set.content == content && set.is_complete;
+  };
+  if (has_content(committed_))
+    return &committed_;
+  if (const auto found = std::ranges::find_if(proposals_, has_content); found != proposals_.end())
+    return &*found;
+  const auto found = std::ranges::find_if(received_, has_content);
+  return found == received_.end() ? nullptr : &*found;
+}
+
+void voter_set::received(configuration set) {
+  if (received_.size() >= received_sets_max)
+    received_.pop_front();
+  received_.push_back(std::move(set));
+}
+
+void voter_set::wish_table(const std::string& table, std::optional<detail::table_wish> wish) {
+  wishes_.tables.erase(table);
+  if (wish)
+    wishes_.tables.emplace(table, std::move(*wish));
+  ++inputs_;
+}
+
+void voter_set::wish_type(const std::string& type, std::optional<detail::type_wish> wish) {
+  wishes_.types.erase(type);
+  if (wish)
+    wishes_.types.emplace(type, *wish);
+  ++inputs_;
+}
+
+void voter_set::forget_wishes() {
+  wishes_ = {};
+  ++inputs_;
+}
+
+voter_set::ballot voter_set::update(view& members, const authority& self, time_point now) {
+  has_old_voter_ = std::ranges::any_of(
+      members, [](const auto& entry) { return entry.second.runs_old_release(); });
+  own_.is_departing = is_departing_ && !has_old_voter_; // 0.8.0 releases every seat at its leave.
+  own_.wishes = wishes_.digest_of_types();
+  auto& own_claim = members.at(self).claim;
+  own_claim = own_;
+  wanted_ = 0;
+  deadline_ = never;
+  catch_up(members);
+  if (empty()) { // No member has voted yet.
+    committed_ = detail::address_set_of(members, {});
+    committed_.generation = 1;
+  }
+  own_claim = own_;
+  follow_members(members, now);
+  if (has_majority(votes_in(members, own_ballot(members, self).cast))) {
+    if (has_old_voter_)
+      propose_addresses(members, now);
+    else if (std::ranges::all_of(members, [](const auto& one) { return !!one.second.claim; }))
+      propose(members, now);
+    commit_if_agreed(members);
+  }
+  if (const auto seat = committed_.voters.find(self); seat != committed_.voters.end())
+    own_.has_left &= seat->second.incarnation != members.at(self).incarnation;
+  const auto result = own_ballot(members, self);
+  own_claim = result.claim;
+  review(members, result);
+  assert(holds_invariants());
+  return result;
 }
 
 bool voter_set::holds_invariants() const {
   auto previous = committed_.generation;
   return committed_.voters.size() <= committed_.seats
+         && established_.generation <= committed_.generation
          && std::ranges::all_of(proposals_, [&](const configuration& set) {
-              return set.voters.size() <= set.seats
+              return set.is_complete && set.voters.size() <= set.seats
                      && std::exchange(previous, set.generation) < set.generation;
             });
 }
 
-bool voter_set::is_voter(const authority& address) const {
-  return committed_.voters.contains(address);
+// -- counting -------------------------------------------------------------------------------------
+
+bool voter_set::is_majority(const view& members) const {
+  const auto has_majority_of = [&](const configuration& set) {
+    return attendance_of(set, members).has_majority();
+  };
+  return has_majority_of(committed_) && std::ranges::all_of(proposals_, has_majority_of);
 }
 
-void voter_set::crashed(const authority& address) {
-  set_state(address, seat_state::crashed);
-}
-
-void voter_set::left(const authority& address) {
-  set_state(address, seat_state::released);
-}
-
-expected<void> voter_set::write_off(const authority& address) {
-  bool is_known = false;
-  for_each_set([&](const auto& set) { is_known = is_known || set.voters.contains(address); });
-  // The unnamed seats of an incomplete set may belong to voters that run on another side.
-  if (!is_known && !committed_.is_complete)
-    return fail(errc::invalid_state,
-                "this node knows only a part of the voter set, and " + to_string(address)
-                    + " is not in that part; run the command on a member that has the complete "
-                      "set, which is one that was a member before the side stopped");
-  bool has_changed = false;
-  for_each_set([&](configuration& set) {
-    const auto found = set.voters.find(address);
-    if (found == set.voters.end()) {
-      if (set.is_complete && set.voters.size() < set.seats)
-        has_changed = set.voters.emplace(address, seat{{}, seat_state::written_off}).second;
-    } else if (auto& state = found->second.state;
-               state == seat_state::voting || state == seat_state::crashed) {
-      state = seat_state::released;
-      has_changed = true;
-    }
+voter_set::ballot voter_set::own_ballot(const view& members, const authority& self) const {
+  const auto present = attendance_of(committed_, members);
+  const bool has_seat = std::ranges::any_of(present.places(), [&](const auto& one) {
+    return one.has_witness() && one.occupant->first == self;
   });
-  if (!has_changed)
-    return fail(errc::unknown_authority,
-                to_string(address) + " is not in the voter set, or was already removed");
-  return {};
-}
-
-vote voter_set::update(const view& members, time_point now) {
-  if (const auto digest = digest_of_view(members); std::exchange(view_digest_, digest) != digest)
-    view_since_ = now;
-  if (is_restored_) // All members may have restarted at new addresses.
-    for_each_set([&](configuration& set) { follow_node_ids(set, members); });
-  for_each_set([&](configuration& set) { take_refused_seats(set, members); });
-  for (const auto& [address, peer] : members)
-    set_state(address, seat_state::voting);
-  catch_up(members);
-  if (empty()) // No member has voted yet.
-    committed_ = from_view(members, 1);
-  deadline_ = never;
-  auto votes = votes_in(members);
-  votes.push_back(own_vote(members));
-  if (has_majority(votes) && is_outdated(members)) {
-    propose(members, now);
-    commit_if_agreed(members);
+  ballot own{{committed_.generation, committed_.digest, committed_.seats,
+              committed_.is_complete && (committed_.content == 0 || has_seat)},
+             own_};
+  // After this node's leave the others may have left one by one, until any of them ran alone.
+  const bool needs_all = own_.has_left && committed_.content == 0;
+  if (needs_all ? present.reaches_all() : present.has_majority())
+    own.cast.count = vote_count::majority;
+  if (detail::is_narrow(own.cast, votes_in(members, own.cast), members.size()))
+    own.cast.narrow_count = members.size();
+  for (const auto& proposal : proposals_) {
+    if (!attendance_of(proposal, members).has_majority())
+      own.cast.count = vote_count::blocked;
+    own.cast.proposal = proposal.generation;
   }
-  assert(holds_invariants());
-  return own_vote(members);
+  // The others would outbid a proposal that they see before this node has agreed to it.
+  if (own_.has_disk && own.cast.proposal > saved_proposal_.first)
+    own.cast.proposal = saved_proposal_.first > committed_.generation ? saved_proposal_.first : 0;
+  if (has_agreed(members)) {
+    own.cast.proposal_digest = view_digest_;
+    own.cast.proposal_seats = proposals_.back().seats;
+    own.claim.proposal_content = proposals_.back().content;
+  }
+  own.claim.content = committed_.content;
+  own.claim.has_content = committed_.is_complete && committed_.content != 0;
+  own.claim.is_settled = own.claim.has_content
+                         && (!own_.has_disk || saved_committed_ == id_of(committed_))
+                         && std::ranges::all_of(proposals_, [this](const configuration& set) {
+                              return set.base == committed_.generation;
+                            });
+  return own;
 }
 
-// -- changing the set ---------------------------------------------------------------------------
-
-voter_set::configuration voter_set::from_view(const view& members, std::uint64_t generation) const {
-  // Each member without a seat fills a vacant one before the set grows.
-  configuration set{generation, view_digest_,
-                    std::max<std::uint64_t>(members.size(), seats_that_stay(committed_))};
-  for (const auto& [address, peer] : members)
-    set.voters.emplace(address, seat{peer.id});
-  return set;
+/// Decides whether the committed set is established, and whether this node may leave.
+void voter_set::review(const view& members, const ballot& own) {
+  is_stopped_ = !has_majority(votes_in(members, own.cast));
+  const auto is_at = [&](const member& peer, const auto& compare) {
+    return peer.published ? compare(committed_by(peer), id_of(committed_)) : !!peer.claim;
+  };
+  const auto all_members_are = [&](const auto& compare) {
+    return std::ranges::all_of(members, [&](const auto& one) {
+      return !one.second.published || is_at(one.second, compare);
+    });
+  };
+  const auto is_settled = [&](const member& peer) {
+    return peer.claim && peer.claim->is_settled && is_at(peer, std::equal_to{});
+  };
+  const auto present = attendance_of(committed_, members);
+  if (is_stopped_ || has_old_voter_ || !all_members_are(std::less_equal{})) {
+    is_current_ = false;
+  } else if (own.claim.is_settled && present.has_witness_majority(is_settled)) {
+    if (id_of(established_) != id_of(committed_))
+      established_ = committed_;
+    is_current_ = true;
+  }
+  const bool has_stayer =
+      !std::ranges::all_of(members, [](const auto& one) { return one.second.is_departing(); });
+  const bool must_give_up_seat =
+      own_.has_disk || std::ranges::any_of(present.places(), &detail::attendance::place::is_absent);
+  awaits_release_ =
+      own_.is_departing && has_stayer && !is_stopped_
+      && (own.cast.is_voter ? must_give_up_seat : !all_members_are(std::greater_equal{}));
 }
+
+// -- following the others -------------------------------------------------------------------------
 
 void voter_set::commit(configuration next) {
+  copy_marks(next);
   committed_ = std::move(next);
-  is_restored_ = has_left_ = false;
+  if (committed_.content == 0) {
+    established_ = {};
+    is_current_ = own_.has_left = false;
+  }
+  is_restored_ = false;
   std::erase_if(proposals_, [this](const configuration& proposal) {
     return proposal.generation <= committed_.generation;
   });
 }
 
-/// Adopts a newer set that another member has committed.
+/// Adopts a newer set that another member has committed. Of two clusters that meet at the same
+/// generation, the higher digest wins.
 void voter_set::catch_up(const view& members) {
-  for (const auto& cast : votes_in(members)) {
-    if (cast.generation <= committed_.generation)
+  set_id missing;
+  for (const auto& [address, peer] : members) {
+    const auto newer = committed_by(peer);
+    const auto& [generation, content] = newer;
+    if (!peer.published || newer < id_of(committed_)
+        || (newer == id_of(committed_) && !awaits_content()))
       continue;
-    const auto agreed = std::find_if(proposals_.begin(), proposals_.end(),
-                                     [&](const auto& set) { return set.digest == cast.digest; });
-    auto next = agreed != proposals_.end() ? *agreed : configuration{.is_complete = false};
-    next.generation = cast.generation;
+    const auto& cast = *peer.published;
+    const auto agreed = std::ranges::find_if(proposals_, [&](const configuration& set) {
+      return set.content == newer.second && set.digest == cast.digest;
+    });
+    const auto* known = agreed != proposals_.end() ? &*agreed : find(content);
+    if (agreed == proposals_.end()) {
+      is_current_ = false;
+      ends_.clear(); // Other processes may have run at these addresses meanwhile.
+    }
+    if (known == nullptr && content != 0) {
+      if (peer.claim->has_content)
+        missing = std::max(missing, newer);
+      // Its sender may fail, and then a complete set is of more use than a newer digest.
+      if ((!empty() && committed_.is_complete) || newer == id_of(committed_))
+        continue;
+    }
+    auto next = known != nullptr ? *known : configuration{.is_complete = false, .content = content};
+    next.generation = generation;
     next.digest = cast.digest;
     next.seats = std::max<std::uint64_t>({cast.seats, next.voters.size(), 1});
+    next.is_legacy = content == 0 && has_old_voter_;
     commit(std::move(next));
   }
-  if (committed_.is_complete)
-    return;
-  recognize_first_voters(committed_, members);
-  for (const auto& [address, peer] : members)
-    if (const auto& cast = peer.published;
-        cast && cast->is_voter && cast->generation == committed_.generation
-        && cast->digest == committed_.digest && committed_.voters.size() < committed_.seats)
-      committed_.voters.emplace(address, seat{peer.id});
+  if (missing > id_of(committed_) || (missing == id_of(committed_) && awaits_content()))
+    wanted_ = missing.second;
+  if (!committed_.is_complete && committed_.content == 0)
+    detail::name_known_voters(committed_, members);
 }
 
-/// An unreachable voter alone changes nothing, so it can still vote on another side.
-bool voter_set::is_outdated(const view& members) const {
-  if (is_restored_ || !proposals_.empty() || !committed_.is_complete
-      || seats_that_stay(committed_) != committed_.seats)
-    return true;
-  return std::any_of(members.begin(), members.end(), [this](const auto& entry) {
-    const auto& cast = entry.second.published;
-    return !is_voter(entry.first)
-           || (cast
-               && (cast->proposal > committed_.generation
-                   || (cast->generation == committed_.generation
-                       && cast->digest != committed_.digest)));
+// -- changing the set -----------------------------------------------------------------------------
+
+/// Is it a proposal for these very members, derived from the committed set?
+bool voter_set::fits(const configuration& proposal, const view& members) const {
+  if (proposal.digest != view_digest_ || (proposal.content == 0) != has_old_voter_)
+    return false;
+  const auto is_named = [&](const auto& entry) {
+    const auto& peer = entry.second;
+    const auto seat = proposal.voters.find(entry.first);
+    return peer.is_departing()
+           || (seat != proposal.voters.end() && seat->second.incarnation == peer.incarnation);
+  };
+  return has_old_voter_
+         || (proposal.base == committed_.generation && std::ranges::all_of(members, is_named));
+}
+
+bool voter_set::has_proposed(const view& members) const {
+  return !proposals_.empty() && fits(proposals_.back(), members);
+}
+
+bool voter_set::has_agreed(const view& members) const {
+  return has_proposed(members) && (!own_.has_disk || saved_proposal_ == id_of(proposals_.back()));
+}
+
+/// An open proposal gives way only to the same set, or to a rival of its generation.
+void voter_set::agree_to(configuration next, std::uint64_t generation) {
+  copy_marks(next);
+  next.generation = generation;
+  std::erase_if(proposals_, [&](const configuration& set) {
+    return set.generation == generation
+           || (set.digest == next.digest && set.content == next.content);
   });
+  if (proposals_.size() < proposals_max)
+    proposals_.push_back(std::move(next));
 }
 
-bool voter_set::has_proposed_view() const {
-  return !proposals_.empty() && proposals_.back().digest == view_digest_;
-}
-
-bool voter_set::has_agreed_to_view() const {
-  return has_proposed_view()
-         && (!saved_proposal_ || proposals_.back().generation <= *saved_proposal_);
+bool voter_set::has_waited(const view& members, duration extra, time_point now) {
+  const auto due =
+      view_since_ + extra + settle_per_member * static_cast<std::int64_t>(members.size() - 1);
+  deadline_ = now < due ? due : never;
+  return now >= due;
 }
 
 /// Agrees to the highest proposal of this view, or makes a new one. A member never agrees to two
 /// views under one generation.
-void voter_set::propose(const view& members, time_point now) {
+void voter_set::propose_addresses(const view& members, time_point now) {
+  if (!is_restored_ && proposals_.empty() && !detail::is_address_set_outdated(committed_, members))
+    return;
   const auto last = proposals_.empty() ? committed_.generation : proposals_.back().generation;
   auto highest = last;
-  auto next = from_view(members, 0);
-  for (const auto& cast : votes_in(members)) {
+  auto next = detail::address_set_of(members, committed_);
+  for (const auto& cast : votes_in(members, {})) {
     highest = std::max(highest, cast.proposal);
     if (cast.proposal_digest != view_digest_ || cast.proposal <= committed_.generation)
       continue;
@@ -357,34 +325,83 @@ void voter_set::propose(const view& members, time_point now) {
     next.seats = std::clamp<std::uint64_t>(cast.proposal_seats, members.size(), next.seats);
   }
   // The vote that reported a majority is out of date. Such a proposal would block for ever.
-  if (!reaches_majority(next, members))
+  if (!attendance_of(next, members).has_majority())
     return;
-  if (next.generation <= last && has_proposed_view()) {
-    next.generation = last;
-  } else if (next.generation <= last) {
-    const auto due =
-        view_since_ + settle + settle_per_member * static_cast<std::int64_t>(members.size());
-    if (now < due) {
-      deadline_ = due;
-      return;
-    }
-    next.generation = highest + 1;
-  }
-  std::erase_if(proposals_, [&](const auto& set) { return set.digest == next.digest; });
-  if (proposals_.size() < proposals_max)
-    proposals_.push_back(std::move(next));
+  if (const auto generation = next.generation; generation > last || has_proposed(members))
+    agree_to(std::move(next), std::max(generation, last));
+  else if (has_waited(members, settle, now))
+    agree_to(std::move(next), highest + 1);
 }
 
-/// A member without a vote has only just joined.
-void voter_set::commit_if_agreed(const view& members) {
-  if (!has_agreed_to_view())
+/// Agrees to the highest proposal for these members, or makes a new one. Within a generation a
+/// member only moves to a higher digest. The author of that digest has agreed to no lower one, so
+/// only one set of a generation can commit.
+void voter_set::propose(const view& members, time_point now) {
+  const auto last = proposals_.empty() ? committed_.generation : proposals_.back().generation;
+  const auto own = has_proposed(members) ? id_of(proposals_.back()) : set_id{};
+  auto best = own;
+  auto highest = last;
+  for (const auto& [address, peer] : members) {
+    if (!peer.published)
+      continue;
+    highest = std::max(highest, peer.published->proposal);
+    if (peer.published->proposal_digest == view_digest_ && peer.claim->proposal_content != 0
+        && committed_by(peer) == id_of(committed_))
+      best = std::max(best, {peer.published->proposal, peer.claim->proposal_content});
+  }
+  if (best == own && own != set_id{})
     return;
-  const auto votes = votes_in(members);
-  const auto agrees = [this](const vote& cast) {
-    return cast.proposal == proposals_.back().generation && cast.proposal_digest == view_digest_;
+  const auto* drafted = draft(members);
+  if (best == set_id{}) {
+    const bool is_needed = is_draft_new_ || highest > committed_.generation;
+    if (drafted != nullptr && is_needed
+        && has_waited(members, drafted->may_wait ? settle : duration{}, now))
+      agree_to(drafted->set, highest + 1);
+    return;
+  }
+  const auto* content =
+      drafted != nullptr && drafted->set.content == best.second ? &drafted->set : find(best.second);
+  const bool is_generation_free = best.first > last || (best.first == last && own != set_id{});
+  if (content == nullptr && wanted_ == 0)
+    wanted_ = best.second;
+  else if (content != nullptr && fits(*content, members))
+    agree_to(*content, is_generation_free ? best.first : highest + 1);
+}
+
+/// Returns null unless this node counts a majority itself, because only then it knows why.
+const detail::set_draft* voter_set::draft(const view& members) {
+  const auto present = attendance_of(committed_, members);
+  const bool needs_all = own_.has_left && committed_.content == 0;
+  if (!committed_.is_complete || !(needs_all ? present.reaches_all() : present.has_majority()))
+    return nullptr;
+  auto inputs = revision();
+  for (const auto& [address, peer] : members)
+    inputs = mix(inputs, peer.claim->wishes == own_.wishes ? 1 : 0);
+  if (std::exchange(draft_inputs_, inputs) != inputs) {
+    draft_ =
+        detail::draft_next_set(committed_, present, members, {members, committed_, ends_}, wishes_);
+    auto& next = draft_.set;
+    next.digest = view_digest_;
+    next.content = content_digest(next);
+    is_draft_new_ = committed_.content == 0 || body_digest(next) != body_digest(committed_);
+  }
+  return &draft_;
+}
+
+/// Beside 0.8.0, a member without a vote has only just joined, and need not agree.
+void voter_set::commit_if_agreed(const view& members) {
+  if (!has_agreed(members))
+    return;
+  const auto& proposal = proposals_.back();
+  const auto agrees = [&](const auto& entry) {
+    const auto& [id, cast, incarnation, claim] = entry.second;
+    if (!cast)
+      return has_old_voter_ || claim.has_value(); // Only this node has a claim without a vote.
+    return cast->proposal == proposal.generation && cast->proposal_digest == view_digest_
+           && (!claim || claim->proposal_content == proposal.content);
   };
-  if (std::all_of(votes.begin(), votes.end(), agrees))
-    commit(proposals_.back());
+  if (std::ranges::all_of(members, agrees))
+    commit(proposal);
 }
 
 } // namespace caf_gossip

@@ -126,6 +126,11 @@ BOOST_AUTO_TEST_CASE(resumes_on_the_last_survivor_after_the_command_of_the_refus
   for (const std::size_t lost : {0U, 1U})
     nodes[2]->ask<void>(nodes[2]->owner().membership(), remove_voter{nodes[lost]->where()});
   world.advance(5s);
+  // The removed hosts may have changed the state while this node was cut off.
+  BOOST_TEST(has_part(from_caf(failure(2, caf::make_message(name(1), 1))).text,
+                      "`gossipctl entities accept-loss user`"));
+  BOOST_TEST(facade(2).accept_loss("user").value() == shard_count);
+  world.advance(5s);
   BOOST_TEST(add(2, name(1)) == 2);
   BOOST_TEST(nodes[2]->ask<void>(boss, 1).code() == errc::none);
 }
@@ -175,7 +180,7 @@ BOOST_AUTO_TEST_CASE(holds_a_returning_host_whose_majority_lacks_the_type) {
   world.advance(60s);
   const auto reason = failure(2, caf::make_message(name(1), 1));
   BOOST_TEST(not_delivered(reason));
-  BOOST_TEST(has_part(from_caf(reason).text, "another host may have changed the states"));
+  BOOST_TEST(has_part(from_caf(reason).text, "the hosts that had the newest states"));
   reconnect(1);
   world.wires->silent.clear();
   world.advance(60s);

@@ -80,12 +80,13 @@ BOOST_AUTO_TEST_CASE(no_message_passes_and_both_sides_learn_why) {
 }
 
 BOOST_AUTO_TEST_CASE(new_hosts_start_no_shard_until_the_old_host_is_gone) {
-  run_on(old_node);
+  const entity_options options{.accept_loss = true}; // Only the old host has the states.
+  run_on(old_node, options);
   world.advance(1s);
   BOOST_TEST(add(old_node, "anna") == 1);
   announce(remoting_revision_min - 1);
-  run_on(0);
-  run_on(1);
+  run_on(0, options);
+  run_on(1, options);
   const auto request = nodes[0]->ask<int>(users[0], std::string{"anna"}, 1);
   world.advance(60s);
   BOOST_TEST(request.code() != errc::none);

@@ -60,6 +60,13 @@ BOOST_AUTO_TEST_CASE(knows_what_is_no_character) {
   BOOST_TEST(is_utf8(std::string_view{"a\0b", 3}));
 }
 
+BOOST_AUTO_TEST_CASE(quotes_a_shell_word_only_if_necessary) {
+  BOOST_TEST(detail::shell_word("node-1.example:7000") == "node-1.example:7000");
+  BOOST_TEST(detail::shell_word("") == "''");
+  BOOST_TEST(detail::shell_word("$(a) b\n") == "'$(a) b?'");
+  BOOST_TEST(detail::shell_word("it's") == R"('it'\''s')");
+}
+
 BOOST_AUTO_TEST_CASE(cuts_between_characters) {
   constexpr std::string_view text{"a\xe2\x82\xac"
                                   "b"};

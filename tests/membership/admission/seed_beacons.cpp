@@ -175,6 +175,7 @@ BOOST_AUTO_TEST_CASE(a_node_refutes_the_suspicion_in_a_beacon) {
 
 BOOST_AUTO_TEST_CASE(a_voter_leaves_it_to_a_new_cluster_to_join) {
   cfg.in_partition = "majority";
+  cfg.bootstrap_expect = 1;
   start();
   pass(1s);
   const envelope head{cfg.cluster_name, stranger, 0, 9};

@@ -57,9 +57,23 @@ struct seeded_cluster : simulator {
 
 BOOST_FIXTURE_TEST_SUITE(bootstrap, seeded_cluster)
 
-BOOST_AUTO_TEST_CASE(does_not_delay_a_single_node) {
+BOOST_AUTO_TEST_CASE(lets_no_node_found_a_cluster_alone_on_a_network) {
   start(0, {});
-  BOOST_TEST(first_seed_hosts_within(20ms), "no survivor knows its port");
+  BOOST_TEST(!first_seed_hosts_within(1min));
+  BOOST_TEST(why_lone_founder_waits(node(0).membership->snapshot()).has_value());
+  start(1, {0});
+  BOOST_TEST(first_seed_hosts_within(1s));
+}
+
+BOOST_AUTO_TEST_CASE(minds_a_silent_seed_although_enough_members_are_there) {
+  cfg.bootstrap_expect = 2;
+  boot("1", 0s);
+  lose_host(1);
+  boot("02", 1min);
+  BOOST_TEST(hosting() == "");
+}
+
+BOOST_AUTO_TEST_CASE(does_not_delay_a_single_node) {
   cfg.port = 7000;
   cfg.bootstrap_expect = 1;
   start(0, {});
@@ -180,13 +194,14 @@ BOOST_AUTO_TEST_CASE(holds_every_member_of_a_new_cluster_with_a_silent_seed) {
 BOOST_AUTO_TEST_CASE(lets_an_operator_write_off_a_silent_seed) {
   boot("1", 0s);
   lose_host(1);
-  boot("0");
+  boot("02");
   BOOST_TEST(hosting() == "");
   const auto remove = [](sim_node& self, time_point at) {
     return self.membership->remove_voter(address_of(1), at);
   };
   BOOST_TEST(call(0, remove).has_value());
   BOOST_TEST(first_seed_hosts_within(1s));
+  kill(2);
   cfg.bootstrap_expect = 1;
   boot("0", 0s);
   BOOST_TEST(first_seed_hosts_within(2s));

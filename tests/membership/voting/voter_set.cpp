@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -25,41 +26,72 @@ authority letter_address(char name) {
 struct voting_nodes {
   struct node {
     caf_gossip::voter_set voters;
-    std::optional<caf_gossip::vote> published;
+    std::uint64_t incarnation = 0;
+    std::optional<caf_gossip::vote> published{};
+    std::optional<detail::seat_claim> claim{};
   };
 
   explicit voting_nodes(const std::string& names) { BOOST_TEST(running({names}) == names); }
 
+  /// Starts a process without a memory, unless one runs.
+  node& operator[](char name) {
+    ++starts;
+    return nodes.try_emplace(name, node{{starts, starts}, starts}).first->second;
+  }
+
+  caf_gossip::voter_set::member member(char name) {
+    const auto& peer = (*this)[name];
+    return {{name}, peer.published, peer.incarnation, peer.claim};
+  }
+
   void step(char name, const std::string& side) {
+    auto& own = (*this)[name];
     caf_gossip::voter_set::view members;
-    for (const char peer : side)
-      members[letter_address(peer)] = {{peer}, peer == name ? std::nullopt : nodes[peer].published};
+    for (const char peer : side) {
+      members[letter_address(peer)] = member(peer);
+      if (const auto* wanted = (*this)[peer].voters.find(own.voters.wanted());
+          wanted && peer != name) {
+        auto copy = *wanted;
+        for (auto& [address, seat] : copy.voters)
+          seat.marks = {};
+        own.voters.received(std::move(copy));
+      }
+    }
+    members[letter_address(name)].published.reset();
     now += std::chrono::milliseconds{250};
-    nodes[name].published = nodes[name].voters.update(members, now);
+    const auto [cast, claim] = own.voters.update(members, letter_address(name), now);
+    own.published = cast;
+    own.claim = claim;
   }
 
   /// Lets the sides settle. Returns those that have the majority.
   std::string running(const sides& all) {
     std::string result;
     for (const auto& side : all) {
-      for (std::vector<caf_gossip::vote> before, after; before.empty() || before != after;) {
-        before = after;
-        after.clear();
+      std::vector<caf_gossip::vote> votes;
+      for (bool has_changed = true; std::exchange(has_changed, false);) {
+        votes.clear();
         for (const char name : side) {
-          step(name, side);
-          step(name, side);
-          after.push_back(*nodes[name].published);
+          const auto before = member(name);
+          for (int steps = 0; steps < 3; ++steps)
+            step(name, side);
+          const auto after = member(name);
+          has_changed |= before.published != after.published || before.claim != after.claim;
+          votes.push_back(*after.published);
         }
-        if (before == after && has_majority(after))
-          result += (result.empty() ? "" : "|") + side;
       }
+      if (has_majority(votes))
+        result += (result.empty() ? "" : "|") + side;
     }
     return result;
   }
 
-  void crash(char victim, char witness) { nodes[witness].voters.crashed(letter_address(victim)); }
+  void crash(char victim, char witness) {
+    (*this)[witness].voters.crashed({{victim}, 0, letter_address(victim)});
+  }
 
   std::map<char, node> nodes;
+  std::uint64_t starts = 0;
   time_point now{};
 };
 
@@ -116,7 +148,7 @@ BOOST_AUTO_TEST_CASE(does_not_take_a_rejecting_firewall_for_crashes) {
 BOOST_AUTO_TEST_CASE(lets_each_newcomer_replace_one_lost_member) {
   voting_nodes sut{"abcde"};
   BOOST_TEST(sut.running({"ab", "cdex"}) == "cdex");
-  BOOST_TEST(sut.nodes['x'].published->seats == 5U);
+  BOOST_TEST(sut['x'].published->seats == 5U);
   BOOST_TEST(sut.running({"abe", "cdx"}) == "cdx", "e knows that a and b are outdated");
   BOOST_TEST(sut.running({"abe", "cd", "x"}) == "");
   BOOST_TEST(sut.running({"cdexy"}) == "cdexy");
@@ -129,81 +161,110 @@ BOOST_AUTO_TEST_CASE(gives_no_vote_to_newcomers_of_a_minority) {
   BOOST_TEST(sut.running({"ab", "wxyz", "cde"}) == "cde");
 }
 
-BOOST_AUTO_TEST_CASE(gives_a_restarted_process_the_seat_of_its_address) {
+BOOST_AUTO_TEST_CASE(takes_a_process_without_its_memory_for_no_witness) {
   voting_nodes sut{"abc"};
-  BOOST_TEST(sut.running({"a"}) == "");
+  BOOST_TEST(sut.running({"a", "bc"}) == "bc");
   sut.nodes.erase('b');
-  BOOST_TEST(sut.running({"ab"}) == "ab");
+  BOOST_TEST(sut.running({"ab", "c"}) == "", "b has forgotten what ran");
+  BOOST_TEST(sut.running({"abc"}) == "abc");
+  BOOST_TEST(sut.running({"ab", "c"}) == "ab");
+}
+
+BOOST_AUTO_TEST_CASE(runs_without_witnesses_once_every_seat_is_occupied) {
+  voting_nodes sut{"abc"};
+  sut.nodes.erase('b');
+  sut.nodes.erase('c');
+  BOOST_TEST(sut.running({"ab"}) == "");
+  BOOST_TEST(sut.running({"abc"}) == "abc");
+}
+
+BOOST_AUTO_TEST_CASE(keeps_an_absent_seat_until_it_is_dismissed) {
+  voting_nodes sut{"abcde"};
+  BOOST_TEST(sut.running({"abc"}) == "abc");
+  BOOST_TEST(sut['a'].published->seats == 5U);
+  for (const char name : {'d', 'e'})
+    BOOST_TEST(sut['b'].voters.dismiss({{name}, 0, letter_address(name)}));
+  BOOST_TEST(sut.running({"abc"}) == "abc");
+  BOOST_TEST(sut.running({"bc", "ade"}) == "bc");
+}
+
+BOOST_AUTO_TEST_CASE(shrinks_before_a_leave_would_cost_the_majority) {
+  voting_nodes sut{"abcde"};
+  BOOST_TEST(sut.running({"cde"}) == "cde");
+  sut['c'].voters.depart();
+  sut.step('c', "cde");
+  BOOST_TEST(sut['c'].voters.awaits_release());
+  BOOST_TEST(sut.running({"cde"}) == "cde");
+  BOOST_TEST(!sut['c'].voters.awaits_release());
+  BOOST_TEST(sut.running({"de", "ab"}) == "de");
 }
 
 BOOST_AUTO_TEST_CASE(does_not_complete_an_outdated_majority_after_a_restore) {
   voting_nodes sut{"abcde"};
   BOOST_TEST(sut.running({"ab", "cdex"}) == "cdex");
-  const auto saved = sut.nodes['e'].voters.state();
+  const auto saved = sut['e'].voters.state();
   sut.nodes.erase('e');
-  sut.nodes['e'].voters.restore(saved);
+  sut['e'].voters.restore(saved);
   BOOST_TEST(sut.running({"abe", "cdx"}) == "cdx");
 }
 
 BOOST_AUTO_TEST_CASE(agrees_to_a_proposal_only_when_it_is_saved) {
   voting_nodes sut{"ab"};
-  auto& voters = sut.nodes['a'].voters;
+  auto& voters = sut['a'].voters;
   voters.restore(voters.state());
   BOOST_TEST(sut.running({"abc"}) == "abc");
-  BOOST_TEST(sut.nodes['b'].published->seats == 2U);
+  BOOST_TEST(sut['b'].published->seats == 2U);
   voters.saved(voters.state());
   BOOST_TEST(sut.running({"abc"}) == "abc");
-  BOOST_TEST(sut.nodes['b'].published->seats == 3U);
+  BOOST_TEST(sut['b'].published->seats == 3U);
 }
 
 BOOST_AUTO_TEST_CASE(stops_counting_members_that_leave) {
   voting_nodes sut{"abcde"};
   for (const char name : {'a', 'b', 'c', 'd'})
-    sut.nodes['e'].voters.left(letter_address(name));
+    sut['e'].voters.left(letter_address(name), sut.member(name));
   BOOST_TEST(sut.running({"e"}) == "e");
 }
 
-BOOST_AUTO_TEST_CASE(lets_an_operator_write_off_voters_and_vacant_seats) {
+BOOST_AUTO_TEST_CASE(lets_an_operator_write_off_absent_seats) {
   voting_nodes sut{"abcde"};
   BOOST_TEST(sut.running({"cdex"}) == "cdex");
   BOOST_TEST(sut.running({"ex"}) == "");
-  auto& voters = sut.nodes['x'].voters;
-  BOOST_TEST(voters.write_off(letter_address('a')).has_value());
-  BOOST_TEST(!voters.write_off(letter_address('a')).has_value());
-  BOOST_TEST(!voters.write_off(letter_address('b')).has_value(), "only one seat was vacant");
+  auto& voters = sut['x'].voters;
+  BOOST_TEST(voters.write_off(letter_address('b')).has_value());
+  BOOST_TEST(!voters.write_off(letter_address('b')).has_value());
+  BOOST_TEST(!voters.write_off(letter_address('a')).has_value(), "x has replaced it");
   BOOST_TEST(sut.running({"ex"}) == "");
   BOOST_TEST(voters.write_off(letter_address('d')).has_value());
   BOOST_TEST(sut.running({"ex"}) == "ex");
 }
 
-BOOST_AUTO_TEST_CASE(refuses_to_write_off_unknown_addresses_in_an_incomplete_set) {
+BOOST_AUTO_TEST_CASE(refuses_to_write_off_a_seat_until_it_has_received_the_set) {
   voting_nodes sut{"abcde"};
   BOOST_TEST(sut.running({"ab", "cde"}) == "cde");
+  sut.step('x', "abx");
+  auto& voters = sut['x'].voters;
+  BOOST_TEST((voters.write_off(letter_address('c')).error().code == errc::invalid_state));
   BOOST_TEST(sut.running({"abx", "cde"}) == "cde");
-  for (const char name : {'c', 'y', 'z'}) {
-    const auto result = sut.nodes['x'].voters.write_off(letter_address(name));
-    BOOST_REQUIRE(!result.has_value());
-    BOOST_TEST((result.error().code == errc::invalid_state));
-  }
-  BOOST_TEST(!sut.nodes['a'].voters.write_off(letter_address('z')).has_value());
-  BOOST_TEST(sut.running({"abx", "cde"}) == "cde");
+  BOOST_TEST((voters.write_off(letter_address('z')).error().code == errc::unknown_authority));
   for (const char name : {'c', 'd'})
-    BOOST_TEST(sut.nodes['a'].voters.write_off(letter_address(name)).has_value());
+    BOOST_TEST(voters.write_off(letter_address(name)).has_value());
   BOOST_TEST(sut.running({"abx"}) == "abx");
 }
 
 BOOST_AUTO_TEST_CASE(keeps_its_oldest_open_proposal_at_the_limit) {
   voting_nodes sut{"abc"};
-  auto& voters = sut.nodes['a'].voters;
+  auto& voters = sut['a'].voters;
   // Member b never agrees, so each view stays an open proposal.
   const auto vote_with = [&](const std::vector<std::uint16_t>& newcomers) {
-    caf_gossip::voter_set::view members{{letter_address('a'), {"a", std::nullopt}},
-                                        {letter_address('b'), {"b", sut.nodes['b'].published}},
-                                        {letter_address('c'), {"c", sut.nodes['c'].published}}};
+    caf_gossip::voter_set::view members;
+    for (const char name : {'a', 'b', 'c'})
+      members[letter_address(name)] = sut.member(name);
+    members[letter_address('a')].published.reset();
     for (const auto port : newcomers)
-      members[{"x", port}] = {"x", std::nullopt};
-    voters.update(members, sut.now += std::chrono::seconds{1});
-    return voters.update(members, sut.now += std::chrono::seconds{1});
+      members[{"x", port}] = {"x" + std::to_string(port), sut['b'].published, 1, {{port, port}}};
+    voters.update(members, letter_address('a'), sut.now += std::chrono::seconds{1});
+    return voters.update(members, letter_address('a'), sut.now += std::chrono::seconds{1}).cast;
   };
   const std::vector<std::uint16_t> first{1, 2, 3, 4};
   const auto first_proposal = vote_with(first).proposal;

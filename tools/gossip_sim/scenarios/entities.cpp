@@ -7,6 +7,7 @@
 #include "simulator/entities/effects/effect_scenario.hpp"
 #include "simulator/entities/entity_world.hpp"
 #include "simulator/entities/sagas/saga_scenario.hpp"
+#include "simulator/seats/seat_scenario.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 
 namespace caf_gossip::tools {
@@ -63,6 +64,22 @@ void run_entity_schedule(test::simulator& world, const options& how, outcome& re
 
 void run_outages(test::simulator& world, const options& how, outcome& result) {
   measure_entities(world, test::entity_schedule::outages, how, result);
+}
+
+void run_seats(test::simulator& world, const options& how, outcome& result) {
+  const auto totals = test::run_seats(world, how.nodes, arrangement_of(how, result.seed));
+  const auto add = [&](const char* name, std::size_t count) {
+    result.add(name, static_cast<double>(count), "");
+  };
+  add("responses of entities", totals.responses);
+  add("confirmations", totals.confirmations);
+  add("starts of the singleton", totals.singleton_starts);
+  add("recoveries with absent nodes", totals.partial_recoveries);
+  add("rounds with amnesia", totals.amnesias);
+  add("second clusters", totals.second_clusters);
+  add("rounds with remove-voter", totals.removed_voters);
+  add("rounds with force-load", totals.forced_loads);
+  add("rounds with accept-loss", totals.accepted_losses);
 }
 
 void run_effect_schedule(test::simulator& world, const options& how, outcome& result) {

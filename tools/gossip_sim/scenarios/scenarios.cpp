@@ -35,6 +35,11 @@ constexpr honored_options of_outages = [] {
   honored.arrangement = true;
   return honored;
 }();
+constexpr honored_options of_seats{.loss = false,
+                                   .nodes_min = 4,
+                                   .partition_settings = false,
+                                   .without_state = false,
+                                   .arrangement = true};
 constexpr honored_options of_effects{.loss = false,
                                      .nodes_min = test::schedule_hosts_min,
                                      .partition_settings = false,
@@ -52,7 +57,7 @@ constexpr honored_options of_placement{.loss = false,
                                        .host_settings = true,
                                        .without_state = false};
 
-constexpr std::array<scenario, 27> scenarios{{
+constexpr std::array<scenario, 28> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},
     {"kill", "a process is killed: failure detection time", 100, 0, true, run_kill},
     {"host-loss", "a host disappears: failure detection time", 100, 0, true, run_host_loss},
@@ -87,6 +92,8 @@ constexpr std::array<scenario, 27> scenarios{{
      run_entity_schedule, of_entities},
     {"outages", "entities with default options while all hosts but one crash", 5, 0, false,
      run_outages, of_outages},
+    {"seats", "entities, a singleton and tables through crashes, lost disks and partitions", 6, 0,
+     false, run_seats, of_seats},
     {"effects", "keyed requests, durable messages and transactions under the same faults", 5, 0,
      false, run_effect_schedule, of_effects},
     {"backlog", "hosts start with many waiting durable messages: delivery time of new messages", 5,

@@ -74,6 +74,7 @@ void run_survivors(test::simulator& world, const options& how, outcome& result);
 void run_clocks(test::simulator& world, const options& how, outcome& result);
 void run_entity_schedule(test::simulator& world, const options& how, outcome& result);
 void run_outages(test::simulator& world, const options& how, outcome& result);
+void run_seats(test::simulator& world, const options& how, outcome& result);
 void run_sagas(test::simulator& world, const options& how, outcome& result);
 void run_backlog(test::simulator& world, const options& how, outcome& result);
 void run_effect_schedule(test::simulator& world, const options& how, outcome& result);

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/cluster/membership/saved_state/voter_file.hpp"
 #include "actors/cluster/messages/messages.hpp"
 #include "actors/cluster/time/clocks.hpp"
 #include "caf_gossip/base/highest_version.hpp"
@@ -109,20 +110,33 @@ void saved_state::recall(const config& cfg, unix_time now, const std::string& ma
 }
 
 /// Hosts and containers made from one image would be one node. With a node list, a new id would
-/// lock the node out, so it keeps the old one: the directory may only have moved.
+/// lock the node out, so it keeps the old one: the directory may only have moved. A copy must
+/// neither join the cluster of its original unasked, nor vote with the original's memory.
 void saved_state::check_origin(const config& cfg, const std::string& machine, bool is_copy) {
   const bool has_moved = is_other_machine(last_.machine, machine);
   if (!machine.empty()) // Most containers have no machine id.
     last_.machine = machine;
-  if (!(has_moved || is_copy) || last_.id.empty() || !cfg.node_id.empty())
+  if (last_.id.empty() || !(is_copy || (has_moved && cfg.node_id.empty())))
     return;
   const auto found = "gossip.state-dir '" + folder_.path().string() + "' was copied from node '"
                      + last_.id + "'" + (has_moved ? " on another machine" : "");
+  if (is_copy || trust_of(cfg) != trust_kind::listed) {
+    folder_.set_aside(voter_file::name);
+    last_.members.clear();
+    // The next start no longer finds a copy. If the write fails, `state_saver` reports that.
+    if (std::exchange(is_saved_, false))
+      (void)save(last_);
+  }
+  if (!cfg.node_id.empty()) {
+    if (problem_.empty())
+      problem_ = found + ", so this node forgets the members and voters of its cluster";
+    return;
+  }
   if (trust_of(cfg) == trust_kind::listed) {
     problem_ = found + "; empty it if that node still exists: two nodes cannot share an id";
     return;
   }
-  problem_ = found + ", so this node takes a new id";
+  problem_ = found + ", so this node takes a new id, and forgets its cluster";
   folder_.set_aside(file_name);
   folder_.set_aside(key_file_name);
   is_saved_ = false;

@@ -64,9 +64,19 @@ CAF_GOSSIP_FIELDS(record, id, address, incarnation, version, status, attrs)
 CAF_GOSSIP_FIELDS(cause, kind, informant, suspicion, silent_for)
 CAF_GOSSIP_FIELDS(topology, joined, left, dead, members, blocked, hash)
 CAF_GOSSIP_FIELDS(member_view, rec, since, why)
-CAF_GOSSIP_FIELDS(membership_snapshot, mode, self, joined, version, roster_hash, phase,
-                  confirmed_peers, peers, members, is_isolated, is_cut_off, seeds_missing,
-                  clocks_off, has_formed, silent_seeds, lost_voters)
+
+/// `seats` stays within its process.
+template <class Inspector>
+detail::inspect_result<Inspector> inspect(Inspector& f, membership_snapshot& x) {
+  return inspect_fields(f, "membership_snapshot",
+                        "mode, self, joined, version, roster_hash, phase, confirmed_peers, peers, "
+                        "members, is_isolated, is_cut_off, seeds_missing, clocks_off, has_formed, "
+                        "silent_seeds, lost_voters",
+                        x.mode, x.self, x.joined, x.version, x.roster_hash, x.phase,
+                        x.confirmed_peers, x.peers, x.members, x.is_isolated, x.is_cut_off,
+                        x.seeds_missing, x.clocks_off, x.has_formed, x.silent_seeds, x.lost_voters);
+}
+
 CAF_GOSSIP_METRIC_FIELDS(membership_metrics, messages_refused, members, quarantined, tombstones,
                          local_health, joined, left, dead, suspected, refuted, transitions_refused,
                          members_refused, tombstones_dropped, quarantine_dropped, records_stale,

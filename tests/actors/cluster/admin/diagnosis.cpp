@@ -5,13 +5,14 @@
 #include <chrono>
 #include <fstream>
 #include <iterator>
+#include <memory>
 #include <regex>
 #include <string>
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/base/seat_view.hpp"
 #include "caf_gossip/membership/members/bootstrap_stage.hpp"
-#include "caf_gossip/membership/members/vote.hpp"
 #include "tests/support/membership/seen_roster.hpp"
 #include "tests/support/paths.hpp"
 
@@ -115,30 +116,31 @@ BOOST_AUTO_TEST_CASE(names_the_clocks_that_are_off) {
              == texts{"the clock of this host is 300 s behind most members"});
 }
 
-BOOST_AUTO_TEST_CASE(warns_of_a_sole_seed_whose_voters_are_on_other_machines) {
-  auto now = seen_roster("ab");
-  now.self.address = now.members[0].rec.address = {"10.0.0.1", 1};
-  auto& peer = now.members[1].rec;
-  peer.address = {"10.0.0.2", 1};
-  config cfg;
-  cfg.seeds = {"10.0.0.1:1"};
-  BOOST_TEST(bootstrap_findings(now, cfg).empty(), "nobody votes");
-  peer.attrs[vote_attribute] = to_string(vote{.generation = 1});
-  BOOST_TEST(bootstrap_findings(now, cfg).size() == 1U);
-  auto [with_seeds, with_directory, with_minimum] = std::array{cfg, cfg, cfg};
-  with_seeds.seeds.emplace_back("10.0.0.2:1");
-  with_directory.state_dir = "/state";
-  with_minimum.bootstrap_expect = 2;
-  for (const auto& safe : {with_seeds, with_directory, with_minimum})
-    BOOST_TEST(bootstrap_findings(now, safe).empty());
-  peer.address = {"10.0.0.1", 2};
-  BOOST_TEST(bootstrap_findings(now, cfg).empty());
+BOOST_AUTO_TEST_CASE(tells_a_lone_founder_its_remedy) {
+  namespace stage = detail::bootstrap_stage;
+  auto now = seen_roster("a");
+  now.members[0].rec.attrs[stage::attribute] = stage::awaits_partner;
+  BOOST_TEST(bootstrap_findings(now).at(0).advice.find("gossip.bootstrap-expect=1")
+             != std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(names_each_absent_seat_with_its_command) {
+  auto now = seen_roster("a");
+  BOOST_TEST(seat_findings(now).empty());
+  detail::seat_view seats{.seats = 3, .absent = {{"it's b", 0, {"::1", 2}}}};
+  now.seats = std::make_shared<const detail::seat_view>(seats);
+  BOOST_TEST(seat_findings(now).at(0).advice.ends_with(R"(`gossipctl down 'it'\''s b'`)"));
+  seats.is_stopped = true;
+  now.seats = std::make_shared<const detail::seat_view>(seats);
+  const auto found = seat_findings(now);
+  BOOST_TEST(found.at(0).what.starts_with("this side has no majority of the 3 seats"));
+  BOOST_TEST(found.at(1).advice.ends_with("`gossipctl remove-voter '[::1]:2'`"));
 }
 
 BOOST_AUTO_TEST_CASE(names_a_silent_seed_and_the_command_that_writes_it_off) {
   auto now = seen_roster("a");
   now.silent_seeds = {{"b", 1}, {"c", 1}};
-  const auto found = bootstrap_findings(now, {}).at(0);
+  const auto found = bootstrap_findings(now).at(0);
   BOOST_TEST(found.what.starts_with("the seed b:1 (and 1 more) does not respond"));
   BOOST_TEST(found.advice.find("remove-voter b:1") != std::string::npos);
 }
@@ -147,7 +149,7 @@ BOOST_AUTO_TEST_CASE(says_that_a_new_cluster_waits_for_members) {
   namespace stage = detail::bootstrap_stage;
   auto now = seen_roster("ab");
   now.members[0].rec.attrs[stage::attribute] = stage::awaits_members;
-  BOOST_TEST(read(bootstrap_findings(now, {})).at(0).find("has 2 members") != std::string::npos);
+  BOOST_TEST(read(bootstrap_findings(now)).at(0).find("has 2 members") != std::string::npos);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

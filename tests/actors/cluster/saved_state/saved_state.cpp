@@ -84,7 +84,7 @@ BOOST_AUTO_TEST_CASE(that_was_copied_to_another_machine_gives_no_name) {
   const auto copy = open("second");
   BOOST_TEST(copy->last().id == "");
   BOOST_TEST(copy->last().incarnation == 0U);
-  BOOST_TEST(copy->last().members.size() == 2U, "they may be its cluster");
+  BOOST_TEST(copy->last().members.empty(), "a clone must not join production");
   BOOST_TEST(copy->problem().find("from node 'a' on another machine, so this node takes a new id")
                  != std::string::npos,
              copy->problem());
@@ -271,6 +271,7 @@ BOOST_AUTO_TEST_CASE(that_was_copied_on_one_machine_gives_no_id_but_a_rename_kee
   BOOST_TEST(open()->save(known).has_value());
   const bool can_tell = !open()->folder().fingerprint().empty();
   std::ofstream{path / "original/identity.key"} << "secret";
+  std::ofstream{path / "original/voters.json"} << "voters";
   fs::copy(path / "original", path / "copy");
   fs::copy(path / "original", path / "restored");
   fs::remove(path / "restored/origin");
@@ -282,8 +283,10 @@ BOOST_AUTO_TEST_CASE(that_was_copied_on_one_machine_gives_no_id_but_a_rename_kee
   cfg.state_dir = path / "copy";
   auto copy = open();
   BOOST_TEST(copy->last().id == (can_tell ? "" : "a"));
+  BOOST_TEST(fs::exists(path / "copy/voters.json") != can_tell);
   BOOST_TEST(read("copy/identity.key.unusable") == (can_tell ? "secret" : ""));
-  BOOST_TEST(copy->problem().ends_with("from node 'a', so this node takes a new id") == can_tell);
+  BOOST_TEST(copy->problem().ends_with("so this node takes a new id, and forgets its cluster")
+             == can_tell);
   BOOST_TEST(copy->save(known).has_value());
   copy.reset();
   BOOST_TEST(open()->last().id == "a", "it is no copy any more");

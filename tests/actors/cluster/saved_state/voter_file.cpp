@@ -9,6 +9,7 @@
 #include "caf_gossip/membership/members/vote.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/support/wire_samples.hpp"
 
 namespace caf_gossip::test {
 
@@ -23,7 +24,8 @@ struct voter_directory {
       {3,
        ~0ULL,
        3,
-       {{{"::1", 1}, {"a"}}, {{"host", 2}, {"b", detail::seat_state::released}}},
+       {{{"::1", 1}, {"a"}},
+        {{"host", 2}, {.id = "b", .marks = {detail::seat_state::released, true, true, true}}}},
        false},
       {{4, 9, 1, {{{"::1", 1}, {"a"}}}}},
       true};
@@ -39,6 +41,21 @@ BOOST_AUTO_TEST_CASE(returns_the_newest_voters_to_the_same_node_only) {
   BOOST_TEST((sut.load().value() == voters));
   BOOST_TEST((caf_gossip::voter_file{folder, "cluster", "b"}.load().value() != voters));
   BOOST_TEST((caf_gossip::voter_file{folder, "other", "a"}.load().value() != voters));
+}
+
+BOOST_AUTO_TEST_CASE(keeps_the_holders_and_checks_them_against_their_digest) {
+  voters = {.committed = sample_voters(), .memory = 11};
+  auto held = voters.committed.data();
+  held.types["z\xe4hler"] = held.types.at("counter"); // Latin-1
+  voters.committed.held = std::make_shared<const detail::holdings>(held);
+  voters.committed.content = content_digest(voters.committed);
+  voters.committed.generation = 4;
+  BOOST_REQUIRE(sut.save(1, voters).has_value());
+  const auto loaded = sut.load().value();
+  BOOST_TEST((loaded == voters && loaded.committed.data() == voters.committed.data()));
+  voters.committed.held = std::make_shared<const detail::holdings>();
+  BOOST_REQUIRE(sut.save(2, voters).has_value());
+  BOOST_TEST(!sut.load().has_value());
 }
 
 BOOST_AUTO_TEST_CASE(sets_a_corrupt_file_aside) {
@@ -73,8 +90,8 @@ BOOST_AUTO_TEST_CASE(keeps_a_seed_that_restarts_alone_in_the_minority) {
   started_nodes second{1, options_of("a")};
   second.world.advance(10s);
   const auto cast = vote_of(second[0].snapshot().members.at(0).rec).value();
-  BOOST_TEST(cast.seats == 2U);
-  BOOST_TEST((cast.count == vote_count::minority), "it would win the tie if it had not left");
+  BOOST_TEST(cast.seats == 1U, "its leave has passed the cluster to the other member");
+  BOOST_TEST((cast.count == vote_count::minority && !cast.is_voter));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

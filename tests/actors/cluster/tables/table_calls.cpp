@@ -159,11 +159,12 @@ BOOST_FIXTURE_TEST_CASE(limits_give_an_error_and_a_finding_and_delete_nothing, t
   BOOST_REQUIRE(at(0).flags.put("large", std::string(5000, 'v')));
   world.advance(2min);
   BOOST_TEST(has_text(at(1).findings(), "'flags' lacks rows of other members"));
-  BOOST_TEST(!at(1).node->facade().is_ready());
+  BOOST_TEST(at(1).node->facade().is_ready(), "a full table must not stop all nodes at once");
   BOOST_TEST(at(0).flags.rows().value().size() == 2U);
 
   BOOST_REQUIRE(at(0).flags.erase("large"));
-  BOOST_TEST(world.advance_until([&] { return at(1).node->facade().is_ready(); }, 2min));
+  const auto has_caught_up = [&] { return !has_text(at(1).findings(), "lacks rows"); };
+  BOOST_TEST(world.advance_until(has_caught_up, 2min));
 }
 
 BOOST_FIXTURE_TEST_CASE(a_member_without_tables_gets_no_message, three_table_nodes) {

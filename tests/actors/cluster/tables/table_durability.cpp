@@ -89,6 +89,27 @@ BOOST_AUTO_TEST_CASE(a_founder_waits_for_the_members_of_an_older_cluster) {
   BOOST_TEST(founder.revoked.is_loaded());
 }
 
+BOOST_AUTO_TEST_CASE(a_minority_confirms_nothing_and_names_the_commands) {
+  crash(1);
+  crash(2);
+  world.advance(1min);
+  BOOST_REQUIRE(at(0).flags.put("beta", "off"));
+  const auto stored = at(0).ask(await_stored{"flags", 0, 1s});
+  world.advance(2s);
+  BOOST_TEST(stored.code() == errc::timeout);
+  BOOST_TEST(mentions(stored.text(), "`gossipctl data force-load flags`"), stored.text());
+  BOOST_TEST(mentions(at(0).findings(), "'flags' confirms no write"));
+  BOOST_TEST(at(0).ask(await_stored{"flags", 1, 1s}).code() == errc::none);
+}
+
+BOOST_AUTO_TEST_CASE(a_program_can_force_the_load) {
+  crash_all();
+  BOOST_TEST(!start(0).flags.is_loaded());
+  BOOST_REQUIRE(at(0).flags.force_load());
+  BOOST_TEST(at(0).flag("beta") == "on");
+  BOOST_TEST(!at(0).revoked.is_loaded());
+}
+
 BOOST_AUTO_TEST_CASE(an_old_disk_revives_nothing) {
   crash(2);
   BOOST_REQUIRE(at(1).flags.erase("beta"));
