@@ -1,4 +1,4 @@
-# Evicts one pod at a time, so that its entities always have somewhere to migrate to.
+# Evicts one pod at a time, so that a majority remains, and the pod's entities have somewhere to migrate to.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -5,10 +5,13 @@ metadata:
 spec:
   serviceName: counters
   replicas: 3
-  # A sole survivor is unready, and OrderedReady would create no pod behind it. Updates still replace one pod at a time.
+  # A sole survivor is unready, and so is a pod whose tables wait for a majority. OrderedReady would create no pod behind it.
+  # Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   # Time for shards to migrate to a restarted pod before the next one stops.
   minReadySeconds: 10
+  # After a scale-down to 0, the volumes are the only record of the voter set and the tables.
+  persistentVolumeClaimRetentionPolicy: {whenScaled: Retain, whenDeleted: Retain}
   selector:
     matchLabels:
       app.kubernetes.io/name: counters
@@ -17,7 +20,7 @@ spec:
       labels:
         app.kubernetes.io/name: counters
     spec:
-      # gossip.shutdown-timeout, and 5 s for the process to exit.
+      # gossip.shutdown-timeout, which includes the release of the pod's seat, and 5 s for the process to exit.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -26,11 +29,12 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch # Otherwise each mount opens the node's private files to the group.
         seccompProfile: {type: RuntimeDefault}
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway # so that the pods of a failed zone are replaced
+          whenUnsatisfiable: ScheduleAnyway # so that a failed zone blocks no new pod
           labelSelector:
             matchLabels:
               app.kubernetes.io/name: counters
@@ -44,12 +48,15 @@ spec:
         - name: node
           image: caf-gossip
           args:
-            - --gossip.node-id=$(POD_NAME)
+            - --gossip.node-id=$(POD_NAME) # A seat follows this id to the pod's next address.
+            # The node creates this directory for itself, because the root of a volume can be world-writable.
+            - --gossip.state-dir=/var/lib/counters/state
             - --gossip.zone="$(ZONE)"
             - --gossip.bind-address=$(POD_IP)
             - --gossip.port=4711
-            - --gossip.seeds=["dns:counters.$(POD_NAMESPACE).svc.cluster.local:4711"]
-            - --gossip.bootstrap-expect=2 # more than half of the replicas, so that only one group of new pods runs entities
+            # Pods with empty volumes found no cluster while the first pod is silent, so they need no bootstrap-expect.
+            # Only a new cluster of one replica needs --gossip.bootstrap-expect=1; remove that before you scale up.
+            - --gossip.seeds=["dns:counters.$(POD_NAMESPACE).svc.cluster.local:4711","counters-0.counters.$(POD_NAMESPACE).svc.cluster.local:4711"]
             - --gossip.security-keyring-file=/run/secrets/counters/keys
             - --gossip.admin-address=0.0.0.0:8558 # Without a certificate, other pods get only the probes and metrics.
             - --gossip.admin-token-file=/run/secrets/counters/admin-token
@@ -97,8 +104,16 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: secrets, mountPath: /run/secrets/counters, readOnly: true}
+            - {name: state, mountPath: /var/lib/counters}
       volumes:
         - name: secrets
           secret:
             secretName: counters
             defaultMode: 0440 # A node refuses a world-readable key.
+  volumeClaimTemplates:
+    - metadata:
+        name: state
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 1Gi} # Raise it for large tables.

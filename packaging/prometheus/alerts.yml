@@ -30,6 +30,21 @@ groups:
         annotations:
           summary: "The nodes of {{ $labels.job }} do not form one cluster"
           description: "A network partition or a split brain. Compare `gossipctl members` on both sides."
+      - alert: GossipSideStopped
+        expr: caf_gossip_side_stopped == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The side of {{ $labels.instance }} has no majority"
+          description: "It runs no entity or singleton without a store. Start or reconnect the members that `gossipctl doctor` names on that host."
+      - alert: GossipSeatAbsent
+        # One alert for each seat, however many nodes miss it. The wait covers the restart of a machine.
+        expr: max by (job, seat) (caf_gossip_seat_absent) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The seat of {{ $labels.seat }} in {{ $labels.job }} is absent"
+          description: "The cluster tolerates one failure less, and tables keep their tombstones. Start that member. If it is gone for good, `gossipctl doctor` has the command that removes its seat."
       - alert: GossipNodeUnhealthy
         expr: caf_gossip_membership_local_health > 4
         for: 1m
@@ -79,7 +94,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Shards of entity type {{ $labels.type }} refuse requests on {{ $labels.instance }}"
-          description: "The hosts that had their states are gone. Wait until one returns, or run `gossipctl entities accept-loss`."
+          description: "The hosts that had their states are gone. Wait until one returns, or run `gossipctl entities accept-loss {{ $labels.type }}`."
       - alert: GossipEntitiesUnhealthy
         expr: caf_gossip_entities_problem + caf_gossip_entities_unreadable + caf_gossip_entities_overdue_reminders + caf_gossip_entities_stalled_shards > 0
         for: 1m

@@ -205,3 +205,18 @@ tests:
           - {labels: '{alertname="GossipTableNotReady", table="unloaded"}', value: 1}
           - {labels: '{alertname="GossipTableUnhealthy", table="full"}', value: 1}
           - {labels: '{alertname="GossipTableCallsRefused", table="full"}', value: 1}
+  - name: a stopped side and a lasting absence fire, and a restart does not
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_side_stopped{job="c", instance="a"}', values: "0x20"}
+      - {series: 'caf_gossip_side_stopped{job="c", instance="b"}', values: "0x10 1 0x8"}
+      - {series: 'caf_gossip_side_stopped{job="c", instance="cut-off"}', values: "0 1x19"}
+      - {series: 'caf_gossip_seat_absent{job="c", instance="a", seat="gone"}', values: "1x20"}
+      - {series: 'caf_gossip_seat_absent{job="c", instance="b", seat="gone"}', values: "1x20"}
+      - {series: 'caf_gossip_seat_absent{job="c", instance="a", seat="restarted"}', values: "1x5 stale"}
+    promql_expr_test:
+      - expr: count by (alertname, instance, seat) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="GossipSideStopped", instance="cut-off"}', value: 1}
+          - {labels: '{alertname="GossipSeatAbsent", seat="gone"}', value: 1}

@@ -30,6 +30,6 @@ def check(directory, work):
         containers.append(Container(
             name=name, address=address_of(index), entrypoint=[word.replace("$$", "$") for word in service["entrypoint"]],
             arguments=service["command"], environment={**service["environment"], "HOSTNAME": service["hostname"]},
-            user=f"{service['user']}:0", files=files, ready_names=[], ready_check=ready_check, live_path="",
+            user=f"{service['user']}:0", files=files, dns_names=[], ready_check=ready_check, live_path="",
             grace_seconds=int(service["stop_grace_period"].removesuffix("s"))))
     return containers

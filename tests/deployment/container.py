@@ -16,11 +16,12 @@ class Container:
     environment: dict
     user: str
     files: dict  # path -> (text, mode, owner, group)
-    ready_names: list  # host names that resolve to it while it is ready
+    dns_names: list  # host names that resolve to it while it runs
     ready_check: list  # a command, or an HTTP path
     live_path: str
     grace_seconds: int
     zone: str = ""
+    volumes: dict = dataclasses.field(default_factory=dict)  # path -> group; they outlast the container
 
     def __post_init__(self):
         timeout = re.search(r"--gossip\.shutdown-timeout=(\d+)s", " ".join(self.arguments))

@@ -78,7 +78,12 @@ def schedule(kubectl, stateful_set, index, zone):
     name, host = f"{stateful_set['metadata']['name']}-{index}", f"host-{index}"
     template = stateful_set["spec"]["template"]
     create("Node", {"name": host, "labels": {ZONE_LABEL: zone} if zone else {}})
-    create("Pod", {"name": name, "labels": template["metadata"]["labels"]}, spec=template["spec"])
+    claims = [{"name": claim["metadata"]["name"], "persistentVolumeClaim": {"claimName": f"{claim['metadata']['name']}-{name}"}}
+              for claim in stateful_set["spec"]["volumeClaimTemplates"]]
+    for claim in claims:  # The controller has created it, and has kept it since.
+        kubectl("get", "persistentvolumeclaim", claim["persistentVolumeClaim"]["claimName"])
+    create("Pod", {"name": name, "labels": template["metadata"]["labels"]},
+           spec={**template["spec"], "volumes": [*template["spec"]["volumes"], *claims]})
     kubectl("create", f"--raw=/api/v1/namespaces/{NAMESPACE}/pods/{name}/binding", "--filename=-",
             document={"apiVersion": "v1", "kind": "Binding", "metadata": {"name": name}, "target": {"kind": "Node", "name": host}})
     return json.loads(kubectl("get", "pod", name, "--output=json"))
@@ -86,8 +91,11 @@ def schedule(kubectl, stateful_set, index, zone):
 
 def container_of(pod, address, zone, secret, service):
     spec, metadata = pod["spec"], pod["metadata"]
-    (container,), (volume,) = spec["containers"], spec["volumes"]
-    (mount,) = container["volumeMounts"]
+    (container,), (volume, claim) = spec["containers"], spec["volumes"]
+    mount, claim_mount = container["volumeMounts"]
+    assert claim_mount["name"] == claim["name"] and not claim_mount.get("readOnly")
+    assert f"--gossip.state-dir={claim_mount['mountPath']}/state" in container["args"]
+    assert "--gossip.node-id=$(POD_NAME)" in container["args"]
     assert metadata["labels"].get(ZONE_LABEL, "") == zone, metadata["labels"]
     assert volume["secret"]["secretName"] == secret["metadata"]["name"] and mount["name"] == volume["name"]
     values = {key: base64.b64decode(value).decode() for key, value in secret["data"].items()}
@@ -107,22 +115,23 @@ def container_of(pod, address, zone, secret, service):
     startup, live, ready = (container[f"{kind}Probe"]["httpGet"] for kind in ("startup", "liveness", "readiness"))
     assert startup == live and live["path"] != ready["path"] and ports[live["port"]] == ports[ready["port"]] == 8558
     security = spec["securityContext"]
+    service_name = f"{service['metadata']['name']}.{metadata['namespace']}.svc.cluster.local"
     return Container(
         name=metadata["name"], address=address, entrypoint=[], environment=environment, zone=zone,
         arguments=[re.sub(r"\$\((\w+)\)", lambda match: environment[match[1]], word) for word in container["args"]],
         user=f"{security['runAsUser']}:{security['runAsGroup']}",
         files={f"{mount['mountPath']}/{key}": (value, volume["secret"]["defaultMode"], 0, security["fsGroup"])
                for key, value in values.items()},
-        ready_names=[f"{service['metadata']['name']}.{metadata['namespace']}.svc.cluster.local"],
+        volumes={claim_mount["mountPath"]: security["fsGroup"]},
+        dns_names=[service_name, f"{metadata['name']}.{service_name}"],
         ready_check=[ready["path"]], live_path=live["path"], grace_seconds=spec["terminationGracePeriodSeconds"])
 
 
 def check_recovery(stateful_set, service):
-    """Lost pods are replaced beside an unready survivor and find it, and two groups of new pods cannot both run entities."""
+    """Lost pods are replaced beside an unready survivor and find it, and no volume is deleted."""
     spec = stateful_set["spec"]
     assert spec["podManagementPolicy"] == "Parallel" and service["spec"].get("publishNotReadyAddresses")
-    expected = re.search(r"--gossip\.bootstrap-expect=(\d+)", " ".join(spec["template"]["spec"]["containers"][0]["args"]))
-    assert spec["replicas"] / 2 < int(expected[1]) <= spec["replicas"]
+    assert spec["persistentVolumeClaimRetentionPolicy"] == {"whenScaled": "Retain", "whenDeleted": "Retain"}
 
 
 def check(directory, work):

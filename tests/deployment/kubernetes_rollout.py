@@ -81,6 +81,18 @@ class Rollout:
         self.kubectl("delete", "pod", "counters-1", "counters-2", "--wait=false")
         self.complete("good")
 
+    def check_scaling(self):
+        """A scale-down to 0 passes the guard, and leaves each claim without an owner that would delete it."""
+        for name in self.pods():
+            self.report(name, True)
+        self.kubectl("scale", "statefulset/counters", "--replicas=0")
+        wait_until("no pod is left", lambda: not self.pods())
+        claims = json.loads(self.kubectl("get", "persistentvolumeclaims", "-ojson"))["items"]
+        assert [claim["metadata"]["name"] for claim in claims] == [f"state-counters-{index}" for index in range(3)]
+        assert not any(claim["metadata"].get("ownerReferences") for claim in claims)
+        self.kubectl("scale", "statefulset/counters", "--replicas=3")
+        self.complete("good")
+
 
 def check_rollout(kubectl, controller_log, guard_manifest):
     rollout = Rollout(kubectl, controller_log)
@@ -88,3 +100,4 @@ def check_rollout(kubectl, controller_log, guard_manifest):
     rollout.check_unready_pod()
     rollout.check_undo()
     rollout.check_lost_pods()
+    rollout.check_scaling()

@@ -8,8 +8,9 @@ const findings_max = 100;
 const headlines_max = 4;
 const links_max = 6;
 
-// Findings quote commands in backticks.
-const with_code = (text) => text.split("`").map((part, i) => (i % 2 === 1 ? make("code", {}, part) : part));
+// Findings quote commands in backticks. A backtick inside the shell's single quotes belongs to a name.
+const command = /`((?:\\.|'[^']*'|[^`'\\])*|[^`]*)[`]/;
+const with_code = (text) => text.split(command).map((part, i) => (i % 2 === 1 ? make("code", {}, part) : part));
 
 export const finding_list = (all, has_links) => [
   element("ul", "findings", all.slice(0, findings_max).map(({ what, advice, types = [] }) => element("li", "",
